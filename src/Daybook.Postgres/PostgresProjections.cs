@@ -95,8 +95,10 @@ public sealed class PostgresProjections
     public ICheckpoints Checkpoints(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return new PostgresReactionCheckpoints(Database, name);
+        return new PostgresReactionCheckpoints(Database, Moves, name);
     }
+
+    private CheckpointMoves Moves => field ??= new CheckpointMoves(Database);
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<ReactionProgress>> ReadProgressAsync(CancellationToken cancellationToken = default) =>

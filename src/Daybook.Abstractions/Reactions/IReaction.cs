@@ -9,7 +9,7 @@ namespace Daybook.Reactions;
 /// is rebuilt. Carries <see cref="ReactionAttribute"/>.
 /// </summary>
 /// <remarks>
-/// After a crash, a lost owner or a failed write of the progress, the last record is delivered again, with the same
+/// After a crash or a lost owner, the last record is delivered again, with the same
 /// <see cref="ReactionContext.Id"/>. An owner that was overtaken may still have the effect it was at; the id is what makes it one. Called
 /// from one thread at a time for each partition, unless <see cref="Concurrency"/> is raised.
 /// </remarks>
@@ -37,7 +37,8 @@ public interface IReaction
     /// <summary>How failures are retried, and what happens when the reaction gives up. Read once, when the book opens.</summary>
     RetryPolicy Retry => RetryPolicy.Default;
 
-    /// <summary>How many events of a partition may be handled at once; those of one stream stay in order. Read once. Default 1.</summary>
+    /// <summary>How many events of a partition may be handled at once; those that share a stream or a tag stay in order. Read once.
+    /// Default 1.</summary>
     int Concurrency => 1;
 
     /// <summary>

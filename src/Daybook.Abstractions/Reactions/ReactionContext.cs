@@ -19,7 +19,8 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     /// <summary>The identity of this reaction to this event, the same at each delivery.</summary>
     public IdempotencyId Id => id;
 
-    /// <summary>The number of this attempt, from 1. It starts again after a restart, a takeover and an operator's retry.</summary>
+    /// <summary>The number of this attempt, from 1. It starts again after an operator's retry. It continues after a restart or takeover
+    /// only if the retry policy has a limit.</summary>
     public int Attempt { get; init; } = 1;
 
     /// <summary>The book, to read aggregates.</summary>

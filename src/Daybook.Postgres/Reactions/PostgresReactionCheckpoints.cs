@@ -7,8 +7,8 @@ using Npgsql;
 
 namespace Daybook.Postgres.Reactions;
 
-/// <summary>The progress of reactions. It is kept in the projections' checkpoint table and moved by the same function.</summary>
-internal sealed class PostgresReactionCheckpoints(PostgresDatabase database, string name) : ICheckpoints
+/// <summary>The progress of reactions. It is kept in the projections' checkpoint table.</summary>
+internal sealed class PostgresReactionCheckpoints(PostgresDatabase database, CheckpointMoves moves, string name) : ICheckpoints
 {
     private readonly string _first =
         $"insert into {database.Schema}.checkpoints (projection, version, partition, next_offset, epoch) values ($1, 1, $2, $3, 0) on " +
@@ -56,7 +56,9 @@ internal sealed class PostgresReactionCheckpoints(PostgresDatabase database, str
     public async ValueTask AdvanceAsync(PartitionId partition, Epoch epoch, JournalOffset from, JournalOffset next,
         CancellationToken cancellationToken = default)
     {
-        try
+        if (await moves.TryAsync(new CheckpointMove(name, partition, epoch, from, next), cancellationToken).ConfigureAwait(false))
+            return;
+        try // alone, it waits for the lock or finds out what differs
         {
             var advance = _checkpoints.Advance(new ProjectionBatch(partition, epoch, from, next, []), from);
             await database.InTransactionAsync(database.Options.SynchronousCommit,

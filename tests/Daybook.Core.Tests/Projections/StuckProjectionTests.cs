@@ -79,7 +79,7 @@ public sealed class StuckProjectionTests : IDisposable
     {
         if (name == "stuck")
             return new MemoryProjectionWriter<Tally>(new Stuck(this));
-        var writer = new ReactionWriter(ProjectionId.OfReaction(typeof(Stuck)), new Stuck(this), ReactionStart.Beginning,
+        var writer = new RegisteredReaction(ProjectionId.OfReaction(typeof(Stuck)), new Stuck(this), ReactionStart.Beginning,
             new MemoryProjections().Checkpoints(name), TimeProvider.System, Scheduler.ThreadPool);
         writer.Bind(null!);
         return writer;

@@ -1,4 +1,5 @@
 using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.Tags;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Testing.Compliance;
@@ -156,6 +157,36 @@ public sealed class ConcurrentReactionTests
         });
 
         Assert.Equal([2, 1], script.Handled.Select(handled => handled.Version.Value));
+    }
+
+    [Theory, InlineData(1), InlineData(2), InlineData(3)]
+    public void Tagged_events_stay_in_order_in_each_of_their_streams(int seed)
+    {
+        var (script, random) = (new Script(seed) { Concurrency = 4 }, new Random(seed));
+        script.React = async (_, token) =>
+        {
+            await script.PassAsync(random.Next(1, 20), token);
+            if (random.Next(8) == 0)
+                throw new IOException();
+        };
+        ScriptedBook.Run(script, async book =>
+        {
+            for (var course = 0; course < 10; course++)
+                await SendAsync(new DefineCourse($"c{course}", 100));
+            for (var i = 0; i < 40; i++)
+                await SendAsync(new Subscribe($"c{random.Next(10)}", $"s{random.Next(10)}"));
+            await book.PassedAsync(await book.OpenWalletAsync("last"));
+
+            ValueTask<Outcome> SendAsync<T>(T command)
+                where T : notnull => book.Book.SendAsync(command, new CommandId(script.Scheduler.NewId()));
+        }, builder => builder.AddHandlers(typeof(CourseHandlers)).AddReaction<Scripted>());
+
+        var offsets = script.Handled.ConvertAll(handled => handled.Position.Offset);
+        Assert.NotEqual(offsets.Order(), offsets);
+        var streams = script.Handled.SelectMany(handled => handled.Tags ?? [], (handled, tag) => (tag, handled.Position.Offset))
+            .GroupBy(each => each.tag, each => each.Offset).ToList();
+        Assert.Contains(streams, stream => stream.Key.StartsWith("student/", StringComparison.Ordinal) && stream.Count() > 2);
+        Assert.All(streams, stream => Assert.Equal(stream.Order(), stream));
     }
 
     private static ulong RandomRun(int seed)

@@ -85,6 +85,13 @@ internal sealed class ProgressBook
         await WaitAsync(0.1);
     }
 
+    /// <summary>Records an event that the reaction ignores. Needs order 1.</summary>
+    public async Task IgnoreAsync()
+    {
+        var accepted = Assert.IsType<Outcome.Accepted>(await Book.SendAsync(new Change("w1", 0), new CommandId(_scheduler.NewId())));
+        await Book.Projections.WaitForAsync(Reaction, accepted.Position);
+    }
+
     public Task WaitAsync(double seconds) => _scheduler.DelayAsync(TimeSpan.FromSeconds(seconds), _scheduler.Time);
 
     /// <summary>Does what truncation and retention do before they delete all events so far.</summary>
@@ -110,14 +117,19 @@ internal sealed class WatchedRecords(ICoordinator inner) : ICoordinator
 
     public int Requests { get; private set; }
 
+    public int ListedKeys { get; private set; }
+
     public bool RejectsProgress { get; set; }
+
+    /// <summary>Whether the process has died, so that nothing more is written about its reactions.</summary>
+    public bool IsDead { get; set; }
 
     public ValueTask<CoordinationRecord> UpdateAsync(
         string key, ReadOnlyMemory<byte> value, long expectedVersion, CancellationToken cancellationToken = default)
     {
         if (key == ProgressBook.Key)
             ProgressUpdates += RejectsProgress ? throw new DaybookException(ErrorCode.Unavailable, "No connection.") : 1;
-        return Count().UpdateAsync(key, value, expectedVersion, cancellationToken);
+        return Write(key).UpdateAsync(key, value, expectedVersion, cancellationToken);
     }
 
     public ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default) =>
@@ -125,16 +137,24 @@ internal sealed class WatchedRecords(ICoordinator inner) : ICoordinator
 
     public ValueTask<CoordinationRecord> CreateAsync(
         string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
-        Count().CreateAsync(key, value, cancellationToken);
+        Write(key).CreateAsync(key, value, cancellationToken);
 
     public ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default) =>
-        Count().DeleteAsync(key, expectedVersion, cancellationToken);
+        Write(key).DeleteAsync(key, expectedVersion, cancellationToken);
 
-    public ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default) =>
-        Count().ListAsync(prefix, cancellationToken);
+    public async ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default)
+    {
+        var keys = await Count().ListAsync(prefix, cancellationToken);
+        ListedKeys += keys.Count;
+        return keys;
+    }
 
     public ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default) =>
         Count().AcquireAsync(name, cancellationToken);
+
+    private ICoordinator Write(string key) => IsDead && key.Split('/')[0] is "attempts" or "reactions" or "dead-letters"
+        ? throw new DaybookException(ErrorCode.Unavailable, "The process has ended.")
+        : Count();
 
     private ICoordinator Count()
     {

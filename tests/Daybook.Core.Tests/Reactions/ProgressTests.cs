@@ -131,6 +131,66 @@ public sealed class ProgressTests
     });
 
     [Fact]
+    public void Ignored_events_are_passed_at_once_and_written_late() => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync();
+        await book.OrderAsync(1);
+        await book.WaitAsync(6);
+        var updates = book.Records.ProgressUpdates;
+
+        for (var second = 0; second < 120; second++)
+        {
+            await book.IgnoreAsync();
+            Assert.Equal(0, book.Status.Lag);
+            await book.WaitAsync(1);
+        }
+        Assert.InRange(book.Records.ProgressUpdates - updates, 1, 4);
+
+        await book.WaitAsync(60);
+        Assert.Equal(121, (await ReadAsync(book)).Next.Value);
+        Assert.Equal(121, (await book.Sink!.Checkpoints(ProgressBook.Reaction).StartAsync(default, book.Status.Epoch, default)).Value);
+        var requests = book.Records.Requests;
+        await book.WaitAsync(600);
+        Assert.Equal(requests, book.Records.Requests);
+    });
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Truncation_and_a_stop_record_the_progress_over_ignored_events(bool stops) => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync();
+        await book.OrderAsync(1);
+        await book.WaitAsync(6);
+        await book.IgnoreAsync();
+        await (stops ? book.CloseAsync() : book.SettleAsync());
+        Assert.Equal(2, (await ReadAsync(book)).Next.Value);
+    });
+
+    [Fact]
+    public void Effect_among_ignored_events_is_in_the_history_within_seconds() => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync();
+        await book.OrderAsync(1);
+        await book.WaitAsync(6);
+        await book.IgnoreAsync();
+        await book.WaitAsync(12);
+        await book.OrderAsync(2);
+        await book.WaitAsync(5);
+        Assert.Equal(3, (await ReadAsync(book)).Next.Value);
+    });
+
+    [Fact]
+    public void Former_owner_stops_retrying() => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync();
+        book.IsServiceDown = true;
+        await book.OrderAsync(1);
+        await book.Book.Node.StopAsync(default);
+        book.IsServiceDown = false;
+        await book.WaitAsync(60);
+        Assert.Equal((ProjectionState.Stopped, 0), (book.Status.State, book.Charged.Count));
+    });
+
+    [Fact]
     public void Failed_write_is_logged_and_retried_while_the_reaction_continues() => ProgressBook.Run(async book =>
     {
         await book.OpenAsync();

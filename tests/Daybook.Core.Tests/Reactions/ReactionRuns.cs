@@ -16,7 +16,7 @@ internal sealed class ReactionRuns : IAsyncDisposable
     internal ReactionRuns(ReactionStart start = ReactionStart.Beginning, MemoryProjections? sink = null, params IProjectionWriter[] others)
     {
         Progress = new FaultyCheckpoints((sink ?? new MemoryProjections()).Checkpoints(Name));
-        Writer = new ReactionWriter(ProjectionId.OfReaction(typeof(Recorder)), Recorder, start, Progress, Time, Scheduler.ThreadPool);
+        Writer = new RegisteredReaction(ProjectionId.OfReaction(typeof(Recorder)), Recorder, start, Progress, Time, Scheduler.ThreadPool);
         Writer.Bind(null!);
         Host = new ProjectionHost([Writer, .. others], MemoryEventFeed.Decoder, new ProjectionOptions(), Time, new Random(1));
     }
@@ -25,7 +25,7 @@ internal sealed class ReactionRuns : IAsyncDisposable
 
     internal FaultyCheckpoints Progress { get; }
 
-    internal ReactionWriter Writer { get; }
+    internal RegisteredReaction Writer { get; }
 
     internal ManualTime Time { get; } = new();
 

@@ -24,7 +24,7 @@ public sealed class ReactionTests
         await runs.ReactedAsync(last);
 
         Assert.Equal("0 2 2", runs.Recorder.Offsets);
-        Assert.Equal([1, 3, 4], runs.Progress.Advances);
+        Assert.Equal([1, 3], runs.Progress.Advances);
         Assert.Distinct(runs.Recorder.Effects.Select(e => e.Id));
         Assert.Equal((0L, null), (runs.Status.Lag, runs.Status.Error));
     }
@@ -32,18 +32,20 @@ public sealed class ReactionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task J5_when_progress_is_lost_between_effect_and_record_the_event_comes_again_with_the_same_id(bool wasRecorded)
+    public async Task Next_record_waits_until_a_failed_write_of_progress_has_succeeded(bool wasRecorded)
     {
         await using var runs = new ReactionRuns();
         (wasRecorded ? runs.Progress.AfterAdvance : runs.Progress.BeforeAdvance).Enqueue(new IOException("no connection"));
         _feed.Append("s", new Added(1, "a"));
         var last = _feed.Append("s", new Added(2, "a"));
         await runs.Host.AttachAsync(_feed);
+        await runs.Time.NextTimerAsync(Runs.Limit);
+        Assert.Equal(("0", ProjectionState.Retrying, default), (runs.Recorder.Offsets, runs.Status.State, runs.Status.Checkpoint));
         await runs.PauseAsync();
         await runs.ReactedAsync(last);
 
-        Assert.Equal(wasRecorded ? "0 1" : "0 0 1", runs.Recorder.Offsets);
-        Assert.Equal(2, runs.Recorder.Effects.Select(e => e.Id).Distinct().Count());
+        Assert.Equal("0 1", runs.Recorder.Offsets);
+        Assert.Equal([1, 2], runs.Progress.Advances);
     }
 
     [Fact]

@@ -128,7 +128,7 @@ public sealed class RetryPolicyTests
             await host.PassedAsync(record);
         });
 
-        Assert.Equal("0#1 0#1 0#1 0#2 0#1 0#3", script.Attempts);
+        Assert.Equal("0#1 0#1 0#2 0#3", script.Attempts);
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.Tags;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Testing.Compliance;
@@ -43,7 +44,7 @@ internal sealed class Scripted(Script script) : IReaction
     public int Concurrency => script.Concurrency;
 
     public bool Concerns(ProjectedEvent projected) =>
-        projected.Body is Added or Opened { Limit: ScriptedBook.Trigger } or Changed { By: ScriptedBook.Trigger };
+        projected.Body is Added or Subscribed or Opened { Limit: ScriptedBook.Trigger } or Changed { By: ScriptedBook.Trigger };
 
     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {

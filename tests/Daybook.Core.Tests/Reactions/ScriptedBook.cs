@@ -11,7 +11,8 @@ internal sealed class ScriptedBook(Script script, Action<DaybookBuilder>? config
     internal const int Trigger = 77;
 
     private readonly MemoryLedgerStore _ledgers = new() { Scheduler = script.Scheduler };
-    private readonly MemoryCoordinator _coordinator = new() { Scheduler = script.Scheduler };
+
+    internal WatchedRecords Records { get; } = new(new MemoryCoordinator { Scheduler = script.Scheduler });
 
     internal Book Book { get; private set; } = null!;
 
@@ -28,8 +29,9 @@ internal sealed class ScriptedBook(Script script, Action<DaybookBuilder>? config
     {
         if (Book is not null)
             await Book.DisposeAsync();
+        Records.IsDead = false;
         var builder = new DaybookBuilder().UseScheduler(script.Scheduler).UseLedgers(_ => new(_ledgers))
-            .UseCoordinator(_ => new(_coordinator)).AddHandlers(typeof(WalletHandlers)).Configure(options => options.Partitions = 1);
+            .UseCoordinator(_ => new(Records)).AddHandlers(typeof(WalletHandlers)).Configure(options => options.Partitions = 1);
         (configure ?? (book => book.AddReaction<Scripted>()))(builder);
         Book = await builder.OpenAsync(new ServiceCollection().AddSingleton(script).BuildServiceProvider(), script.Scheduler.Time);
     }

@@ -34,7 +34,7 @@ internal sealed class ScriptedHost(Script script)
     {
         await StopAsync();
         var scheduler = script.Scheduler;
-        var writer = new ReactionWriter(
+        var writer = new RegisteredReaction(
             ProjectionId.OfReaction(typeof(Scripted)), new Scripted(script), ReactionStart.Beginning, Progress, scheduler.Time, scheduler);
         writer.Bind(null!);
         _host = new ProjectionHost([writer], Decoder, null, scheduler.Time, scheduler.NewRandom(), null, scheduler);

@@ -187,7 +187,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// <summary>Adds side effects that no class of the application names; <paramref name="kind"/> stands for them where classes are
     /// listed.</summary>
     internal DaybookBuilder AddSideEffects(
-        string name, Type kind, ReactionStart start, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffectWriter> open)
+        string name, Type kind, ReactionStart start, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffect> open)
     {
         Projections.AddSideEffects(ProjectionId.OfReaction(name), kind, start, open);
         return this;

@@ -32,7 +32,7 @@ internal abstract partial class Outlet(MethodInfo selector)
     {
         builder.HasOutlets = true;
         return builder.AddSideEffects(name, kind, start, (id, checkpoints, parts) =>
-            new Writer(create(id, builder.Options.Partitions, parts.Scheduler, parts.Time), id, start, checkpoints, parts.Scheduler));
+            new Publishing(create(id, builder.Options.Partitions, parts.Scheduler, parts.Time), id, start, checkpoints, parts.Scheduler));
     }
 
     /// <summary>For an event of a batch, how many events readers get of its whole command; null if its record does not tell.</summary>
@@ -76,45 +76,59 @@ internal abstract partial class Outlet(MethodInfo selector)
         "have expired or were lost, and will not be published again")]
     private static partial void LogEmpty(ILogger logger, string outlet, PartitionId partition, long published);
 
-    private sealed class Writer(Outlet outlet, ProjectionId id, ReactionStart start, ICheckpoints checkpoints, Scheduler scheduler)
-        : SideEffectWriter(id, start, checkpoints, scheduler)
+    private sealed class Publishing(Outlet outlet, ProjectionId id, ReactionStart start, ICheckpoints checkpoints, Scheduler scheduler)
+        : SideEffect(id, start, checkpoints, scheduler)
     {
-        public override int BatchRecords => 1024;
+        public override EventAudience Audience => outlet._published with { GetsEngineEvents = true, GetsForeignEvents = true };
 
-        internal override EventAudience Audience => outlet._published with { GetsEngineEvents = true, GetsForeignEvents = true };
+        public override void Identify(Guid book) => outlet.BookId = book;
 
-        public override CancellationToken LossIn(PartitionId partition) => outlet.LossIn(partition);
+        public override PartitionEffect On(EffectRun run) => new PublishedPartition(outlet, Name, run);
+    }
 
-        public override ValueTask EndAsync(PartitionId partition, Epoch epoch) => outlet.ReleaseAsync(partition, epoch);
+    private sealed class PublishedPartition(Outlet outlet, string name, EffectRun run) : PartitionEffect
+    {
+        public override CancellationToken Loss => outlet.LossIn(run.Feed.Partition);
 
-        internal override void Identify(Guid book) => outlet.BookId = book;
-
-        /// <summary>The checkpoint is left as it is, so a loss is found again until it is made up for.</summary>
-        protected override async ValueTask<JournalOffset> ResumeAsync(
-            IEventFeed feed, Progress progress, CancellationToken cancellationToken)
+        /// <summary>What is stored stays as it is, so a loss is found again until it is made up for.</summary>
+        public override async ValueTask<JournalOffset> ResumeAsync(CancellationToken cancellationToken)
         {
-            var found = await outlet.ClaimAsync(feed, cancellationToken).ConfigureAwait(false);
-            if (progress.Recorder?.Current is not var (from, published) || progress.Next > BoundOn(feed))
-                return progress.Next;
+            var next = ResumeAt(await outlet.ClaimAsync(run.Feed, cancellationToken).ConfigureAwait(false), run.Progress.Furthest);
+            run.Progress.Rewind(next);
+            run.Progress.Finish(next);
+            return next;
+        }
+
+        public override async ValueTask TakeAsync(ProjectionBatch batch, CancellationToken cancellationToken)
+        {
+            var last = await outlet.PublishAsync(batch, cancellationToken).ConfigureAwait(false);
+            var hasEffect = last?.Offset >= batch.First;
+            if (hasEffect)
+                run.Progress.NoteEffect(batch.First);
+            run.Progress.Stored.InBook?.Advance(batch.Next, hasEffect,
+                last is var (offset, message) && offset < batch.Next ? new PublishedMessage(offset.Value, message) : null);
+            run.Progress.Finish(batch.Next);
+            await run.WaitForAsync(() => !run.Progress.HasUnstoredEffects, cancellationToken).ConfigureAwait(false);
+        }
+
+        public override ValueTask DisposeAsync() => outlet.ReleaseAsync(run.Feed.Partition, run.Feed.Epoch);
+
+        private JournalOffset ResumeAt((JournalOffset Offset, Guid Id)? found, JournalOffset next)
+        {
+            if (run.Progress.Stored.InBook?.Current is not var (from, published))
+                return next;
             if (found is not { } last)
             {
                 if (published is { } gone)
-                    LogEmpty(Logger, Name, feed.Partition, gone.Offset);
-                return progress.Next;
+                    LogEmpty(run.Effect.Logger, name, run.Feed.Partition, gone.Offset);
+                return next;
             }
             var isLost = published is { } known && last.Offset.Value <= known.Offset && last.Id != known.Id;
             if (isLost)
-                LogLost(Logger, Name, feed.Partition, published!.Value.Offset, last.Offset);
+                LogLost(run.Effect.Logger, name, run.Feed.Partition, published!.Value.Offset, last.Offset);
             // Where the sink is ahead of the book, only the broker can tell what it has.
             from = isLost || last.Offset > from ? last.Offset : from;
-            return from < progress.Next ? from : progress.Next;
-        }
-
-        protected override async ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken)
-        {
-            var last = await outlet.PublishAsync(batch, cancellationToken).ConfigureAwait(false);
-            progress.Recorder?.Advance(
-                batch.Next, last is var (offset, message) && offset < batch.Next ? new PublishedMessage(offset.Value, message) : null);
+            return from < next ? from : next;
         }
     }
 }

@@ -12,13 +12,13 @@ namespace Daybook;
 internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, object? ReadModel)
 {
     /// <summary>Which events it gets.</summary>
-    public EventAudience Audience { get; init; } = (Writer as SideEffectWriter)?.Audience ?? EventAudience.Default;
+    public EventAudience Audience { get; init; } = (Writer as SideEffect)?.Audience ?? EventAudience.Default;
 
     /// <summary>Returns the <see cref="ReadModel"/> behind a gate; null when it has no documents.</summary>
     public Func<ReadModelGate, object>? Gated { get; init; }
 
     /// <summary>Whether it fills a read model of the application.</summary>
-    public bool IsReadModel => Writer is not ISideEffectWriter && !Audience.GetsNamedOnly;
+    public bool IsReadModel => Writer is not SideEffect && !Audience.GetsNamedOnly;
 }
 
 /// <summary>The projections of a book on their open sink, and what runs them.</summary>
@@ -35,7 +35,7 @@ internal sealed record OpenProjections(
     /// <summary>The gates of the application's read models, by the name of the projection.</summary>
     public required IReadOnlyDictionary<string, ReadModelGate> Gates { get; init; }
 
-    public IEnumerable<SideEffectWriter> Reactions => Projections.Select(p => p.Writer).OfType<SideEffectWriter>();
+    public IEnumerable<SideEffect> Reactions => Projections.Select(p => p.Writer).OfType<SideEffect>();
 
     /// <summary>Names the book whose events are written, before anything is.</summary>
     /// <param name="progress">The progress of its reactions.</param>
@@ -48,7 +48,7 @@ internal sealed record OpenProjections(
         Host.Claims!.IsBookLocal = progress.Storage.Ledgers.ListsLocally;
         foreach (var reaction in Reactions)
         {
-            reaction.InBook = recorded.ContainsKey(reaction.Projection.Name) ? progress : null;
+            reaction.InBook = recorded.ContainsKey(reaction.Id.Name) ? progress : null;
             reaction.Switch = progress.Switch;
             reaction.Identify(book);
         }
@@ -97,7 +97,7 @@ internal sealed record OpenProjections(
         {
             var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
             var projections = await ConsumerChecks.MakeAsync(plan, sink, readiness, time, cancellationToken).ConfigureAwait(false);
-            foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffectWriter>())
+            foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffect>())
                 reaction.Logger = logging.CreateLogger<ProjectionHost>();
             var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)
                 .ToDictionary(p => p.Writer.Projection.Name, p => p.Audience);

@@ -83,7 +83,7 @@ internal sealed partial class ProjectionRegistrations
     {
         AddWriter<TimerTable>(static (sink, table) => sink.Writer(table)); // its documents are no read model of the application
         AddReaction<FailedTimers>();
-        _all.Add(new Registration(typeof(TimerWriter), null, _ => TimerWriter.Id, static (sink, parts) =>
+        _all.Add(new Registration(typeof(TimerWriter), null, _ => TimerWriter.Identity, static (sink, parts) =>
             new OpenProjection(new TimerWriter(sink.ReadModel(new TimerTable()), parts.Time, parts.Scheduler), null, null)));
     }
 
@@ -99,7 +99,7 @@ internal sealed partial class ProjectionRegistrations
     /// <summary>Adds side effects that no class of the application names.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is taken.</exception>
     internal void AddSideEffects(
-        ProjectionId id, Type kind, ReactionStart start, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffectWriter> open)
+        ProjectionId id, Type kind, ReactionStart start, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffect> open)
     {
         if (_all.Any(r => r.Class == kind && string.Equals(r.IdOf(kind).Name, id.Name, StringComparison.OrdinalIgnoreCase)))
             throw new DaybookException(ErrorCode.InvalidArgument, $"{id.Label} was added twice; names must differ by more than case.");
@@ -145,7 +145,7 @@ internal sealed partial class ProjectionRegistrations
         ? $"The class {first.FullName} was added twice."
         : $"The classes {first.FullName} and {second.FullName} {why}.");
 
-    private static ReactionWriter ReactionOn<[DynamicallyAccessedMembers(InjectedClass.Needed)] TReaction>(IProjectionSink sink,
+    private static RegisteredReaction ReactionOn<[DynamicallyAccessedMembers(InjectedClass.Needed)] TReaction>(IProjectionSink sink,
         ProjectionParts parts, bool isScoped)
         where TReaction : class, IReaction
     {
@@ -154,7 +154,7 @@ internal sealed partial class ProjectionRegistrations
         IReaction reaction = isScoped ? new ScopedReaction(new InjectedClass(typeof(TReaction)), parts.Services)
             : Make<TReaction>(parts.Services);
         reaction = parts.WrapReaction?.Invoke(reaction) ?? reaction;
-        return new ReactionWriter(id, reaction, start, ProgressOf(id, sink), parts.Time, parts.Scheduler);
+        return new RegisteredReaction(id, reaction, start, ProgressOf(id, sink), parts.Time, parts.Scheduler);
     }
 
     private static ICheckpoints ProgressOf(ProjectionId id, IProjectionSink sink) => sink is ICheckpointSink keeper

@@ -5,38 +5,55 @@ using Daybook.Scheduling;
 namespace Daybook.Reactions;
 
 /// <summary>
-/// Serializes this process's changes to dead letters, and counts the letters for the status of reactions. While there are any, it counts
-/// again every minute, since a former owner may have made changes, and deletes what the partitions owned here do not need any more.
+/// Serializes this process's changes to dead letters, and keeps a listing of them. Only the owner of a partition changes its letters, so
+/// the listing is renewed after a takeover. To see those of other processes, it is also renewed every minute while there are any, and
+/// after a number of changes that grows with its length. So the cost of a change does not depend on the number of letters.
 /// </summary>
 internal sealed class LetterIndex(LetterContext context)
 {
+    /// <summary>Each change pays for listing about this many letters.</summary>
+    private const int ListedPerChange = 16;
+
     private static readonly TimeSpan s_sweepInterval = TimeSpan.FromMinutes(1);
 
     private readonly AsyncLock _changing = new(context.Scheduler);
-    private volatile Dictionary<(string Projection, PartitionId Partition), int> _counts = [];
+    private readonly Dictionary<PartitionId, Epoch?> _listedUnder = [];
+    private volatile ListedLetters? _letters;
+    private long _listedAt;
+    private int _changesLeft;
     private bool _isSweepScheduled;
 
     /// <summary>A status with the number of its reaction's letters in its partition.</summary>
     public ProjectionStatus Annotate(ProjectionStatus status) =>
-        _counts.TryGetValue((status.Projection.Name, status.Partition), out var count) ? status with { DeadLetters = count } : status;
+        _letters?.PendingIn(status.Projection, status.Partition) is int count and > 0 ? status with { DeadLetters = count } : status;
 
-    /// <summary>Lists and counts the letters.</summary>
-    public async ValueTask<List<LetterEntry>> LoadAsync(CancellationToken cancellationToken)
+    /// <summary>Lists the letters, unless that was done since the partition was taken over.</summary>
+    public async ValueTask LoadAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        var store = await context.OpenStoreAsync(cancellationToken).ConfigureAwait(false);
-        return await CountAsync(store, cancellationToken).ConfigureAwait(false);
+        await OfOwnerAsync(partition, isStale: false, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Makes a change, given the letters as they are, and counts them afterwards.</summary>
-    public async ValueTask ChangeAsync(Func<LetterStore, List<LetterEntry>, ValueTask> change, CancellationToken cancellationToken)
+    /// <summary>Reads or changes the letters of a partition.</summary>
+    public async ValueTask UseAsync(PartitionId partition, Func<ListedLetters, ValueTask> use, CancellationToken cancellationToken)
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        var store = await context.OpenStoreAsync(cancellationToken).ConfigureAwait(false);
-        ScheduleSweep(); // the change may fail halfway
-        await change(store, await store.ListAsync(cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
-        await CountAsync(store, cancellationToken).ConfigureAwait(false);
+        ScheduleSweep(); // a change may fail halfway
+        var letters = await OfOwnerAsync(partition, isStale: --_changesLeft < 0, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await use(letters).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is not PoisonEventException)
+        {
+            _changesLeft = 0;
+            throw;
+        }
     }
+
+    /// <summary>Within <see cref="UseAsync"/>: a listing that is at most a second old.</summary>
+    public ValueTask<ListedLetters> RecentAsync(CancellationToken cancellationToken) =>
+        context.Time.GetElapsedTime(_listedAt) < TimeSpan.FromSeconds(1) ? new(_letters!) : ListAsync(cancellationToken);
 
     public void ScheduleSweep()
     {
@@ -44,36 +61,41 @@ internal sealed class LetterIndex(LetterContext context)
             _ = SweepAsync(context.Router.Closing.Token);
     }
 
-    private async ValueTask<List<LetterEntry>> CountAsync(LetterStore store, CancellationToken cancellationToken)
+    private async ValueTask<ListedLetters> OfOwnerAsync(PartitionId partition, bool isStale, CancellationToken cancellationToken)
     {
-        var entries = await store.ListAsync(cancellationToken).ConfigureAwait(false);
-        _counts = entries.Where(entry => entry.IsPending)
-            .CountBy(entry => (ProjectionId.ReactionPrefix + entry.Key.Reaction, entry.Key.PartitionIn(context.Router.Map)))
-            .ToDictionary();
-        if (entries.Count > 0)
-            ScheduleSweep();
-        return entries;
+        var epoch = context.Router.FeedOf(partition)?.Epoch;
+        if (isStale || !_listedUnder.TryGetValue(partition, out var known) || known != epoch)
+            await ListAsync(cancellationToken).ConfigureAwait(false);
+        _listedUnder[partition] = epoch;
+        return _letters!;
     }
 
+    private async ValueTask<ListedLetters> ListAsync(CancellationToken cancellationToken)
+    {
+        var store = await context.OpenStoreAsync(cancellationToken).ConfigureAwait(false);
+        var entries = await store.ListAsync(cancellationToken).ConfigureAwait(false);
+        (_listedAt, _changesLeft) = (context.Time.GetTimestamp(), entries.Count / ListedPerChange);
+        if (entries.Count > 0)
+            ScheduleSweep();
+        return _letters = new ListedLetters(store, context.Router.Map, entries);
+    }
+
+    /// <summary>Lists the letters, and deletes what the partitions owned here do not need any more.</summary>
     private async Task SweepAsync(CancellationToken closing)
     {
         try
         {
             await context.Scheduler.DelayAsync(s_sweepInterval, context.Time, closing).ConfigureAwait(false);
             Volatile.Write(ref _isSweepScheduled, false);
-            if ((await LoadAsync(closing).ConfigureAwait(false)).Exists(IsObsolete))
-                await ChangeAsync((store, entries) => DeleteObsoleteAsync(store, entries, closing), closing).ConfigureAwait(false);
+            using var turn = await _changing.EnterAsync(closing).ConfigureAwait(false);
+            var letters = await ListAsync(closing).ConfigureAwait(false);
+            foreach (var entry in letters.All.Where(IsObsolete).ToList())
+                await letters.DeleteAsync(entry, closing).ConfigureAwait(false);
         }
         catch (Exception e) when (e is DaybookException or OperationCanceledException or ObjectDisposedException)
         {
             ScheduleSweep(); // unless the book is closing, its coordinator is unavailable, which the partitions report
         }
-    }
-
-    private async ValueTask DeleteObsoleteAsync(LetterStore store, List<LetterEntry> entries, CancellationToken cancellationToken)
-    {
-        foreach (var entry in entries.Where(IsObsolete))
-            await store.DeleteAsync(entry, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Parts without a letter are left alone in other partitions, whose owners may be writing that letter.</summary>

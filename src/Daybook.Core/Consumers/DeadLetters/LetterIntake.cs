@@ -15,19 +15,20 @@ internal sealed class LetterIntake(LetterContext context, LetterIndex index)
     {
         var (key, parts) = (LetterKey.Of(reaction, recorded.Stream, recorded.Version), LetterContent.Split(recorded));
         var letter = LetterRecord.Of(reaction, recorded, parts, context.FailureOf(recorded, attempts, error));
-        return index.ChangeAsync(StoreAsync, cancellationToken);
+        return index.UseAsync(key.PartitionIn(context.Router.Map), StoreAsync, cancellationToken);
 
-        async ValueTask StoreAsync(LetterStore store, List<LetterEntry> entries)
+        async ValueTask StoreAsync(ListedLetters letters)
         {
-            var known = await FindAsync(store, entries.Find(entry => entry.Key == key), letter, cancellationToken).ConfigureAwait(false);
+            if (letters.UsedBy(reaction) + parts.Length > Limit) // another process may have made room
+                letters = await index.RecentAsync(cancellationToken).ConfigureAwait(false);
+            var known = await FindAsync(letters, key, letter, cancellationToken).ConfigureAwait(false);
             if (known is { ReplayedAt: not null })
                 return; // the event has had its effect, and came again only because progress was lost
-            var others = entries.FindAll(entry => entry.Key.Reaction == reaction && entry.Key != key);
-            var used = others.Where(entry => entry.IsPending).Sum(entry => entry.Size) + parts.Length;
+            var used = letters.UsedBy(reaction) - (known?.Size ?? 0) + parts.Length;
             if (used > Limit && known is null)
                 throw new PoisonEventException(ProjectionId.ReactionPrefix + reaction, recorded, NoRoom(error));
-            await EvictAsync(store, others, Limit - used, cancellationToken).ConfigureAwait(false);
-            await store.CreateAsync(key, letter, parts, cancellationToken).ConfigureAwait(false);
+            await letters.EvictAsync(reaction, Limit - used, cancellationToken).ConfigureAwait(false);
+            await letters.CreateAsync(key, letter, parts, cancellationToken).ConfigureAwait(false);
             context.Logger.DeadLettered(reaction, recorded.Stream, recorded.Version, attempts, letter.Error);
             if (used >= WarningShare * Limit)
                 context.Logger.LettersNearLimit(reaction, used, Limit);
@@ -37,23 +38,13 @@ internal sealed class LetterIntake(LetterContext context, LetterIndex index)
     /// <summary>Finds an earlier letter of the same event. Deletes whatever else has its key: the remains of an interrupted write, or the
     /// letter of an event that a restore has cut off.</summary>
     private static async ValueTask<LetterEntry?> FindAsync(
-        LetterStore store, LetterEntry? entry, LetterRecord letter, CancellationToken cancellationToken)
+        ListedLetters letters, LetterKey key, LetterRecord letter, CancellationToken cancellationToken)
     {
-        if (entry is null || (await store.ReadAsync(entry.Key, cancellationToken).ConfigureAwait(false))?.Id == letter.Id)
+        var entry = letters.Find(key);
+        if (entry is null || (await letters.Store.ReadAsync(key, cancellationToken).ConfigureAwait(false))?.Id == letter.Id)
             return entry;
-        await store.DeleteAsync(entry, cancellationToken).ConfigureAwait(false);
+        await letters.DeleteAsync(entry, cancellationToken).ConfigureAwait(false);
         return null;
-    }
-
-    /// <summary>Deletes the replayed letters that do not fit into the room that is left, oldest first.</summary>
-    private static async ValueTask EvictAsync(LetterStore store, List<LetterEntry> entries, int room, CancellationToken cancellationToken)
-    {
-        foreach (var entry in entries.Where(entry => entry.ReplayedAt is not null).OrderByDescending(entry => entry.ReplayedAt))
-        {
-            room -= entry.Size;
-            if (room < 0)
-                await store.DeleteAsync(entry, cancellationToken).ConfigureAwait(false);
-        }
     }
 
     private DaybookException NoRoom(Exception error) => new(ErrorCode.TooLarge,

@@ -12,7 +12,6 @@ internal sealed class LocalDeadLetters : IDeadLetters
     private readonly LetterIndex _index;
     private readonly LetterIntake _intake;
     private readonly ConcurrentDictionary<LetterKey, bool> _busy = new();
-    private readonly ConcurrentDictionary<PartitionId, Epoch> _loaded = new();
 
     /// <param name="context">The book.</param>
     /// <param name="targetOf">Finds a reaction by its name, or throws.</param>
@@ -24,13 +23,8 @@ internal sealed class LocalDeadLetters : IDeadLetters
 
     /// <summary>Counts the letters for <see cref="Annotate"/>. A reaction that uses them calls this as it starts on a partition;
     /// only the first call for an owner reads anything.</summary>
-    public async ValueTask LoadAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken)
-    {
-        if (_loaded.TryGetValue(partition, out var loaded) && loaded == epoch)
-            return;
-        await _index.LoadAsync(cancellationToken).ConfigureAwait(false);
-        _loaded[partition] = epoch;
-    }
+    public ValueTask LoadAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        _index.LoadAsync(partition, cancellationToken);
 
     /// <summary>Counts the letters within a minute. A reaction that parks may have some from a release in which it did not.</summary>
     public void CountSoon() => _index.ScheduleSweep();
@@ -71,7 +65,7 @@ internal sealed class LocalDeadLetters : IDeadLetters
         {
             if (entry is not { IsPending: true })
                 return false;
-            await _index.ChangeAsync((store, _) => store.DeleteAsync(entry, token), token).ConfigureAwait(false);
+            await UseAsync(entry.Key, letters => letters.DeleteAsync(entry, token), token).ConfigureAwait(false);
             _context.Logger.LetterDropped(reaction, stream, version);
             return true;
         }, cancellationToken);
@@ -88,8 +82,7 @@ internal sealed class LocalDeadLetters : IDeadLetters
                     $"The dead letter for version {version} of stream '{stream}' is being replayed or dropped; try again.");
             try
             {
-                var entries = await _index.LoadAsync(token).ConfigureAwait(false);
-                return await act(entries.Find(entry => entry.Key == key), token).ConfigureAwait(false);
+                return await act(await FindAsync(key, token).ConfigureAwait(false), token).ConfigureAwait(false);
             }
             finally
             {
@@ -97,6 +90,19 @@ internal sealed class LocalDeadLetters : IDeadLetters
             }
         },
         LetterKey.Of(reaction, stream, version), cancellationToken);
+
+    /// <summary>A former owner may have stored the letter after the last listing.</summary>
+    private async ValueTask<LetterEntry?> FindAsync(LetterKey key, CancellationToken cancellationToken)
+    {
+        LetterEntry? found = null;
+        await UseAsync(key,
+            async letters => found = letters.Find(key) ?? (await _index.RecentAsync(cancellationToken).ConfigureAwait(false)).Find(key),
+            cancellationToken).ConfigureAwait(false);
+        return found;
+    }
+
+    private ValueTask UseAsync(LetterKey key, Func<ListedLetters, ValueTask> use, CancellationToken cancellationToken) =>
+        _index.UseAsync(key.PartitionIn(_context.Router.Map), use, cancellationToken);
 
     /// <summary>Once the attempt has ended, its result is recorded even if the caller has stopped waiting.</summary>
     private async ValueTask<ReplayResult> DeliverAsync(LetterKey key, CancellationToken cancellationToken)
@@ -113,9 +119,9 @@ internal sealed class LocalDeadLetters : IDeadLetters
             await store.RecordFailureAsync(key, failure, CancellationToken.None).ConfigureAwait(false);
             return new ReplayResult(failure.Error);
         }
-        await store.MarkReplayedAsync(key, _context.Time.GetUtcNow(), CancellationToken.None).ConfigureAwait(false);
+        await UseAsync(key, letters => letters.MarkReplayedAsync(key, _context.Time.GetUtcNow()), CancellationToken.None)
+            .ConfigureAwait(false);
         _context.Logger.LetterReplayed(key.Reaction, recorded.Stream, recorded.Version);
-        await _index.LoadAsync(CancellationToken.None).ConfigureAwait(false);
         return new ReplayResult(Error: null);
     }
 }

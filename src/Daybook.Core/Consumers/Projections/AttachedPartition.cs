@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Reactions;
 
 namespace Daybook.Projections;
 
@@ -40,6 +41,8 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
 
     private IProjectionRunner RunnerOf(ProjectionBuild build, Random random)
     {
+        if (build.Writer is SideEffect effect)
+            return new SideEffectRunner(effect, feed, _tail.Join(), context, random);
         var isWhole = build.Feed is null;
         var guard = isWhole ? GuardOf(build.Writer, build.IsAtomic ? Source!.Partitions : [Partition]) : null;
         var completeness = isWhole ? CompletenessOf(build.Writer) : null;
@@ -50,7 +53,7 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     }
 
     private CheckpointGuard? GuardOf(IProjectionWriter writer, IEnumerable<PartitionId> partitions) =>
-        context.Watch is { } watch && writer is not ISideEffectWriter
+        context.Watch is { } watch
             ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))
             {
                 Keys = [.. partitions.Select(partition => new CheckpointKey(writer.Projection, writer.Build, partition))],
@@ -58,7 +61,7 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
             : null;
 
     private Completeness? CompletenessOf(IProjectionWriter writer) =>
-        Incomplete is { } record && feed is PartitionFeed owned && writer is not ISideEffectWriter
+        Incomplete is { } record && feed is PartitionFeed owned
         && context.Audiences.GetValueOrDefault(writer.Projection.Name) is not { GetsNamedOnly: true }
             ? new(record, writer, owned, context.Logger)
             : null;

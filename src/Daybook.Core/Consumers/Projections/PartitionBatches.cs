@@ -1,6 +1,5 @@
 using Daybook.Core.Common;
 using Daybook.Core.Partition;
-using Daybook.Reactions;
 
 namespace Daybook.Projections;
 
@@ -10,7 +9,6 @@ internal sealed class PartitionBatches : BatchSource
     private readonly IProjectionWriter _writer;
     private readonly IEventFeed _feed;
     private readonly CheckpointBounds? _bounds;
-    private readonly ReactionWindow? _window;
     private readonly RunnerReader _reader;
     private DecodedBatch _last = DecodedBatch.Nothing;
     private JournalOffset _applied;
@@ -23,12 +21,9 @@ internal sealed class PartitionBatches : BatchSource
         : base(setup)
     {
         var (context, machine, guard, completeness) = (setup.Context, setup.Machine, setup.Guard, setup.Completeness);
-        if (setup.Writer is ISideEffectWriter effects)
-            context = context with { Options = context.Options.InBatchesOf(effects.BatchRecords) };
         (_writer, _bounds, _feed) = (setup.Writer, CheckpointBounds.On(feed), setup.Build.Feed?.Invoke(feed) ?? feed);
-        _window = (_writer as ReactionWriter)?.WindowOn(_feed, context, setup.Random, ReleaseWaiters);
         _reader = new RunnerReader(_writer, _feed, tail, context, machine, () => setup.Pace) { Guard = guard, Completeness = completeness };
-        Status = new RunnerStatus(_writer, _feed, context, machine, _window) { Guard = guard, Completeness = completeness };
+        Status = new RunnerStatus(_writer, _feed, context, machine) { Guard = guard, Completeness = completeness };
     }
 
     public override RunnerStatus Status { get; }
@@ -53,7 +48,7 @@ internal sealed class PartitionBatches : BatchSource
     public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
     {
         _reader.Reset();
-        _applied = await ClaimAsync(stop).ConfigureAwait(false);
+        _applied = await _writer.StartAsync(_feed.Partition, _feed.Epoch, stop).ConfigureAwait(false);
         var lostFrom = _bounds is null ? null : await _bounds.CheckAsync(_writer, _applied, stop).ConfigureAwait(false);
         if (lostFrom is null && _feed is PartitionFeed { Recover: { } recover })
             _applied = await recover(_writer, _applied, stop).ConfigureAwait(false);
@@ -88,27 +83,11 @@ internal sealed class PartitionBatches : BatchSource
         var batch = new ProjectionBatch(_feed.Partition, _feed.Epoch, _applied, limit, BatchDecoder.Before(_last.Events, limit));
         if (_last.Skipped.Count > 0)
             batch = batch with { Skipped = _last.Skipped.FindAll(e => e.Position.Offset < limit) };
-        using var activity = _writer is ISideEffectWriter ? null : BookTelemetry.Project(_writer.Projection, batch);
-        if (_window is not null)
-            await _window.AddAsync(batch, stop).ConfigureAwait(false);
-        else
-            await (member?.ApplyAsync(batch, stop) ?? _writer.ApplyAsync(batch, stop)).ConfigureAwait(false);
+        using var activity = BookTelemetry.Project(_writer.Projection, batch);
+        await (member?.ApplyAsync(batch, stop) ?? _writer.ApplyAsync(batch, stop)).ConfigureAwait(false);
         Next = _applied = limit;
         return new RunnerInput.Applied();
     }
 
-    public override async ValueTask EndAsync()
-    {
-        if (_window is not null)
-            await _window.DisposeAsync().ConfigureAwait(false);
-        await _reader.EndAsync().ConfigureAwait(false);
-        if (_writer is ISideEffectWriter effects)
-            await effects.EndAsync(_feed.Partition, _feed.Epoch).ConfigureAwait(false);
-    }
-
-    private ValueTask<JournalOffset> ClaimAsync(CancellationToken stop) => _writer is ISideEffectWriter effects
-        ? _window?.StartAsync(stop) ?? effects.StartAsync(_feed, stop)
-        : _writer.StartAsync(_feed.Partition, _feed.Epoch, stop);
-
-    private void ReleaseWaiters() => Status.ReleaseWaiters();
+    public override ValueTask EndAsync() => new(_reader.EndAsync());
 }

@@ -74,9 +74,7 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
         }
         catch (Exception error)
         {
-            return _status.Retried is { IsSkipped: true } skipped && !skipped.IsPassedBy(error) && !stop.IsCancellationRequested
-                ? new RunnerInput.Resumed(Skip: true)
-                : new RunnerInput.Failed(source.CauseOf(error), _setup.Random.NextDouble());
+            return new RunnerInput.Failed(source.CauseOf(error), _setup.Random.NextDouble());
         }
     }
 
@@ -98,10 +96,6 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
                 foreach (var partition in source.Partitions)
                     await _setup.Writer.CaughtUpAsync(partition, source.Epoch, stop).ConfigureAwait(false);
                 return new RunnerInput.CaughtUpTold();
-            case RunnerAct.Pause when _status.Retried is { } retried:
-                return await retried.WaitAsync(step.Pause, stop).ConfigureAwait(false)
-                    ? new RunnerInput.Resumed(Skip: true)
-                    : new RunnerInput.Paused();
             case RunnerAct.Pause:
                 await _setup.Context.Scheduler.DelayAsync(step.Pause, _setup.Context.Time, stop).ConfigureAwait(false);
                 return new RunnerInput.Paused();

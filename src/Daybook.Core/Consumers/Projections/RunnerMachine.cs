@@ -1,4 +1,3 @@
-using Daybook.Reactions;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
@@ -32,8 +31,6 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
 
     internal RecordedEvent? ParkedAt => State == ProjectionState.Parked ? (Error as PoisonEventException)?.Recorded : null;
 
-    internal RecordedEvent? RetryingAt => State == ProjectionState.Retrying ? (Error as RetryEventException)?.Recorded : null;
-
     internal bool SkipsAny => _skip.Count > 0;
 
     internal bool Skips(RecordedEvent recorded) => _skip.Count > 0 && _skip.Contains(KeyOf(recorded));
@@ -60,7 +57,7 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     private RunnerStep OnStarted(RunnerInput.Started started)
     {
         (_skippedBefore, _read) = (started.Skipped, null);
-        if (started.Checkpoint.Sum > (RetryingAt?.Position.Offset ?? Checkpoint.Sum))
+        if (started.Checkpoint.Sum > Checkpoint.Sum)
             Recovered(); // part of the batch that failed was done, so this is another failure, not the same once more
         _reachedHead &= started.Checkpoint.Sum >= Checkpoint.Sum; // the sink may have lost commits
         Checkpoint = started.Checkpoint;
@@ -96,7 +93,7 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
 
     private RunnerStep OnResumed(RunnerInput.Resumed resumed)
     {
-        if (resumed.Skip && (ParkedAt ?? RetryingAt) is { } recorded)
+        if (resumed.Skip && ParkedAt is { } recorded)
             _skip.Add(KeyOf(recorded));
         _poison = null;
         Recovered();
@@ -132,10 +129,8 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     private RunnerStep PauseAfter(RunnerInput.Failed failed)
     {
         (State, Error) = (ProjectionState.Retrying, failed.Error);
-        (FailedAttempts, var backoff) = failed.Error is RetryEventException retry
-            ? (retry.Failures, ReactionSettings.DelaysOf(retry.Policy, options))
-            : (FailedAttempts + 1, new Backoff(options.FirstRetryDelay, options.MaxRetryDelay));
-        return new RunnerStep(RunnerAct.Pause, Pause: backoff.After(FailedAttempts, failed.Jitter));
+        var backoff = new Backoff(options.FirstRetryDelay, options.MaxRetryDelay);
+        return new RunnerStep(RunnerAct.Pause, Pause: backoff.After(++FailedAttempts, failed.Jitter));
     }
 
     private RunnerStep Park(Exception error)

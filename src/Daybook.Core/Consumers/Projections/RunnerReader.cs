@@ -41,8 +41,6 @@ internal sealed class RunnerReader(
                 .ConfigureAwait(false);
             return next;
         }
-        if (writer is ISideEffectWriter effects && effects.LossIn(feed.Partition) is { CanBeCanceled: true } loss && feed.Head <= from)
-            return await WaitAsync(from, loss, stop).ConfigureAwait(false);
         var pace = paceNow();
         var read = pace is not null && feed.Head > from
             ? await pace.RunAsync(() => FetchAsync(from, machine.Skips, stop), stop).ConfigureAwait(false)
@@ -59,20 +57,6 @@ internal sealed class RunnerReader(
     {
         await _ahead.EndAsync().ConfigureAwait(false);
         tail?.Dispose();
-    }
-
-    /// <summary>Waits for the next batch, unless effects are lost first.</summary>
-    private async ValueTask<DecodedBatch?> WaitAsync(JournalOffset from, CancellationToken loss, CancellationToken stop)
-    {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(loss, stop);
-        try
-        {
-            return await FetchAsync(from, machine.Skips, either.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (loss.IsCancellationRequested && !stop.IsCancellationRequested)
-        {
-            return null;
-        }
     }
 
     private async Task<DecodedBatch> FetchAsync(JournalOffset from, Func<RecordedEvent, bool> skips, CancellationToken stop)

@@ -1,5 +1,4 @@
 using Daybook.Core.Partition;
-using Daybook.Reactions;
 using Daybook.Scheduling;
 using static Daybook.Projections.RunnerErrors;
 
@@ -15,21 +14,18 @@ internal sealed class RunnerStatus
     private readonly IEventFeed _feed;
     private readonly ProjectionRunnerContext _context;
     private readonly RunnerMachine _machine;
-    private readonly ReactionWindow? _window;
     private readonly CheckpointWaiters _waiters;
     private readonly Lock _lock = new();
     private Promise<bool>? _parked;
-    private FailingEvent? _retried;
     private Task<bool> _resumed = Task.FromResult(false);
     private long _troubledSince;
     private ProjectionStatus _status;
     private volatile IProjectionCheckpoint? _passed;
     private volatile Action? _waitBegun;
 
-    internal RunnerStatus(
-        IProjectionWriter writer, IEventFeed feed, ProjectionRunnerContext context, RunnerMachine machine, ReactionWindow? window)
+    internal RunnerStatus(IProjectionWriter writer, IEventFeed feed, ProjectionRunnerContext context, RunnerMachine machine)
     {
-        (_writer, _feed, _context, _machine, _window) = (writer, feed, context, machine, window);
+        (_writer, _feed, _context, _machine) = (writer, feed, context, machine);
         _waiters = new CheckpointWaiters(context.Scheduler);
         _status = Snapshot();
         _troubledSince = context.Time.GetTimestamp();
@@ -65,32 +61,19 @@ internal sealed class RunnerStatus
     /// <summary>The status as the runner last published it.</summary>
     internal ProjectionStatus Published => _status;
 
-    /// <summary>The event that a reaction is retrying; null if there is none.</summary>
-    internal FailingEvent? Retried => _retried;
-
     /// <summary>The published status, with what has changed since.</summary>
     internal ProjectionStatus Current
     {
         get
         {
             var (passed, status) = (_passed, Volatile.Read(ref _status));
-            if (status.State == ProjectionState.Starting && OffAt is { } waiting)
-                return status with { Checkpoint = waiting, Head = _feed.Head, Error = SideEffectSwitch.Reason, IsOff = true };
             var overdue = IsTroubled(status.State)
                 && _context.Time.GetElapsedTime(Volatile.Read(ref _troubledSince)) > _context.Options.OverdueAfter;
-            if (status.State is ProjectionState.Running or ProjectionState.CatchingUp
-                && (_writer as ISideEffectWriter)?.TroubleIn(_feed.Partition) is { } trouble)
-            {
-                status = status with { State = ProjectionState.Retrying, Error = trouble.Reason, Code = ErrorCode.Unavailable };
-                overdue = trouble.Lasting > _context.Options.OverdueAfter;
-            }
             var checkpoint = passed?.Sum > status.Checkpoint ? passed!.Sum : status.Checkpoint;
             status = status with { Checkpoint = Guard?.Limit(checkpoint) ?? checkpoint, Head = _feed.Head, IsOverdue = overdue };
-            return _window?.Show(status) ?? Completeness?.Describe(status) ?? status;
+            return Completeness?.Describe(status) ?? status;
         }
     }
-
-    private JournalOffset? OffAt => (_writer as ISideEffectWriter)?.OffAt(_feed.Partition);
 
     /// <summary>A batch that ends the wait has just checked the sink. A checkpoint from before the call may have been lost since.</summary>
     internal Task WaitForAsync(JournalOffset offset, CancellationToken cancellationToken)
@@ -108,7 +91,7 @@ internal sealed class RunnerStatus
     /// <inheritdoc cref="CheckpointWaiters.WaitAsync"/>
     internal Task PassedAsync(JournalOffset offset, CancellationToken cancellationToken)
     {
-        var wait = OffAt is null ? _waiters.WaitAsync(offset, cancellationToken) : Task.FromException(SideEffectSwitch.Refusal());
+        var wait = _waiters.WaitAsync(offset, cancellationToken);
         if (_waiters.Any)
             WaitBegun?.Invoke();
         return wait;
@@ -121,16 +104,13 @@ internal sealed class RunnerStatus
             throw Halted(halted, _machine.Error);
     }
 
-    /// <summary>Sets a parked runner going, or skips the event that a reaction is retrying.</summary>
+    /// <summary>Sets a parked runner going.</summary>
     /// <param name="skip">The position of the event to leave out; null to try it again.</param>
     internal void Resume(JournalOffset? skip)
     {
         lock (_lock)
         {
-            if (_retried is { } retried && retried.Recorded.Position.Offset == skip)
-                retried.Resume(skip: true);
-            else if (_window?.TryResume(skip) != true)
-                Unpark(skip);
+            Unpark(skip);
             ReleaseWaiters();
         }
     }
@@ -168,8 +148,6 @@ internal sealed class RunnerStatus
                 Volatile.Write(ref _troubledSince, _context.Time.GetTimestamp());
             if (step.Act == RunnerAct.Park)
                 _resumed = (_parked = new Promise<bool>(_context.Scheduler)).Task;
-            if (_retried?.Is(status.RetryingAt) != true)
-                _retried = status.RetryingAt is { } recorded ? new FailingEvent(recorded, _context.Scheduler, _context.Time) : null;
             Volatile.Write(ref _status, status);
             if (step.Act != RunnerAct.Apply)
                 _passed = null;
@@ -186,14 +164,13 @@ internal sealed class RunnerStatus
     {
         lock (_lock)
         {
-            var checkpoint = Progress?.Invoke() ?? _window?.Checkpoint ?? _status.Checkpoint;
-            var isHalted = _status.State == ProjectionState.Stopped || (_parked is not null && !(_window?.Checkpoint < _status.Checkpoint));
-            var cause = _window?.HaltedBy;
+            var checkpoint = Progress?.Invoke() ?? _status.Checkpoint;
+            var isHalted = _status.State == ProjectionState.Stopped || _parked is not null;
             // A checkpoint beyond its bound counts records that the journal has lost.
             if (!isHalted || Progress is not null || checkpoint <= (CheckpointBounds.On(_feed)?.Of(_writer) ?? _feed.Head))
                 _waiters.Pass(checkpoint);
-            if (isHalted || cause is not null)
-                _waiters.Halt(Halted(_window?.Show(_status) ?? _status, cause ?? _machine.Error));
+            if (isHalted)
+                _waiters.Halt(Halted(_status, _machine.Error));
         }
     }
 
@@ -201,13 +178,10 @@ internal sealed class RunnerStatus
     {
         lock (_lock)
         {
-            (_parked, _retried) = (null, null);
+            _parked = null;
             if (_machine.State != ProjectionState.Stopped)
                 Volatile.Write(ref _status,
-                    _status with
-                    {
-                        State = ProjectionState.Stopped, Error = "the host was stopped", Code = ErrorCode.Closed, RetryingAt = null,
-                    });
+                    _status with { State = ProjectionState.Stopped, Error = "the host was stopped", Code = ErrorCode.Closed });
             ReleaseWaiters();
         }
     }
@@ -232,12 +206,9 @@ internal sealed class RunnerStatus
         State = _machine.State,
         Checkpoint = _machine.Checkpoint.Sum,
         Head = _feed.Head,
-        Error = _machine.Error is { } error
-            ? _context.Decoder.Redact(_machine.ParkedAt ?? _machine.RetryingAt, ExceptionText.Of(error))
-            : null,
+        Error = _machine.Error is { } error ? _context.Decoder.Redact(_machine.ParkedAt, ExceptionText.Of(error)) : null,
         Code = (_machine.Error as DaybookException)?.Code,
         ParkedAt = _machine.ParkedAt,
-        RetryingAt = _machine.RetryingAt,
         FailedAttempts = _machine.FailedAttempts,
         Skipped = _machine.Skipped,
     };

@@ -21,13 +21,16 @@ internal sealed class SinkClaims(BookReadiness readiness, Scheduler scheduler)
     public void NoteOriginal() => readiness.NoteOriginal();
 
     /// <summary>Notes the end of an attempt to start the current build of a projection on a partition.</summary>
-    public void Tried(IProjectionWriter writer, Exception? failure)
+    public void Tried(IProjectionWriter writer, Exception? failure) => Tried(writer.Projection, hasCheckpoint: true, failure);
+
+    /// <summary>The same for any consumer.</summary>
+    public void Tried(ProjectionId consumer, bool hasCheckpoint, Exception? failure)
     {
-        if (failure is null && writer is not ISideEffectWriter { HasCheckpoint: false })
+        if (failure is null && hasCheckpoint)
             readiness.NoteCheckpoint();
         else if (IsBookLocal && ProjectionErrors.IsForeign(failure))
             readiness.NoteConflict((DaybookException)failure!);
-        if (_tried.TryAdd(writer.Projection, true))
+        if (_tried.TryAdd(consumer, true))
             _changed.Raise();
     }
 

@@ -2,89 +2,145 @@ using Daybook.Projections;
 
 namespace Daybook.Reactions;
 
-/// <summary>Applies the retry policy of a reaction: makes one attempt at an event, and decides what follows a failure.</summary>
-internal sealed class Deliverer(ProjectionId id, ReactionCaller caller, RetryPolicy policy, TimeProvider time)
+/// <summary>Applies the retry policy of a reaction to the events of one run. Safe for many threads.</summary>
+internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolicy policy, Slots slots) : IAsyncDisposable
 {
-    public RetryPolicy Policy => policy;
+    /// <summary>One crash may have had another cause.</summary>
+    private const int FewestCrashes = 2;
+
+    /// <summary>After so many, the reaction gives up even if its policy has no limit.</summary>
+    private const int MostCrashes = 5;
+
+    private readonly StoredAttempts? _attempts = run.Effect.InBook is { } book ? new StoredAttempts(run, book) : null;
 
     /// <inheritdoc cref="ReactionCaller.MayConcern"/>
     public bool MayConcern(ProjectedEvent projected) => caller.MayConcern(projected);
 
     /// <summary>Loads the dead letters, if the reaction can have any.</summary>
-    public async ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken)
+    public async ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
         if (policy.Then != GiveUp.DeadLetter)
             return;
-        var book = await caller.BookAsync(cancellationToken).ConfigureAwait(false);
-        await book.DeadLetters.LoadAsync(feed.Partition, feed.Epoch, cancellationToken).ConfigureAwait(false);
+        var reacting = await caller.BookAsync(cancellationToken).ConfigureAwait(false);
+        await reacting.DeadLetters.LoadAsync(run.Feed.Partition, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Returns when progress may pass the event: it was handled, or its dead letter is durable.</summary>
+    /// <summary>Returns when progress may pass the event: it was handled or skipped, or its dead letter is durable.</summary>
+    /// <param name="projected">The event.</param>
+    /// <param name="hasWaited">Whether it has waited for other events since it was decoded.</param>
+    /// <exception cref="Exception">The run is ending.</exception>
+    public async ValueTask DeliverAsync(ProjectedEvent projected, bool hasWaited)
+    {
+        var (recorded, delivery) = (projected.Recorded, new Delivery());
+        if (_attempts is not null)
+            await _attempts.BeginAsync(recorded, delivery).ConfigureAwait(false);
+        if (delivery.Crashes >= MostCrashes || (delivery.Crashes >= FewestCrashes && IsAtLimit(delivery)))
+            delivery.GaveUpWith = Crashed(delivery);
+        for (; ; hasWaited = true)
+        {
+            try
+            {
+                await TryAsync(hasWaited ? await DecodeAgainAsync(projected).ConfigureAwait(false) : projected, delivery)
+                    .ConfigureAwait(false);
+                run.Obstacles.Clear(delivery);
+                break;
+            }
+            catch (Exception error) when (!run.Ending.IsCancellationRequested)
+            {
+                if (error is PoisonEventException)
+                    delivery.Resume();
+                if (await run.Obstacles.WaitAsync(delivery, error, recorded.Position.Offset).ConfigureAwait(false))
+                    break;
+            }
+        }
+        _attempts?.End(recorded, delivery);
+    }
+
+    /// <inheritdoc cref="StoredAttempts.NoteProgress"/>
+    public void NoteProgress(JournalOffset watermark) => _attempts?.NoteProgress(watermark);
+
+    public ValueTask DisposeAsync() => _attempts?.DisposeAsync() ?? default;
+
     /// <exception cref="RetryEventException">Call again after the delay.</exception>
     /// <exception cref="PoisonEventException">Call again when an operator asks for it.</exception>
-    public async ValueTask DeliverAsync(ProjectedEvent projected, Delivery delivery, Slots slots, CancellationToken cancellationToken)
+    private async ValueTask TryAsync(ProjectedEvent projected, Delivery delivery)
     {
-        if (delivery.IsDeadLetter)
-            return;
-        try
+        if (delivery.GaveUpWith is null)
         {
-            delivery.GaveUpWith ??= await AttemptAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
-            if (delivery.GaveUpWith is { } error)
-                await GiveUpAsync(projected.Recorded, delivery, error, cancellationToken).ConfigureAwait(false);
-            delivery.Restart();
-            delivery.Commands = null;
+            delivery.GaveUpWith = await AttemptAsync(projected, delivery).ConfigureAwait(false);
+            delivery.Crashes = 0;
+            _attempts?.Forget(projected.Recorded); // a restart gives a parked event all its attempts again
         }
-        catch (PoisonEventException)
-        {
-            delivery.Restart();
-            delivery.IsResumed = true;
-            throw;
-        }
+        if (delivery.GaveUpWith is { } error)
+            await GiveUpAsync(projected.Recorded, delivery, error).ConfigureAwait(false);
     }
 
     /// <returns>The error that makes the reaction give up; null if the event was handled.</returns>
-    private async ValueTask<Exception?> AttemptAsync(ProjectedEvent projected, Delivery delivery, Slots slots, CancellationToken stop)
+    private async ValueTask<Exception?> AttemptAsync(ProjectedEvent projected, Delivery delivery)
     {
         try
         {
             delivery.Attempts++;
-            await caller.CallAsync(projected, delivery, slots, stop).ConfigureAwait(false);
+            await (_attempts?.IsWatched(delivery) == true ? _attempts.WatchAsync(projected.Recorded, delivery, CallAsync) : CallAsync())
+                .ConfigureAwait(false);
             return null;
         }
         catch (Exception error)
         {
-            stop.ThrowIfCancellationRequested(); // what fails because the host stops says nothing about the event
-            if (caller.IsTransient(error) && (error is DaybookException { Code: ErrorCode.Closed } || !IsAtLimit(delivery)))
-                throw Retry(projected.Recorded, delivery, error);
-            return error;
+            run.Ending.ThrowIfCancellationRequested(); // what fails because the run ends says nothing about the event
+            var isClosing = error is DaybookException { Code: ErrorCode.Closed };
+            if (!caller.IsTransient(error) || (!isClosing && IsAtLimit(delivery)))
+                return error;
+            if (!isClosing && policy is not { MaxAttempts: null, MaxDuration: null })
+                _attempts?.NoteFailure(projected.Recorded, delivery);
+            throw Retry(projected.Recorded, delivery, error);
         }
+
+        ValueTask CallAsync() => caller.CallAsync(projected, delivery, slots, run.Ending);
     }
 
-    private bool IsAtLimit(Delivery delivery) =>
-        delivery.Attempts >= policy.MaxAttempts || time.GetElapsedTime(delivery.Began) >= policy.MaxDuration;
-
-    private async ValueTask GiveUpAsync(RecordedEvent recorded, Delivery delivery, Exception error, CancellationToken stop)
+    private async ValueTask GiveUpAsync(RecordedEvent recorded, Delivery delivery, Exception error)
     {
         if (policy.Then == GiveUp.Park)
         {
-            throw new PoisonEventException(id.Name, recorded, !caller.IsTransient(error) ? error
+            throw new PoisonEventException(run.Effect.Id.Name, recorded, !caller.IsTransient(error) ? error
                 : new DaybookException(ErrorCode.Unavailable, $"It gave up after attempt {delivery.Attempts}: {ExceptionText.Of(error)}",
                     error));
         }
         try
         {
-            var book = await caller.BookAsync(stop).ConfigureAwait(false);
-            await book.DeadLetters.AddAsync(caller.Name, recorded, delivery.Attempts, error, stop).ConfigureAwait(false);
-            delivery.IsDeadLetter = true;
+            var reacting = await caller.BookAsync(run.Ending).ConfigureAwait(false);
+            await reacting.DeadLetters.AddAsync(caller.Name, recorded, delivery.Attempts, error, run.Ending).ConfigureAwait(false);
         }
         catch (Exception unstored) when (unstored is not PoisonEventException)
         {
-            stop.ThrowIfCancellationRequested();
+            run.Ending.ThrowIfCancellationRequested();
             throw Retry(recorded, delivery,
                 new DaybookException(ErrorCode.Unavailable, $"Its dead letter was not stored: {ExceptionText.Of(unstored)}", unstored));
         }
     }
 
+    /// <summary>A person in the event may have been forgotten while it waited.</summary>
+    private async ValueTask<ProjectedEvent> DecodeAgainAsync(ProjectedEvent projected)
+    {
+        await run.Context.Decoder.PrepareAsync([projected.Recorded], run.Ending).ConfigureAwait(false);
+        try
+        {
+            return projected with { Body = run.Context.Decoder.Decode(projected.Recorded) ?? projected.Body };
+        }
+        catch (Exception error)
+        {
+            throw new PoisonEventException(run.Effect.Id.Name, projected.Recorded, error);
+        }
+    }
+
+    private bool IsAtLimit(Delivery delivery) =>
+        delivery.Attempts >= policy.MaxAttempts || delivery.Lasting(run.Context.Time) >= policy.MaxDuration;
+
     private RetryEventException Retry(RecordedEvent recorded, Delivery delivery, Exception error) =>
-        new(id, recorded, ++delivery.Failures, policy, error);
+        new(run.Effect.Id, recorded, ++delivery.Failures, policy, error);
+
+    private static DaybookException Crashed(Delivery delivery) => new(ErrorCode.HandlerFailed,
+        $"The process ended during {delivery.Crashes} attempts at this event. Look for a stack overflow, a native crash, the memory " +
+        "limit or a hang in the reaction.");
 }

@@ -39,9 +39,8 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     {
         AmbientTenant.LeaveAll(); // a dead letter is replayed in the context of whoever asked for it
         var book = await BookAsync(cancellationToken).ConfigureAwait(false);
-        using var slot = await slots.TakeAsync(projected.Recorded.Stream, cancellationToken).ConfigureAwait(false);
-        if (delivery.Attempts == 1)
-            delivery.Began = time.GetTimestamp();
+        using var slot = await slots.TakeAsync(WaitingEvents.StreamsOf(projected.Recorded), cancellationToken).ConfigureAwait(false);
+        delivery.Began ??= time.GetTimestamp();
         if (!reaction.Concerns(TenantEvents.Open(projected).Local))
             return;
         cancellationToken.ThrowIfCancellationRequested();

@@ -7,40 +7,44 @@ namespace Daybook.Reactions;
 internal sealed class Slots
 {
     private readonly Lock _lock = new();
-    private readonly HashSet<StreamId> _streams = [];
+    private readonly HashSet<string> _streams = new(StringComparer.Ordinal);
     private readonly WaitList _waiting;
     private readonly Signal _streamLeft;
+    private readonly int _count;
     private int _taken;
 
     public Slots(int count, Scheduler scheduler) =>
-        (Count, _waiting, _streamLeft) = (count, new WaitList(scheduler, _lock), new Signal(scheduler));
-
-    public int Count { get; }
+        (_count, _waiting, _streamLeft) = (count, new WaitList(scheduler, _lock), new Signal(scheduler));
 
     /// <summary>Waits for a slot. Dispose of the result to free it.</summary>
-    public async ValueTask<Slot> TakeAsync(StreamId stream, CancellationToken cancellationToken)
+    public async ValueTask<Slot> TakeAsync(string[] streams, CancellationToken cancellationToken)
     {
-        // Only the replay of a dead letter can meet another call for its stream.
-        await _streamLeft.WaitForAsync(() => TryEnter(stream), cancellationToken).ConfigureAwait(false);
+        // Only the replay of a dead letter can meet another call for its streams.
+        await _streamLeft.WaitForAsync(() => TryEnter(streams), cancellationToken).ConfigureAwait(false);
         if (TakeOrQueue() is not { } waiter)
-            return new Slot(this, stream);
+            return new Slot(this, streams);
         try
         {
             using var cancelling = waiter.CancelBy(cancellationToken);
             await waiter.Task.ConfigureAwait(false);
-            return new Slot(this, stream);
+            return new Slot(this, streams);
         }
         catch (OperationCanceledException)
         {
-            Leave(stream);
+            Leave(streams);
             throw;
         }
     }
 
-    private bool TryEnter(StreamId stream)
+    private bool TryEnter(string[] streams)
     {
         lock (_lock)
-            return _streams.Add(stream);
+        {
+            if (_streams.Overlaps(streams))
+                return false;
+            _streams.UnionWith(streams);
+            return true;
+        }
     }
 
     /// <returns>Null if a slot was free.</returns>
@@ -48,32 +52,32 @@ internal sealed class Slots
     {
         lock (_lock)
         {
-            if (_taken == Count)
+            if (_taken == _count)
                 return _waiting.Add();
             _taken++;
             return null;
         }
     }
 
-    private void Free(StreamId stream)
+    private void Free(string[] streams)
     {
         lock (_lock)
         {
             if (!_waiting.Release())
                 _taken--;
         }
-        Leave(stream);
+        Leave(streams);
     }
 
-    private void Leave(StreamId stream)
+    private void Leave(string[] streams)
     {
         lock (_lock)
-            _streams.Remove(stream);
+            _streams.ExceptWith(streams);
         _streamLeft.Raise();
     }
 
-    internal readonly struct Slot(Slots slots, StreamId stream) : IDisposable
+    internal readonly struct Slot(Slots slots, string[] streams) : IDisposable
     {
-        public void Dispose() => slots.Free(stream);
+        public void Dispose() => slots.Free(streams);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
 
     public PartitionTimers(TimerContext context)
     {
-        (Epoch, _time, _scheduler, _changed) = (context.Feed.Epoch, context.Time, context.Scheduler, new Signal(context.Scheduler));
+        (_time, _scheduler, _changed) = (context.Time, context.Scheduler, new Signal(context.Scheduler));
         (_sends, _trouble) = (new TimerSends(_time, _scheduler), new TimerTrouble(context));
         _timer = _time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var sender = new TimerSender(_sends, context, Expect);
@@ -34,8 +34,6 @@ internal sealed class PartitionTimers : IAsyncDisposable
         _sending = SendAsync(_stop.Token);
         _ending = EndAsync(sender, new TimerEnds(_sends, context), _stop.Token);
     }
-
-    public Epoch Epoch { get; }
 
     /// <summary>Why timers are late; null when none is known to be.</summary>
     public string? Trouble => _readError ?? _recordError ?? _sends.Trouble;

@@ -9,7 +9,7 @@ namespace Daybook.Core.Features;
 /// <summary>Sends the commands of timers, on each partition while it is owned here.
 /// It reads events only to learn of earlier times than it waits for.</summary>
 internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time, Scheduler scheduler)
-    : SideEffectWriter(Id, ReactionStart.Now, new OwnerProgress(), scheduler), IRollbackListener
+    : SideEffect(Identity, ReactionStart.Now, checkpoints: null, scheduler), IRollbackListener
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
 
@@ -17,22 +17,13 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
     private readonly Promise<IReactingBook> _book = new(scheduler);
     private readonly Scheduler _scheduler = scheduler;
 
-    public static ProjectionId Id { get; } = ProjectionId.OfReaction("timers");
+    public static ProjectionId Identity { get; } = ProjectionId.OfReaction("timers");
 
-    public override int BatchRecords => 1024;
+    public override EventAudience Audience => EventAudience.Timers;
 
-    public override bool HasCheckpoint => false;
+    public override PartitionEffect On(EffectRun run) => new Watching(this, run);
 
-    internal override EventAudience Audience => EventAudience.Timers;
-
-    public override (string Reason, TimeSpan Lasting)? TroubleIn(PartitionId partition) =>
-        _partitions.GetValueOrDefault(partition) is { Trouble: { } reason } timers ? (reason, timers.LateFor) : null;
-
-    public override async ValueTask EndAsync(PartitionId partition, Epoch epoch)
-    {
-        if (_partitions.TryGetValue(partition, out var timers) && timers.Epoch <= epoch && _partitions.TryRemove(new(partition, timers)))
-            await timers.DisposeAsync().ConfigureAwait(false);
-    }
+    public override void Bind(IReactingBook book) => _book.TrySetResult(book);
 
     public void RolledBack(ProjectionId projection, PartitionId partition)
     {
@@ -40,10 +31,8 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
             timers.RolledBack();
     }
 
-    internal override void Bind(IReactingBook book) => _book.TrySetResult(book);
-
     /// <summary>If the journal does not take the mark now, the first timer that ends or the next owner makes up for that.</summary>
-    protected override async ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken)
+    private async ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken)
     {
         var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         await TimerMark.SetAsync(book, feed.Partition, cancellationToken).WaitAsync(s_patience, time, cancellationToken)
@@ -53,20 +42,42 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
                 .AsTask().WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    protected override async ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken)
+    private async ValueTask<PartitionTimers> StartAsync(IEventFeed feed, CancellationToken cancellationToken)
     {
         var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await EndAsync(feed.Partition, feed.Epoch).ConfigureAwait(false);
-        _partitions[feed.Partition] = new PartitionTimers(new TimerContext(feed, table, book, time, _scheduler, Logger));
+        return _partitions[feed.Partition] = new PartitionTimers(new TimerContext(feed, table, book, time, _scheduler, Logger));
     }
 
-    protected override ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken)
+    private sealed class Watching(TimerWriter writer, EffectRun run) : PartitionEffect
     {
-        foreach (var projected in batch.Events)
+        private volatile PartitionTimers? _timers;
+
+        public override (string Reason, TimeSpan Lasting)? Trouble =>
+            _timers is { Trouble: { } reason } timers ? (reason, timers.LateFor) : null;
+
+        public override ValueTask PrepareAsync(CancellationToken cancellationToken) => writer.PrepareAsync(run.Feed, cancellationToken);
+
+        public override async ValueTask<JournalOffset> ResumeAsync(CancellationToken cancellationToken)
         {
-            if (projected.Body is CommandScheduled scheduled && _partitions.TryGetValue(batch.Partition, out var timers))
-                timers.Expect(scheduled.At);
+            _timers ??= await writer.StartAsync(run.Feed, cancellationToken).ConfigureAwait(false);
+            run.Progress.Finish(run.Progress.Furthest);
+            return run.Progress.Furthest;
         }
-        return ValueTask.CompletedTask;
+
+        public override ValueTask TakeAsync(ProjectionBatch batch, CancellationToken cancellationToken)
+        {
+            foreach (var scheduled in batch.Events.Select(projected => projected.Body).OfType<CommandScheduled>())
+                _timers!.Expect(scheduled.At);
+            run.Progress.Finish(batch.Next);
+            return ValueTask.CompletedTask;
+        }
+
+        public override async ValueTask DisposeAsync()
+        {
+            if (_timers is not { } timers)
+                return;
+            writer._partitions.TryRemove(new(run.Feed.Partition, timers));
+            await timers.DisposeAsync().ConfigureAwait(false);
+        }
     }
 }

@@ -119,7 +119,7 @@ internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionService
             logger.TimersUnsent(owner.Id, reason);
         _found[owner] = new ProjectionStatus
         {
-            Projection = TimerWriter.Id,
+            Projection = TimerWriter.Identity,
             Partition = owner.Id,
             Epoch = owner.Feed.Epoch,
             State = ProjectionState.Parked,

@@ -40,6 +40,7 @@ internal static class BookKeys
     public const string Subscriptions = "subscriptions";
     public const string SubscriptionProgress = "subscription-progress";
     public const string Reactions = "reactions";
+    public const string Attempts = "attempts";
     public const string DeadLetters = "dead-letters";
     public const string Offloaded = "offloaded";
     public const string Incomplete = "incomplete";
@@ -62,8 +63,8 @@ internal static class BookKeys
 
     /// <summary>
     /// What each kind of copy does with each record. A rebuilt record is written from the copy's own ledgers and id. A record that is not
-    /// listed stays behind: <see cref="UnderStore"/>, <see cref="FormerRoots"/>, <see cref="Offloaded"/>, <see cref="Placements"/>, and
-    /// the checks, which must run again on a copy.
+    /// listed stays behind: <see cref="UnderStore"/>, <see cref="FormerRoots"/>, <see cref="Offloaded"/>, <see cref="Placements"/>,
+    /// <see cref="Attempts"/>, and the checks, which must run again on a copy.
     /// </summary>
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [

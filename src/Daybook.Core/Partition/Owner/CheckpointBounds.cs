@@ -34,47 +34,54 @@ internal sealed class CheckpointBounds(PartitionFeed feed, Journal? journal, Sch
     }
 
     /// <summary>The highest checkpoint that a writer can have.</summary>
-    public JournalOffset Of(IProjectionWriter writer)
+    public JournalOffset Of(IProjectionWriter writer) => Of(writer.Projection, writer.Build);
+
+    /// <summary>The highest checkpoint that a consumer can have.</summary>
+    public JournalOffset Of(ProjectionId consumer, int build)
     {
         lock (_lock)
         {
-            return _accepted.Contains((writer.Projection, writer.Build)) ? feed.Head
-                : _bounds.GetValueOrDefault(writer.Projection.Name, feed.TakenOverAt);
+            return _accepted.Contains((consumer, build)) ? feed.Head
+                : _bounds.GetValueOrDefault(consumer.Name, feed.TakenOverAt);
         }
     }
 
-    /// <summary>Allows the offset at which the book itself starts a writer, whatever its sink has.</summary>
-    public void Allow(IProjectionWriter writer, JournalOffset start)
+    /// <summary>Allows the offset at which the book itself starts a side effect, whatever its sink has.</summary>
+    public void Allow(ProjectionId consumer, JournalOffset start)
     {
         lock (_lock)
         {
-            if (_bounds.TryGetValue(writer.Projection.Name, out var bound) && start > bound)
-                _bounds[writer.Projection.Name] = start < feed.TakenOverAt ? start : feed.TakenOverAt;
+            if (_bounds.TryGetValue(consumer.Name, out var bound) && start > bound)
+                _bounds[consumer.Name] = start < feed.TakenOverAt ? start : feed.TakenOverAt;
         }
     }
 
     /// <summary>Checks the checkpoint that a writer has started at. Await it before the writer applies anything.</summary>
     /// <returns>Null if it is possible; otherwise the bound that it exceeds.</returns>
     /// <exception cref="DaybookException">The coordinator failed, or the owner is gone.</exception>
+    public ValueTask<JournalOffset?> CheckAsync(IProjectionWriter writer, JournalOffset checkpoint, CancellationToken cancellationToken) =>
+        CheckAsync(writer.Projection, writer.Build, checkpoint, cancellationToken);
+
+    /// <summary>The same for any consumer.</summary>
     public async ValueTask<JournalOffset?> CheckAsync(
-        IProjectionWriter writer, JournalOffset checkpoint, CancellationToken cancellationToken)
+        ProjectionId consumer, int build, JournalOffset checkpoint, CancellationToken cancellationToken)
     {
-        if (Of(writer) is var bound && checkpoint > bound)
+        if (Of(consumer, build) is var bound && checkpoint > bound)
             return bound;
-        if (Pass(writer))
-            await RemovePassedAsync(writer.Projection.Name, cancellationToken).ConfigureAwait(false);
+        if (Pass(consumer))
+            await RemovePassedAsync(consumer.Name, cancellationToken).ConfigureAwait(false);
         lock (_lock)
-            _accepted.Add((writer.Projection, writer.Build));
+            _accepted.Add((consumer, build));
         return null;
     }
 
-    /// <returns>Whether the manifest had a bound for the writer when this owner began.</returns>
-    private bool Pass(IProjectionWriter writer)
+    /// <returns>Whether the manifest had a bound for the consumer when this owner began.</returns>
+    private bool Pass(ProjectionId consumer)
     {
         lock (_lock)
         {
-            _passed.Add(writer.Projection.Name);
-            return _bounds.ContainsKey(writer.Projection.Name);
+            _passed.Add(consumer.Name);
+            return _bounds.ContainsKey(consumer.Name);
         }
     }
 

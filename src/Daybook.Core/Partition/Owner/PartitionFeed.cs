@@ -61,6 +61,10 @@ internal sealed class PartitionFeed(
     /// past them. It returns the checkpoint to continue from. Set by a feature before any projection reads.</summary>
     public Func<IProjectionWriter, JournalOffset, CancellationToken, ValueTask<JournalOffset>>? Recover { get; set; }
 
+    /// <summary>The same for a side effect: returns the offset to continue from, which is after truncated events that it does not
+    /// need.</summary>
+    public Func<ProjectionId, JournalOffset, JournalOffset>? PassCut { get; set; }
+
     /// <summary>
     /// Takes an entry that is being appended, so that readers at the end need not read it back. Call it for each sealed entry, in order.
     /// Its bytes are copied before it returns, and only when somebody reads there;
@@ -79,7 +83,7 @@ internal sealed class PartitionFeed(
     public void Stop(DaybookException why)
     {
         _stopped = new DaybookException(ErrorCode.NotOwner, $"Partition {partition} has lost its owner here: {why.Message}", why);
-        (Fenced, Recover) = (null, null); // projections keep a stopped feed, which must not keep the owner's states and plugins
+        (Fenced, Recover, PassCut) = (null, null, null); // projections keep a stopped feed, which must not keep states and plugins
         _changed.Raise();
     }
 

@@ -12,24 +12,23 @@ namespace Daybook.Core.Features;
 internal sealed class TimerRecovery(
     CurrentModel models, Func<IProjectionSink> sink, Func<TimerTableStart, CancellationToken, ValueTask> upgrade)
 {
-    public void Attach(PartitionOwner owner) => owner.Feed.Recover = (writer, checkpoint, token) =>
-        owner.Journal.Manifest.Start.Value == 0 ? new(checkpoint)
-        : writer.Projection.Name == TimerTable.Name ? RefillAsync(owner, writer, checkpoint, token)
-        : writer.Projection.Name == FailedTimers.Id.Name ? PassAsync(owner, writer, checkpoint, token)
-        : new(checkpoint);
+    public void Attach(PartitionOwner owner)
+    {
+        owner.Feed.Recover = (writer, checkpoint, token) => IsCut() && writer.Projection.Name == TimerTable.Name
+            ? RefillAsync(owner, writer, checkpoint, token)
+            : new(checkpoint);
+        owner.Feed.PassCut = (effect, checkpoint) => IsCut() && effect.Name == FailedTimers.Id.Name ? Pass(owner, checkpoint) : checkpoint;
+
+        bool IsCut() => owner.Journal.Manifest.Start.Value > 0;
+    }
 
     /// <summary>A journal is not truncated while a failure before <see cref="CarriedTimers.Next"/> is unhandled.</summary>
-    private static async ValueTask<JournalOffset> PassAsync(
-        PartitionOwner owner, IProjectionWriter failed, JournalOffset checkpoint, CancellationToken cancellationToken)
+    private static JournalOffset Pass(PartitionOwner owner, JournalOffset checkpoint)
     {
         var manifest = owner.Journal.Manifest;
         if (manifest.Timers is null && checkpoint < manifest.Start)
             throw new DaybookException(ErrorCode.Unavailable, $"The timers of partition {owner.Id} are being adopted.");
-        if (manifest.Timers is not { Next: var next } || checkpoint >= next)
-            return checkpoint;
-        await failed.ApplyAsync(new ProjectionBatch(owner.Id, owner.Feed.Epoch, checkpoint, next, []), cancellationToken)
-            .ConfigureAwait(false);
-        return next;
+        return manifest.Timers is { Next: var next } && next > checkpoint ? next : checkpoint;
     }
 
     private async ValueTask<JournalOffset> RefillAsync(

@@ -10,9 +10,6 @@ namespace Daybook.Reactions;
 internal sealed partial class BookProgress(Opening<StoredBook> storage, Scheduler scheduler, TimeProvider time, ILogger logger)
     : IAsyncDisposable
 {
-    /// <summary>How long progress is collected before it is written.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-
     /// <summary>How long an owner that leaves waits for its last writes.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
@@ -23,6 +20,7 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
     private readonly Dictionary<PartitionId, Dictionary<string, ProgressRecorder>> _recorders = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly ConditionLog _failures = new(time);
+    private ProgressSchedule? _schedule;
 
     /// <summary>It is open whenever a partition is owned.</summary>
     public StoredBook Storage => storage.Value!;
@@ -35,6 +33,8 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
 
     /// <summary>Whether they may run at all.</summary>
     public SideEffectSwitch Switch { get; } = new(storage, scheduler, time, logger);
+
+    public SuspectGate Suspects { get; } = new(scheduler, time);
 
     public DateTimeOffset Now => time.GetUtcNow();
 
@@ -94,28 +94,32 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
         }
     }
 
-    /// <summary>Waits until the next write is due.</summary>
-    /// <returns>False once the book is closed.</returns>
-    public async ValueTask<bool> PauseAsync()
+    /// <inheritdoc cref="ProgressSchedule.Add"/>
+    public void Schedule(ProgressRecorder recorder)
     {
-        await scheduler.DelayAsync(Interval, time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return !_closing.IsCancellationRequested;
+        lock (_lock)
+            _schedule ??= new ProgressSchedule(TryFlushAsync, scheduler, time, _closing.Token);
+        _schedule.Add(recorder);
     }
 
-    /// <summary>Writes the progress of one reaction, or logs why it cannot.</summary>
-    public async Task TryFlushAsync(ProgressRecorder recorder)
+    /// <summary>Makes a request to the coordinator. A failure is logged, unless the token was cancelled.</summary>
+    public async Task TryAsync(Func<Task> request, CancellationToken cancellationToken)
     {
         try
         {
-            await recorder.FlushAsync(_closing.Token).ConfigureAwait(false);
+            await request().ConfigureAwait(false);
             _failures.End(out _);
         }
         catch (Exception e) // a coordinator may throw anything
         {
-            if (!_closing.IsCancellationRequested && _failures.Observe(out _))
+            if (!cancellationToken.IsCancellationRequested && _failures.Observe(out _))
                 LogNotRecorded(logger, e.Message);
         }
     }
+
+    /// <summary>Waits for the last writes of an owner that leaves, unless they take too long. Never throws.</summary>
+    public async Task BrieflyAsync(Task writing) =>
+        await writing.WaitAsync(s_patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Call it when the reactions have stopped, and the storage is still open.</summary>
     public async ValueTask DisposeAsync()
@@ -124,9 +128,9 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
         await scheduler.CancelAsync(_closing).ConfigureAwait(false);
     }
 
-    private async Task FlushBrieflyAsync(List<ProgressRecorder> recorders) =>
-        await Task.WhenAll(recorders.Select(TryFlushAsync)).WaitAsync(s_patience, time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private Task TryFlushAsync(ProgressRecorder recorder) => TryAsync(() => recorder.FlushAsync(_closing.Token), _closing.Token);
+
+    private Task FlushBrieflyAsync(List<ProgressRecorder> recorders) => BrieflyAsync(Task.WhenAll(recorders.Select(TryFlushAsync)));
 
     /// <summary>Those of one partition, or of all.</summary>
     private List<ProgressRecorder> Recorders(PartitionId? partition)

@@ -4,18 +4,23 @@ using Daybook.Projections;
 namespace Daybook.Reactions;
 
 /// <summary>
-/// Keeps the progress of one reaction on one partition in the book. The sink has it record by record, and the book a few seconds later.
-/// Either is true, so the reaction continues at the later of the two. Safe for many threads.
+/// Keeps the progress of one reaction on one partition in the book. The sink has its effects record by record, and the book a few seconds
+/// later. Either is true, so the reaction continues at the later of the two. Safe for many threads.
 /// </summary>
 internal sealed class ProgressRecorder(string reaction, PartitionId partition, BookProgress book)
 {
+    /// <summary>The next owner should not have to read more ignored records than this again.</summary>
+    private const int MostIgnored = 10_000;
+
     private readonly Lock _lock = new();
     private Epoch? _epoch;
     private JournalOffset _next;
     private JournalOffset _recorded;
     private PublishedMessage? _published;
     private bool _isTentative;
+    private JournalOffset _afterEffects;
     private bool _isScheduled;
+    private Action? _catchUpSink;
 
     /// <summary>What the book has, or will have with the next write.</summary>
     public (JournalOffset Next, PublishedMessage? Published) Current
@@ -24,6 +29,16 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
         {
             lock (_lock)
                 return (_next, _published);
+        }
+    }
+
+    /// <summary>Whether the book lacks progress that must not wait for long.</summary>
+    public bool IsUrgent
+    {
+        get
+        {
+            lock (_lock)
+                return _afterEffects > _recorded || _next.Value - _recorded.Value >= MostIgnored;
         }
     }
 
@@ -46,7 +61,7 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
             // An earlier ownership in this process may have come further than the record shows.
             if (state.IsTentative || _next <= state.Next || _next > takenOverAt)
                 (_next, _published) = (state.Next, state.Published);
-            (_epoch, _recorded, _isTentative) = (epoch, state.Next, state.IsTentative);
+            (_epoch, _recorded, _afterEffects, _isTentative) = (epoch, state.Next, _next, state.IsTentative);
         }
 
         ProgressState Claim(ProgressState? found) => found switch
@@ -75,20 +90,42 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
         return next;
     }
 
-    /// <summary>Notes that all records before an offset are handled. The book has it within a few seconds.</summary>
+    /// <summary>Names what brings the sink up to date with ignored records.</summary>
+    public void Follow(Action catchUpSink) => Volatile.Write(ref _catchUpSink, catchUpSink);
+
+    public void Unfollow(Action catchUpSink)
+    {
+        if (Volatile.Read(ref _catchUpSink) is { } known && known == catchUpSink)
+            Interlocked.CompareExchange(ref _catchUpSink, null, known);
+    }
+
+    public void CatchUpSink() => Volatile.Read(ref _catchUpSink)?.Invoke();
+
+    /// <summary>Notes that all records before an offset are handled.</summary>
     /// <param name="next">The offset. An earlier one than before is ignored.</param>
+    /// <param name="hasEffect">Whether one of them had an effect. The book then has it within a few seconds.</param>
     /// <param name="published">The last message of an outlet before the offset; null if that has not changed.</param>
-    public void Advance(JournalOffset next, PublishedMessage? published = null)
+    public void Advance(JournalOffset next, bool hasEffect, PublishedMessage? published = null)
     {
         lock (_lock)
         {
             if (next >= _next)
                 (_next, _published) = (next, published ?? _published);
+            if (hasEffect && next > _afterEffects)
+                _afterEffects = next;
             if (_isScheduled || _next <= _recorded)
                 return;
             _isScheduled = true;
         }
-        _ = RecordLaterAsync();
+        book.Schedule(this);
+    }
+
+    /// <summary>Ends the wait for a write, and begins another if the book is still behind.</summary>
+    public void Reschedule()
+    {
+        lock (_lock)
+            _isScheduled = false;
+        Advance(default, hasEffect: false);
     }
 
     /// <summary>Writes the progress so far, unless the book has it or a later owner has written.</summary>
@@ -115,20 +152,7 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
             .ConfigureAwait(false);
         new CheckpointRules(new ProjectionId(reaction, 1)).CheckClaim(partition, epoch, new Epoch(state.Epoch));
         lock (_lock)
-            (_next, _recorded, _isTentative) = (state.Next, state.Next, false);
-    }
-
-    private async Task RecordLaterAsync()
-    {
-        while (await book.PauseAsync().ConfigureAwait(false))
-        {
-            await book.TryFlushAsync(this).ConfigureAwait(false);
-            lock (_lock)
-            {
-                if (!(_isScheduled = _next > _recorded))
-                    return;
-            }
-        }
+            (_next, _recorded, _afterEffects, _isTentative) = (state.Next, state.Next, state.Next, false);
     }
 
     private ValueTask<ProgressState> ChangeAsync(Func<ProgressState?, ProgressState> change, CancellationToken cancellationToken) =>

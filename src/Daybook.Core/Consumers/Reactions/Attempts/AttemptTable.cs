@@ -1,0 +1,144 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Scheduling;
+
+namespace Daybook.Reactions;
+
+/// <summary>
+/// The <see cref="AttemptsState"/> of a run in memory, and its writes. Deliveries matter more than their counts, so a failure of the
+/// coordinator is only logged. Safe for many threads.
+/// </summary>
+internal sealed class AttemptTable(EffectRun run, BookProgress book)
+{
+    /// <summary>The failures of so many events are kept. There is always room for those that have ended a process.</summary>
+    private const int MostFailing = 64;
+    private const int MostStored = 256;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly AsyncLock _turn = new(run.Context.Scheduler);
+    private readonly Dictionary<string, EventAttempts> _events = new(StringComparer.Ordinal);
+    private readonly string _key = AttemptsState.KeyOf(run.Effect.Id.Name, run.Feed.Partition);
+    private volatile bool _isLoaded;
+    private bool _isMarked;
+    private bool _isSaveDue;
+    private long _changes;
+    private long _saved;
+
+    /// <summary>Whether the level of the book allows the record.</summary>
+    public bool IsAllowed => book.Level.Value >= BookLevels.V03;
+
+    /// <summary>Whether the last owner's process ended while it delivered suspects. Known after <see cref="FindAsync"/>.</summary>
+    public bool WasMarked { get; private set; }
+
+    private bool IsSaved
+    {
+        get
+        {
+            lock (_lock)
+                return _saved == _changes;
+        }
+    }
+
+    /// <summary>What earlier owners have recorded of an event; null for nothing.</summary>
+    public async ValueTask<EventAttempts?> FindAsync(RecordedEvent recorded)
+    {
+        if (!_isLoaded)
+        {
+            using var turn = await _turn.EnterAsync(run.Ending).ConfigureAwait(false);
+            await book.TryAsync(() => LoadAsync(run.Ending), run.Ending).ConfigureAwait(false);
+        }
+        lock (_lock)
+            return _events.Count == 0 ? null : _events.GetValueOrDefault(AttemptRecord.KeyOf(recorded));
+    }
+
+    /// <returns>Whether that is a change.</returns>
+    public bool Mark(bool isMarked)
+    {
+        lock (_lock)
+        {
+            if (_isMarked == isMarked)
+                return false;
+            (_isMarked, _changes) = (isMarked, _changes + 1);
+            return true;
+        }
+    }
+
+    public void Set(EventAttempts attempts)
+    {
+        lock (_lock)
+        {
+            if (attempts.IsInFlight || _events.Count < MostFailing || _events.ContainsKey(attempts.Event))
+                (_events[attempts.Event], _changes) = (attempts, _changes + 1);
+        }
+    }
+
+    /// <returns>Whether the event had an entry.</returns>
+    public bool Remove(RecordedEvent recorded)
+    {
+        lock (_lock)
+        {
+            if (_events.Count == 0 || !_events.Remove(AttemptRecord.KeyOf(recorded)))
+                return false;
+            _changes++;
+            return true;
+        }
+    }
+
+    /// <summary>Writes the changes so far. Callers that wait together share a write. Never throws.</summary>
+    public async ValueTask SaveAsync(CancellationToken cancellationToken)
+    {
+        if (!IsSaved && IsAllowed)
+            await book.TryAsync(() => WriteAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Writes in the background, at most once a second.</summary>
+    public void SaveSoon()
+    {
+        if (IsAllowed && !Interlocked.Exchange(ref _isSaveDue, true))
+            _ = SaveInBackgroundAsync();
+    }
+
+    private async Task SaveInBackgroundAsync()
+    {
+        await SaveAsync(run.Ending).ConfigureAwait(false);
+        await run.Context.Scheduler.DelayAsync(s_pause, run.Context.Time, run.Ending)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Volatile.Write(ref _isSaveDue, false);
+        if (!IsSaved && !run.Ending.IsCancellationRequested)
+            SaveSoon();
+    }
+
+    private async Task LoadAsync(CancellationToken cancellationToken)
+    {
+        if (_isLoaded)
+            return;
+        var state = AttemptsState.TryParse(await book.Storage.Coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false));
+        var handled = run.Progress.Checkpoint.Value;
+        lock (_lock)
+        {
+            foreach (var each in state?.Events.Where(each => each.Offset >= handled) ?? [])
+                _events.TryAdd(each.Event, each with { Crashes = each.Crashes + (each.IsInFlight ? 1 : 0), IsInFlight = false });
+        }
+        (WasMarked, _isLoaded) = (state?.IsMarked ?? false, true);
+    }
+
+    private async Task WriteAsync(CancellationToken cancellationToken)
+    {
+        using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
+        if (IsSaved)
+            return;
+        await LoadAsync(cancellationToken).ConfigureAwait(false);
+        AttemptsState state;
+        long changes;
+        lock (_lock)
+        {
+            List<EventAttempts> events = [.. _events.Values.OrderBy(each => each.Offset).TakeLast(MostStored)];
+            (state, changes) = (new AttemptsState { Epoch = run.Feed.Epoch.Value, IsMarked = _isMarked, Events = events }, _changes);
+        }
+        await state.WriteAsync(book.Storage.Coordinator, _key, cancellationToken).ConfigureAwait(false);
+        lock (_lock)
+            _saved = changes;
+    }
+}

@@ -1,0 +1,126 @@
+using Daybook.Core.Log;
+
+namespace Daybook.Reactions;
+
+/// <summary>
+/// Keeps the attempts of a run in the book, without a write for each event. Only the events that existed at the takeover can have ended
+/// an earlier owner's process. While it delivers these <i>suspects</i>, a run marks its record. A run that finds the mark <i>watches</i>
+/// them: it records each attempt before it is made, and makes one at a time. Safe for many threads.
+/// </summary>
+internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncDisposable
+{
+    /// <summary>Limits the cost in a long backlog. If the culprit comes later, the next owners start nearer to it.</summary>
+    private static readonly TimeSpan s_suspicion = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _lock = new();
+    private readonly AttemptTable _table = new(run, book);
+    private long? _firstDelivery;
+    private int _suspects;
+    private bool _hasPassedSuspects;
+
+    private bool IsInTime => _firstDelivery is not { } first || run.Context.Time.GetElapsedTime(first) < s_suspicion;
+
+    /// <summary>Continues the counts of earlier owners, before the first attempt at an event.</summary>
+    public async ValueTask BeginAsync(RecordedEvent recorded, Delivery delivery)
+    {
+        if (recorded.Position.Offset >= run.Feed.TakenOverAt || !_table.IsAllowed)
+            return;
+        if (await _table.FindAsync(recorded).ConfigureAwait(false) is { } found)
+        {
+            (delivery.Attempts, delivery.Failures, delivery.Crashes) = (found.Count, found.Count, found.Crashes);
+            delivery.Earlier = book.Now > found.Since ? book.Now - found.Since : TimeSpan.Zero;
+        }
+        lock (_lock)
+        {
+            _firstDelivery ??= run.Context.Time.GetTimestamp();
+            if (!(delivery.IsSuspect = IsInTime))
+                return;
+            _suspects++;
+            _table.Mark(true);
+        }
+        await _table.SaveAsync(run.Ending).ConfigureAwait(false);
+    }
+
+    /// <summary>Whether the next attempt must go through <see cref="WatchAsync"/>.</summary>
+    public bool IsWatched(Delivery delivery) => delivery.Crashes > 0 || (delivery.IsSuspect && _table.WasMarked && IsInTime);
+
+    /// <summary>Makes an attempt that counts even if the process ends during it.</summary>
+    public async ValueTask WatchAsync(RecordedEvent recorded, Delivery delivery, Func<ValueTask> call)
+    {
+        Task attempt;
+        using (await book.Suspects.EnterAsync(run.Ending).ConfigureAwait(false))
+        {
+            var isWatched = IsWatched(delivery); // the time may be over by now
+            if (isWatched)
+                await SaveAsync(recorded, delivery, isInFlight: true).ConfigureAwait(false);
+            attempt = CallAsync();
+            if (isWatched)
+            {
+                await book.Suspects.HoldAsync(attempt, run.Ending).ConfigureAwait(false);
+                await SaveAsync(recorded, delivery, isInFlight: false).ConfigureAwait(false);
+            }
+        }
+        await attempt.ConfigureAwait(false);
+
+        async Task CallAsync()
+        {
+            await run.Context.Scheduler.YieldAsync().ConfigureAwait(false); // the reaction may block
+            await call().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Notes a failed attempt. The book has it within about a second.</summary>
+    public void NoteFailure(RecordedEvent recorded, Delivery delivery)
+    {
+        _table.Set(AttemptsOf(recorded, delivery));
+        _table.SaveSoon();
+    }
+
+    /// <summary>The reaction has handled the event, or has given up after an error.</summary>
+    public void Forget(RecordedEvent recorded)
+    {
+        if (_table.Remove(recorded))
+            _table.SaveSoon();
+    }
+
+    /// <summary>Progress may pass the event. One that ends the process stays known, in case it is delivered again.</summary>
+    public void End(RecordedEvent recorded, Delivery delivery)
+    {
+        if (delivery.Crashes == 0)
+            Forget(recorded);
+        lock (_lock)
+            _suspects -= delivery.IsSuspect ? 1 : 0;
+    }
+
+    /// <summary>Removes the mark once the suspects are finished.</summary>
+    public void NoteProgress(JournalOffset watermark)
+    {
+        lock (_lock)
+        {
+            if (_hasPassedSuspects || _suspects > 0 || (watermark < run.Feed.TakenOverAt && IsInTime))
+                return;
+            _hasPassedSuspects = true;
+        }
+        if (_table.Mark(false))
+            _table.SaveSoon();
+    }
+
+    /// <summary>Records that the run has ended in order.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _table.Mark(false);
+        await book.BrieflyAsync(_table.SaveAsync(CancellationToken.None).AsTask()).ConfigureAwait(false);
+    }
+
+    private ValueTask SaveAsync(RecordedEvent recorded, Delivery delivery, bool isInFlight)
+    {
+        _table.Set(AttemptsOf(recorded, delivery) with { IsInFlight = isInFlight });
+        return _table.SaveAsync(run.Ending);
+    }
+
+    private EventAttempts AttemptsOf(RecordedEvent recorded, Delivery delivery) => new(
+        recorded.Position.Offset.Value, AttemptRecord.KeyOf(recorded), delivery.Attempts, book.Now - delivery.Lasting(run.Context.Time))
+    {
+        Crashes = delivery.Crashes,
+    };
+}

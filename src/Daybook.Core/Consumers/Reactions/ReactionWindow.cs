@@ -1,0 +1,133 @@
+using Daybook.Projections;
+
+namespace Daybook.Reactions;
+
+/// <summary>
+/// Delivers the events of a partition to a reaction. Each event that is ready has a task, which holds no slot while it waits for a retry
+/// or an operator. Progress is the low watermark. With a concurrency of 1 the window holds one event, and takes the next record only when
+/// the sink has the last.
+/// </summary>
+internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int concurrency) : PartitionEffect
+{
+    /// <summary>The most events that wait. At this limit the runner stops reading until one finishes.</summary>
+    public const int Limit = 10_000;
+
+    private readonly Lock _lock = new();
+    private readonly WaitingEvents _waiting = new();
+    private int _running;
+
+    public override string? Remark => IsFull ? $"No more events are read while {Limit} are waiting." : null;
+
+    private bool IsFull
+    {
+        get
+        {
+            lock (_lock)
+                return _waiting.Count >= Limit;
+        }
+    }
+
+    /// <summary>Events that are in the window stay there when the runner starts again.</summary>
+    public override async ValueTask<JournalOffset> ResumeAsync(CancellationToken cancellationToken)
+    {
+        await deliverer.PrepareAsync(cancellationToken).ConfigureAwait(false);
+        var next = run.Progress.Furthest;
+        lock (_lock)
+            next = _waiting.Unread > next ? _waiting.Unread : next;
+        NoteUnread(next);
+        return next;
+    }
+
+    /// <summary>Returns when all events are in the window, and there is room for another.</summary>
+    public override async ValueTask TakeAsync(ProjectionBatch batch, CancellationToken cancellationToken)
+    {
+        run.Obstacles.Clear(run.Feed); // reading works, however long the deliveries take
+        var mayBeFull = true;
+        foreach (var projected in batch.Events)
+        {
+            if (mayBeFull)
+                await WaitForRoomAsync(projected.Recorded.Position.Offset, cancellationToken).ConfigureAwait(false);
+            mayBeFull = deliverer.MayConcern(projected);
+            if (mayBeFull)
+                Add(projected);
+        }
+        await WaitForRoomAsync(batch.Next, cancellationToken).ConfigureAwait(false);
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await run.WaitForAsync(() => Volatile.Read(ref _running) == 0, CancellationToken.None).ConfigureAwait(false);
+        await deliverer.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async ValueTask WaitForRoomAsync(JournalOffset unread, CancellationToken cancellationToken)
+    {
+        NoteUnread(unread);
+        await run.WaitForAsync(HasRoom, cancellationToken).ConfigureAwait(false);
+        run.Stopping.ThrowIfCancellationRequested();
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    private void NoteUnread(JournalOffset unread)
+    {
+        JournalOffset watermark;
+        lock (_lock)
+        {
+            _waiting.Unread = unread;
+            watermark = _waiting.Watermark;
+        }
+        Pass(watermark);
+    }
+
+    /// <summary>While enough events can use the slots, reading ahead would only take memory.</summary>
+    private bool HasRoom() => !run.Progress.IsFailing && (concurrency == 1
+        ? Volatile.Read(ref _running) == 0 && !run.Progress.HasUnstoredEffects
+        : !IsFull && Volatile.Read(ref _running) - run.Obstacles.Count < 2 * concurrency);
+
+    private void Add(ProjectedEvent projected)
+    {
+        run.Progress.NoteEffect(projected.Recorded.Position.Offset);
+        WaitingEvents.Entry? ready;
+        lock (_lock)
+            ready = _waiting.Add(projected);
+        if (ready is not null)
+            _ = RunAsync(ready, hasWaited: false);
+    }
+
+    private async Task RunAsync(WaitingEvents.Entry entry, bool hasWaited)
+    {
+        Interlocked.Increment(ref _running);
+        try
+        {
+            await run.Context.Scheduler.YieldAsync().ConfigureAwait(false);
+            await deliverer.DeliverAsync(entry.Event, hasWaited).ConfigureAwait(false);
+            Finish(entry);
+        }
+        catch (Exception) when (run.Ending.IsCancellationRequested)
+        {
+            // The event stays unfinished, and the next owner delivers it again.
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _running);
+            run.Changed();
+        }
+    }
+
+    private void Finish(WaitingEvents.Entry entry)
+    {
+        List<WaitingEvents.Entry> ready;
+        JournalOffset watermark;
+        lock (_lock)
+            (ready, watermark) = (_waiting.Finish(entry), _waiting.Watermark);
+        foreach (var next in ready)
+            _ = RunAsync(next, hasWaited: true);
+        Pass(watermark);
+    }
+
+    private void Pass(JournalOffset watermark)
+    {
+        run.Progress.Finish(watermark);
+        deliverer.NoteProgress(watermark);
+    }
+}
