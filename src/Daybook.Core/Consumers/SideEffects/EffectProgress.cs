@@ -99,6 +99,7 @@ internal sealed class EffectProgress(EffectRun run)
         Stored.InBook?.Unfollow(CatchUpSink);
         CatchUpSink();
         await run.WaitForAsync(() => !Locked(static self => self._isStoring), CancellationToken.None).ConfigureAwait(false);
+        Stored.InBook?.Advance(Checkpoint, hasEffect: true); // a late write would undo the retirement of a removed reaction
     }
 
     private void CatchUpSink()
