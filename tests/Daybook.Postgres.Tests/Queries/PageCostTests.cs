@@ -91,7 +91,7 @@ public sealed class PageCostTests(SharedPostgres postgres, ITestOutputHelper out
             await using var command = connection.CreateCommand();
             (await inner.StatementAsync(plan, cancellationToken))(command).Find(after, limit);
             command.CommandText = "explain (analyze, buffers, timing off, format json) " + command.CommandText;
-            Plan = JsonElement.Parse((string)(await command.ExecuteScalarAsync(cancellationToken))!)[0].GetProperty("Plan");
+            Plan = JsonElement.Parse((string)(await command.ExecuteScalarAsync(cancellationToken))!)[0].GetProperty(nameof(Plan));
             return await inner.FindAsync(plan, after, limit, cancellationToken);
         }
 

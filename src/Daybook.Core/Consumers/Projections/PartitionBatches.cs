@@ -84,7 +84,10 @@ internal sealed class PartitionBatches : BatchSource
         if (_last.Skipped.Count > 0)
             batch = batch with { Skipped = _last.Skipped.FindAll(e => e.Position.Offset < limit) };
         using var activity = BookTelemetry.Project(_writer.Projection, batch);
-        await (member?.ApplyAsync(batch, stop) ?? _writer.ApplyAsync(batch, stop)).ConfigureAwait(false);
+        if (member is null)
+            await _writer.ApplyAsync(batch, stop).ConfigureAwait(false);
+        else
+            await member.ApplyAsync(batch, stop).ConfigureAwait(false);
         Next = _applied = limit;
         return new RunnerInput.Applied();
     }

@@ -85,8 +85,10 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
         {
             case RunnerAct.Start:
                 return await source.StartAsync(stop).ConfigureAwait(false);
+            case RunnerAct.Read when MemberNow is { } member:
+                return await member.ReadAsync(stop).ConfigureAwait(false);
             case RunnerAct.Read:
-                return await (MemberNow?.ReadAsync(stop) ?? source.ReadAsync(stop, stop)).ConfigureAwait(false);
+                return await source.ReadAsync(stop, stop).ConfigureAwait(false);
             case RunnerAct.Apply when _setup.Pace is { } pace:
                 return await pace.RunAsync(() => source.ApplyAsync(step.Until!, null, stop), stop).ConfigureAwait(false);
             case RunnerAct.Apply:

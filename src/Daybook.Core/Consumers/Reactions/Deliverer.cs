@@ -81,8 +81,10 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
         try
         {
             delivery.Attempts++;
-            await (_attempts?.IsWatched(delivery) == true ? _attempts.WatchAsync(projected.Recorded, delivery, CallAsync) : CallAsync())
-                .ConfigureAwait(false);
+            if (_attempts?.IsWatched(delivery) == true)
+                await _attempts.WatchAsync(projected.Recorded, delivery, CallAsync).ConfigureAwait(false);
+            else
+                await CallAsync().ConfigureAwait(false);
             return null;
         }
         catch (Exception error)

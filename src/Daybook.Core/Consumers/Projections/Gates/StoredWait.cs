@@ -1,4 +1,3 @@
-using Daybook.Core.Consumers;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
