@@ -45,9 +45,13 @@ internal static class SourceBreaks
 
     /// <summary>Members that callers must set, and base interfaces that implementations must implement.</summary>
     private static IEnumerable<string> RequiredOf(INamedTypeSymbol type) => type.TypeKind == TypeKind.Interface
-        ? type.AllInterfaces.Where(parent => parent.GetMembers().Any(member => member.IsAbstract)).Select(parent => parent.Name)
+        ? type.AllInterfaces.Where(parent => parent.GetMembers().Any(member => IsUnimplemented(member, type)))
+            .Select(parent => parent.Name)
         : type.GetMembers().Where(member => member is IPropertySymbol { IsRequired: true } or IFieldSymbol { IsRequired: true })
             .Select(member => member.Name);
+
+    private static bool IsUnimplemented(ISymbol member, INamedTypeSymbol type) =>
+        member.IsAbstract && type.FindImplementationForInterfaceMember(member) is null;
 
     private static bool IsForwarder(ISymbol member) =>
         member.GetAttributes().Any(attribute => attribute.AttributeClass?.Name == "OverloadResolutionPriorityAttribute");

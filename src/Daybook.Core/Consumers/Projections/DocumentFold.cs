@@ -85,8 +85,12 @@ public sealed partial class DocumentFold<TDocument>(
 
     /// <summary>Whether an event changes any document. Safe for many threads.</summary>
     [Experimental("DAYBOOK900")]
-    public bool Concerns(ProjectedEvent projected) =>
-        projection.KeysOf(_separatesTenants ? TenantEvents.Open(projected).Local : projected).Any();
+    public bool Concerns(ProjectedEvent projected)
+    {
+        ArgumentNullException.ThrowIfNull(projection);
+        ArgumentNullException.ThrowIfNull(projected.Recorded, nameof(projected));
+        return projection.KeysOf(_separatesTenants ? TenantEvents.Open(projected).Local : projected).Any();
+    }
 
     /// <summary>A key from outside a scope must not name a tenant's document. It is escaped, since an error would park everyone.</summary>
     private static string? StoredKey(string? key, TenantScope scope, ReservedKeys reserved) =>

@@ -37,7 +37,7 @@ public sealed record ProjectionOptions
 
     /// <summary>How long a new replica or silo may fail the <c>ready</c> check while it builds read models next to the running release. It
     /// gives up earlier if they park, or make no progress for <see cref="OverdueAfter"/>. With <c>Timeout.InfiniteTimeSpan</c> it never
-    /// gives up, and with zero it does not wait. Default 10 min.</summary>
+    /// gives up, and with zero it does not wait. Default 600 s.</summary>
     public TimeSpan MaxReadinessDelay { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>How many dead letters a reaction may have; an event counts once for each 16 KiB. At the limit the reaction parks. From 1 to

@@ -17,7 +17,8 @@ public sealed class IndexScan<TDocument>(IQueryableReadModel<TDocument> model, I
     /// <summary>Up to this many documents are read and sorted, instead of being looked for among all in the right order.</summary>
     private const int Few = 1000;
 
-    private readonly QueryScan<TDocument> _scan = new(model, model.Json, plan);
+    private readonly QueryScan<TDocument> _scan =
+        new(model ?? throw new ArgumentNullException(nameof(model)), model.Json, plan ?? throw new ArgumentNullException(nameof(plan)));
 
     /// <inheritdoc cref="IQueryableReadModel{TDocument}.FindAsync"/>
     public ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(

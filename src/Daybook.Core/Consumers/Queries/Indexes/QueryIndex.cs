@@ -12,7 +12,7 @@ namespace Daybook.Projections.Queries;
 public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
 {
     /// <summary>The indexed properties, with their directions.</summary>
-    public IReadOnlyList<QuerySort> Columns => columns;
+    public IReadOnlyList<QuerySort> Columns { get; } = columns ?? throw new ArgumentNullException(nameof(columns));
 
     /// <summary>The indexes that a projection declares, each once.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property cannot be indexed.</exception>
@@ -35,7 +35,7 @@ public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
     public byte[]? EntryOf(JsonElement document)
     {
         var entry = new List<byte>();
-        foreach (var column in columns)
+        foreach (var column in Columns)
         {
             if (QueryValue.Parse(JsonConditions.TextAt(document, column.Property), column.Property.Kind) is not { } value)
                 return null;
@@ -45,7 +45,7 @@ public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
     }
 
     /// <summary>The definition as text, which is equal for equal indexes.</summary>
-    public override string ToString() => string.Join(", ", columns.Select(column =>
+    public override string ToString() => string.Join(", ", Columns.Select(column =>
         $"{string.Concat(column.Property.Path.Select(name => $"[{JsonEncodedText.Encode(name)}]"))} {column.Property.Kind}" +
         (column.IsDescending ? " descending" : "")));
 
