@@ -81,6 +81,7 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     /// <inheritdoc cref="IProjections.EnsureCaughtUpAsync"/>
     public async ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         await TriedAsync(cancellationToken).ConfigureAwait(false);
         var gate = Opened().Gates.GetValueOrDefault(projection)
             ?? throw new DaybookException(ErrorCode.UnknownType, $"No projection '{projection}' was added to the book.");
