@@ -81,6 +81,7 @@ internal sealed class SqliteReadModel<TDocument>(
     private async ValueTask<T> RunAsync<T>(
         QueryPlan plan, Func<IndexScan<TDocument>, ValueTask<T>> run, CancellationToken cancellationToken)
     {
+        ArgumentNullException.ThrowIfNull(plan);
         if (writer.Documents.Indexes.Length == 0)
             return await run(new IndexScan<TDocument>(this, null, plan)).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();

@@ -33,9 +33,13 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
 
     public virtual bool Ignores(ProjectedEvent projected) => false;
 
-    public ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken) => batch.Events.Count > 0
-        ? WriteAsync(batch, null, gathered, cancellationToken)
-        : MoveAsync(batch, gathered, cancellationToken);
+    public ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(batch?.Events, nameof(batch));
+        return batch.Events.Count > 0
+            ? WriteAsync(batch, null, gathered, cancellationToken)
+            : MoveAsync(batch, gathered, cancellationToken);
+    }
 
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) => database.Writes.RunAsync(
         scope => (SqlitePositions.HasTable(scope.Session) ? Positions.Read(scope.Session) : null) ?? "", cancellationToken);
