@@ -49,5 +49,8 @@ internal static class Catalog
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);
         OwnerQueries.Register(ReplayLetterQuery.Number, ReplayLetterQuery.Read);
         OwnerQueries.Register(DropLetterQuery.Number, DropLetterQuery.Read);
+        OwnerQueries.Register(ParkedLettersQuery.Number, ParkedLettersQuery.Read);
+        OwnerQueries.Register(ParkedLetterQuery.Number, ParkedLetterQuery.Read);
+        OwnerQueries.Register(ParkedNotesQuery.Number, ParkedNotesQuery.Read);
     }
 }

@@ -73,6 +73,9 @@ public sealed class RequestFuzzTests
         await book.LocalLetters.AddAsync("mail", opened, 1, new TimeoutException(), default);
         await FuzzAsync(book, new DeadLettersQuery(default, "mail"), DeadLettersQuery.Read);
         await FuzzAsync(book, new DropLetterQuery(new(default, "mail", opened.Stream, opened.Version)), DropLetterQuery.Read);
+        await book.LocalLetters.AddAsync("subscription-mail", opened, 1, new TimeoutException(), default);
+        await FuzzAsync(book, new ParkedLettersQuery(default, "mail"), ParkedLettersQuery.Read);
+        await FuzzAsync(book, new ParkedLetterQuery(new(default, "mail", opened.Stream, opened.Version), false), ParkedLetterQuery.Read);
     }
 
     [Fact]

@@ -23,6 +23,9 @@ public sealed class OwnerQueryTests
         Assert.Equal("5001010172", BytesOf(new DeadLettersQuery(s_second, "r")));
         Assert.Equal("5101017201730200000000000000", BytesOf(new ReplayLetterQuery(letter)));
         Assert.Equal("5201017201730200000000000000", BytesOf(new DropLetterQuery(letter)));
+        Assert.Equal("53010172", BytesOf(new ParkedLettersQuery(s_second, "r")));
+        Assert.Equal("540101720173020000000000000001", BytesOf(new ParkedLetterQuery(letter, drops: true)));
+        Assert.Equal("55010172", BytesOf(new ParkedNotesQuery(s_second, "r")));
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using Daybook.Servers;
 
 namespace Daybook.Core.Tests.Subscriptions;
 
-/// <summary>The record of a subscription fills up with parked events.</summary>
+/// <summary>The record of a subscription fills up with the parked events beyond its limit of dead letters.</summary>
 public sealed class FullSubscriptionTests
 {
     private readonly LogLines _log = new();
@@ -12,7 +12,8 @@ public sealed class FullSubscriptionTests
     [Fact]
     public async Task Warning_comes_while_there_is_room_and_ends_when_events_are_dropped()
     {
-        await using var book = await Books.Builder(options: o => o.Partitions = 1).OpenAsync(logging: _log);
+        await using var book = await Books.Builder(options: o => o.Partitions = 1).ConfigureProjections(o => o with { MaxDeadLetters = 1 })
+            .OpenAsync(logging: _log);
         var mailer = new Mailer(book, next =>
         {
             next.Park(new string('ä', 200)); // six bytes each

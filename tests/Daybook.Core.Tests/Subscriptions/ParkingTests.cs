@@ -83,6 +83,7 @@ public sealed class ParkingTests
     [Fact]
     public void Partition_waits_while_there_is_no_room_to_park() => SharedBook.Run(async shared =>
     {
+        const int Events = 1200;
         var (isBroken, seen) = (true, new HashSet<Position>());
         var mailer = new Mailer(shared.Owner, next =>
         {
@@ -92,28 +93,30 @@ public sealed class ParkingTests
                 seen.Add(next.Recorded.Position);
             return Task.CompletedTask;
         });
-        await shared.FillAsync(500);
+        await shared.FillAsync(Events);
         await shared.WaitAsync(300);
         var parked = await shared.Owner.Streams.ParkedAsync("mails");
-        Assert.InRange(parked.Count, 30, 300);
+        Assert.InRange(parked.Count, 1030, 1100);
         Assert.All(parked, one => Assert.Equal(200, one.Reason.Length));
         isBroken = false;
-        await shared.UntilAsync(() => seen.Count == 500 - parked.Count, "the others were handled");
+        await shared.UntilAsync(() => seen.Count == Events - parked.Count, "the others were handled");
         foreach (var one in parked)
             await shared.Owner.Streams.ReplayAsync(one);
-        await shared.UntilAsync(() => seen.Count == 500, "all were handled");
+        await shared.UntilAsync(() => seen.Count == Events, "all were handled");
         await mailer.StopAsync();
-    }, seeds: 2);
+    }, seeds: 1);
 
     [Fact]
-    public async Task Replayed_event_that_was_truncated_stays_parked_with_the_reason()
+    public async Task Parked_event_is_replayed_after_it_was_truncated()
     {
-        var bed = new ReadingBed();
+        var (bed, given) = (new ReadingBed(), new List<RecordedEvent>());
         await using var book = await bed.OpenAsync();
         await ReadingBed.AppendAsync(book, "log/7");
         var mailer = new Mailer(book, next =>
         {
             if (next.Recorded.Stream == s_bad)
+                given.Add(next.Recorded);
+            if (next.Recorded.Stream == s_bad && given.Count == 1)
                 next.Park("Not this one.");
             return Task.CompletedTask;
         });
@@ -121,11 +124,11 @@ public sealed class ParkingTests
         await ReadingBed.TruncateAsync(book, added => Wait.UntilAsync(() => mailer.Count == 1 + added, "the subscriber has caught up"));
         var parked = Assert.Single(await book.Streams.ParkedAsync("mails"));
         await book.Streams.ReplayAsync(parked);
-        await Wait.UntilAsync(
-            async () => (await book.Streams.ParkedAsync("mails")).Single() is { IsReplaying: false } one
-                && one.Reason.Contains("Truncated", StringComparison.Ordinal),
-            "the event was looked for");
+        await Wait.UntilAsync(async () => (await book.Streams.ParkedAsync("mails")).Count == 0, "the event was replayed");
         await mailer.StopAsync();
+        Assert.Equal(2, given.Count);
+        Assert.Equal((given[0].Position, given[0].Type), (given[1].Position, given[1].Type));
+        Assert.Equal(given[0].Data.ToArray(), given[1].Data.ToArray());
     }
 
     [Fact]

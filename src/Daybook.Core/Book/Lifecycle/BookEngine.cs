@@ -44,7 +44,7 @@ internal sealed class BookEngine
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
             NewTruncation(), _agreement,
             new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time),
-                new SubscriptionHistory(plan.Logger, time))) { DeadLetters = DeadLetters };
+                new SubscriptionHistory(plan.Logger, time))) { DeadLetters = DeadLetters, Parked = DeadLetters.Parked };
         Feeds = new BookFeeds(Storage, _closing, options.Partitions, Router.FeedOf, scheduler, time);
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
@@ -144,7 +144,7 @@ internal sealed class BookEngine
 
     private LocalDeadLetters NewDeadLetters() => new(
         new LetterContext(
-            Storage, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Scheduler, Plan.Time,
+            Storage, Level, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Scheduler, Plan.Time,
             Plan.Logging.CreateLogger<ProjectionHost>()),
         Projections.ReplayTargetOf);
 

@@ -18,8 +18,11 @@ internal sealed class LocalDeadLetters : IDeadLetters
     public LocalDeadLetters(LetterContext context, Func<string, ReplayTarget> targetOf)
     {
         (_context, _targetOf, _index) = (context, targetOf, new LetterIndex(context));
-        _intake = new LetterIntake(context, _index);
+        (_intake, Parked) = (new LetterIntake(context, _index), new ParkedLetters(context, _index));
     }
+
+    /// <summary>Those of named subscriptions.</summary>
+    public ParkedLetters Parked { get; }
 
     /// <summary>Counts the letters for <see cref="Annotate"/>. A reaction that uses them calls this as it starts on a partition;
     /// only the first call for an owner reads anything.</summary>

@@ -69,6 +69,14 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         }
     }
 
+    /// <summary>A copy of an event, as a reader with a filter would get it at a position.</summary>
+    public async ValueTask<BookEvent> PresentAsync(
+        RecordedEvent copy, BookPosition at, EventFilter filter, CancellationToken cancellationToken)
+    {
+        await models.Now.Codec.Transform.PrepareAsync([copy], cancellationToken).ConfigureAwait(false);
+        return new BookEvent(SelectionOf(filter).Present(copy), at, new ReadPlace(copy.Position.Offset.Plus(1)), Decode);
+    }
+
     /// <summary>Checks a position from which somebody will read, or finds the first event that is kept.</summary>
     /// <exception cref="DaybookException">It is no position of this book, or cannot be read from.</exception>
     public async ValueTask<BookPosition> BeginAsync(BookPosition? from, CancellationToken cancellationToken) =>

@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 
 namespace Daybook.Core.Consumers;
 
@@ -9,6 +8,7 @@ internal sealed class HeldPartition : IAsyncDisposable
 {
     private const string Abandoned = "The loop ended while it had the event, by an exception or a break.";
     private const string Crashed = "The process ended or the loop hung while it had the event.";
+    private static readonly TimeSpan s_applying = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_measuring = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(1);
 
@@ -21,6 +21,7 @@ internal sealed class HeldPartition : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly Task _following;
     private readonly Task _measuring;
+    private Task _applying = Task.CompletedTask;
     private ReadPlace _place;
 
     /// <summary>Goes on after what is done.</summary>
@@ -67,14 +68,16 @@ internal sealed class HeldPartition : IAsyncDisposable
             _place = place;
     }
 
-    /// <summary>Offers parked events again, each once.</summary>
-    /// <param name="wanted">All that the subscription has marked.</param>
-    public void Replay(IReadOnlyCollection<ParkedRecord> wanted)
+    /// <summary>Offers the parked events again that the record marks, each once, and has its other notes applied.</summary>
+    public void Follow(SubscriptionState state)
     {
+        var wanted = state.Parked.Where(parked => parked.IsReplaying && parked.Partition == Partition.Value).ToArray();
         foreach (var over in _replays.Keys.Except(wanted).ToArray())
             _replays.Remove(over);
         foreach (var parked in wanted.Where(parked => !_replays.ContainsKey(parked)))
-            _replays.Add(parked, InsistAsync(() => ReplayAsync(parked)));
+            _replays.Add(parked, InsistAsync(() => ReplayAsync(parked, state.HasLetters)));
+        if (_applying.IsCompleted && state.NotesIn(Partition).Count > 0)
+            _applying = InsistAsync(ApplyLeftNotesAsync);
     }
 
     /// <summary>Counts an event that the loop had when it ended as a failed attempt, and parks it after the last.</summary>
@@ -86,7 +89,7 @@ internal sealed class HeldPartition : IAsyncDisposable
     {
         await _context.Scheduler.CancelAsync(_lost).ConfigureAwait(false);
         _context.Handover.Withdraw(this);
-        await Task.WhenAll([_following, _measuring, .. _replays.Values]).ConfigureAwait(false);
+        await Task.WhenAll([_following, _measuring, _applying, .. _replays.Values]).ConfigureAwait(false);
         SubscriptionTelemetry.Lag(Subscription, Partition, 0); // its next holder measures it
         _lost.Dispose();
     }
@@ -139,16 +142,19 @@ internal sealed class HeldPartition : IAsyncDisposable
         }
     }
 
-    private async Task ReplayAsync(ParkedRecord parked)
+    /// <summary>A note is applied at once, unless that fails or the book's level is too low.</summary>
+    private async Task ApplyLeftNotesAsync()
     {
-        var from = _start.With(Partition, new ReadPlace(new JournalOffset(parked.Offset)));
+        await _context.TryApplyNotesAsync(Partition).ConfigureAwait(false);
+        await PauseAsync(s_applying).ConfigureAwait(false);
+    }
+
+    private async Task ReplayAsync(ParkedRecord parked, bool mayHaveLetter)
+    {
         Func<SubscriptionState, SubscriptionState> settle = state => state.AfterReplay(parked, _context.Time.GetUtcNow());
         try
         {
-            var filter = _filter with { Types = null, IncludesEngineEvents = true }; // it may have been parked under other types
-            var found = await _context.Reader.ReadAsync(from, filter, isEndless: false, Lost)
-                .FirstAsync(next => next.Recorded.Version.Value == parked.Version
-                    && Scope.Stored(next.Recorded.Stream).Value == parked.Stream, Lost).ConfigureAwait(false);
+            var found = await ParkedSearch.FindAsync(_context, _start, parked, mayHaveLetter, Lost).ConfigureAwait(false);
             await HandleAsync([found], isReplay: true).ConfigureAwait(false);
         }
         catch (Exception e) when (e is DaybookException { IsTransient: false } or InvalidOperationException)
@@ -159,6 +165,7 @@ internal sealed class HeldPartition : IAsyncDisposable
         }
         while (await _context.TryChangeAsync(settle).ConfigureAwait(false) is null)
             await PauseAsync(s_retry).ConfigureAwait(false);
+        await _context.TryApplyNotesAsync(Partition).ConfigureAwait(false);
     }
 
     /// <summary>Offers events until each is acknowledged or parked.</summary>
@@ -202,21 +209,19 @@ internal sealed class HeldPartition : IAsyncDisposable
     /// or has given the partition to another subscriber.</returns>
     private async ValueTask<bool> ParkAsync(DeliveredEvent delivery, string reason, bool isReplay)
     {
-        var stored = delivery.Recorded with { Stream = Scope.Stored(delivery.Recorded.Stream) }; // its name decides its partition
+        var stored = delivery.Recorded with { Stream = _context.Scope.Stored(delivery.Recorded.Stream) }; // decides its partition
         var parked = ParkedRecord.Of(stored, _context.Reader.Redact(delivery.Recorded, reason), _context.Time.GetUtcNow());
         var passed = KeyValuePair.Create(Partition, isReplay ? default : delivery.After);
-        var state = await _context.TryChangeAsync(found =>
-            found.Holds(_context.Member, Partition) && found.With(parked).Passed([passed]) is var after && after.HasRoom() ? after : found)
-            .ConfigureAwait(false);
+        var state = await _context.TryChangeAsync(found => found.Holds(_context.Member, Partition)
+            && found.With(parked).Passed([passed]) is var after && after.HasRoom(isReplay) ? after : found).ConfigureAwait(false);
         if (state?.Parked.Contains(parked) != true)
             return false;
         Attempts.Forget(delivery.Recorded);
         if (!isReplay)
             Pass(delivery.After);
+        await _context.TryApplyNotesAsync(Partition).ConfigureAwait(false);
         return true;
     }
-
-    private TenantScope Scope => _filter.Tenant is { } tenant ? TenantScope.Named(tenant) : default;
 
     private Task PauseAsync(TimeSpan pause) => _context.Scheduler.DelayAsync(pause, _context.Time, Lost);
 }

@@ -6,7 +6,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Consumers;
 
 /// <summary>The subscriptions of a book whose progress it keeps, and what they have parked.</summary>
-internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, ISubscriptionRecords records, Scheduler scheduler,
+internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, IPartitionClient partitions, Scheduler scheduler,
     TimeProvider time)
 {
     /// <inheritdoc cref="SubscriptionContext.IsObserved"/>
@@ -18,13 +18,13 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
     {
         cancellationToken.ThrowIfCancellationRequested();
         var selection = reader.SelectionOf(filter);
-        var record = new SubscriptionRecord(records, name);
+        var record = new SubscriptionRecord(partitions, name);
         var position = await record.ReadAsync(cancellationToken).ConfigureAwait(false) is { } found
             ? found.Position
             : (await reader.BeginAsync(from, cancellationToken).ConfigureAwait(false)).ToString();
         var handover = new Handover(scheduler, time);
         var context = new SubscriptionContext(scheduler.NewId().ToString("N"), record, reader, filter ?? new EventFilter(), handover,
-            scheduler, time) { IsObserved = IsObserved };
+            scheduler, time) { IsObserved = IsObserved, Parked = new ParkedEvents(record, partitions) };
         var first = new SubscriptionState { Filter = selection.ToString(), Position = position };
         var subscriber = await Subscriber.JoinAsync(context, selection, first, cancellationToken).ConfigureAwait(false);
         await using var disposing = subscriber.ConfigureAwait(false);
@@ -41,28 +41,23 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
 
     public async ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken)
     {
-        var record = new SubscriptionRecord(records, name);
+        var record = new SubscriptionRecord(partitions, name);
         var state = await record.ReadAsync(cancellationToken).ConfigureAwait(false);
-        return [.. (state?.Parked ?? []).Select(parked => new ParkedEvent(
+        var all = await new ParkedEvents(record, partitions).ListAsync(state, cancellationToken).ConfigureAwait(false);
+        return [.. all.Select(parked => new ParkedEvent(
             name, new Position(new PartitionId(parked.Partition), new JournalOffset(parked.Offset)),
             new StreamId(parked.Stream), new StreamVersion(parked.Version), parked.Reason, parked.At, parked.IsReplaying))];
     }
 
-    /// <summary>Marks a parked event; the subscriber that holds its partition sees that.</summary>
-    public ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken) =>
-        ChangeAsync(parked, (state, found) => state.With(found with { IsReplaying = true }), cancellationToken);
+    public async ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken) =>
+        await SubscriptionOf(parked).ReplayAsync(parked, scheduler, time, cancellationToken).ConfigureAwait(false);
 
-    public ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken) =>
-        ChangeAsync(parked, (state, found) => state.Without(found), cancellationToken);
+    public async ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken) =>
+        await SubscriptionOf(parked).DropAsync(parked, cancellationToken).ConfigureAwait(false);
 
-    private async ValueTask ChangeAsync(
-        ParkedEvent parked, Func<SubscriptionState, ParkedRecord, SubscriptionState> change, CancellationToken cancellationToken)
+    private ParkedEvents SubscriptionOf(ParkedEvent parked)
     {
         ArgumentNullException.ThrowIfNull(parked);
-        var record = new SubscriptionRecord(records, parked.Subscription);
-        await record.ChangeAsync(
-            state => state?.Parked.FirstOrDefault(
-                one => one.Stream == parked.Stream.Value && one.Version == parked.Version.Value) is { } found
-                ? change(state, found) : state, cancellationToken).ConfigureAwait(false);
+        return new ParkedEvents(new SubscriptionRecord(partitions, parked.Subscription), partitions);
     }
 }

@@ -107,8 +107,8 @@ internal sealed class Subscriber : IAsyncDisposable
         var position = BookPosition.Parse(state.Position);
         foreach (var taken in mine.Except(_held.Keys).ToArray())
             _held.Add(taken, new HeldPartition(_context, taken, position, state));
-        foreach (var (partition, held) in _held)
-            held.Replay([.. state.Parked.Where(parked => parked.IsReplaying && parked.Partition == partition.Value)]);
+        foreach (var held in _held.Values)
+            held.Follow(state);
         if (state.Find(_context.Member) is { } me)
             _context.Handover.Renew(me.Beat);
     }

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Consumers;
@@ -19,6 +20,24 @@ internal sealed record SubscriptionContext(
 
     /// <summary>Whether the book reports metrics. A simulated one does not: measuring the lag is work, and would change its run.</summary>
     public bool IsObserved { get; init; }
+
+    public TenantScope Scope => Filter.Tenant is { } tenant ? TenantScope.Named(tenant) : default;
+
+    public required ParkedEvents Parked { get; init; }
+
+    /// <summary>Asks the owner of a partition to apply the record's notes to the dead letters. After a failure they stay valid.</summary>
+    public async Task TryApplyNotesAsync(PartitionId partition)
+    {
+        using var late = new CancellationTokenSource(s_patience, Time);
+        try
+        {
+            await Parked.ApplyNotesAsync(partition, late.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is DaybookException or OperationCanceledException || TransientErrors.IsOutage(e))
+        {
+            // The holder of the partition asks again. An owner of an earlier release does not know the request.
+        }
+    }
 
     /// <summary>Changes the subscription, but does not wait for ever.</summary>
     /// <returns>Null when it failed in a way that passes: then it is as it was, or as it should be.</returns>

@@ -13,11 +13,17 @@ namespace Daybook.Core.Log;
 internal readonly record struct LetterKey(string Reaction, string Event)
 {
     private const string ReplayedSuffix = "replayed-";
+    private const string SubscriptionPrefix = "subscription-"; // the name of a reaction has no hyphen
     private const int HashDigits = 8;
     private const int DigestDigits = 32;
 
     /// <summary>The key of the letter's own record.</summary>
     public string Head => $"{BookKeys.DeadLetters}/{Reaction}.{Event}";
+
+    public bool IsOfSubscription => Reaction.StartsWith(SubscriptionPrefix, StringComparison.Ordinal);
+
+    /// <summary>The <see cref="Reaction"/> of a named subscription's letters.</summary>
+    public static string OfSubscription(string name) => SubscriptionPrefix + name;
 
     public static LetterKey Of(string reaction, StreamId stream, StreamVersion version)
     {

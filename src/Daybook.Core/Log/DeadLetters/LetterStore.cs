@@ -13,19 +13,28 @@ internal sealed class LetterStore(ICoordinator coordinator)
     public async ValueTask<List<LetterEntry>> ListAsync(CancellationToken cancellationToken) =>
         LetterEntry.In(await coordinator.ListAsync(BookKeys.DeadLetters, cancellationToken).ConfigureAwait(false));
 
-    /// <summary>The letters that wait for an operator, ordered by reaction, stream and version.</summary>
+    /// <summary>The letters of reactions that wait for an operator, ordered by reaction, stream and version.</summary>
     /// <param name="reaction">Whose letters; null for all.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     public async ValueTask<IReadOnlyList<DeadLetter>> ReadPendingAsync(string? reaction, CancellationToken cancellationToken)
     {
-        var letters = new List<DeadLetter>();
+        var letters = await ReadWaitingAsync(
+            key => !key.IsOfSubscription && (reaction is null || key.Reaction == reaction), cancellationToken).ConfigureAwait(false);
+        return [.. letters.Select(letter => letter.Describe())
+            .OrderBy(each => each.Reaction, StringComparer.Ordinal).ThenBy(each => each.Stream).ThenBy(each => each.Version)];
+    }
+
+    /// <summary>Some of the letters that wait for an operator, in any order.</summary>
+    public async ValueTask<List<LetterRecord>> ReadWaitingAsync(Func<LetterKey, bool> isWanted, CancellationToken cancellationToken)
+    {
+        var letters = new List<LetterRecord>();
         foreach (var entry in await ListAsync(cancellationToken).ConfigureAwait(false))
         {
-            if (entry.IsPending && (reaction is null || entry.Key.Reaction == reaction)
+            if (entry.IsPending && isWanted(entry.Key)
                 && await ReadAsync(entry.Key, cancellationToken).ConfigureAwait(false) is { } letter)
-                letters.Add(letter.Describe());
+                letters.Add(letter);
         }
-        return [.. letters.OrderBy(each => each.Reaction, StringComparer.Ordinal).ThenBy(each => each.Stream).ThenBy(each => each.Version)];
+        return letters;
     }
 
     /// <returns>Null if there is no such letter.</returns>

@@ -32,10 +32,15 @@ internal sealed record SubscriptionState
     /// <summary>The subscribers. A partition belongs to one of them at most.</summary>
     public IReadOnlyList<SubscriptionMember> Members { get; init; } = [];
 
+    /// <summary>The parked events that are being replayed, or that have not become dead letters yet.</summary>
     public IReadOnlyList<ParkedRecord> Parked { get; init; } = [];
 
+    /// <summary>Whether it may have dead letters; only from level 0.3.0 on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasLetters { get; init; }
+
     /// <summary>The latest events that were replayed, with the time of that, so that a restore can park them again; null for
-    /// none.</summary>
+    /// none. An event with a letter is here only until that is marked.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ParkedRecord>? Replayed { get; init; }
 
@@ -106,7 +111,21 @@ internal sealed record SubscriptionState
     }
 
     /// <summary>Parks an event, or replaces what is known of one that is parked.</summary>
-    public SubscriptionState With(ParkedRecord parked) => this with { Parked = [.. Parked.Where(one => !one.IsSame(parked)), parked] };
+    public SubscriptionState With(ParkedRecord parked) => this with
+    {
+        Parked = [.. Parked.Where(one => !one.IsSame(parked)), parked],
+        Replayed = ReplayedWhere(one => !one.IsSame(parked)),
+    };
+
+    /// <summary>The parked and the replayed events of a partition that its owner should apply to the dead letters.</summary>
+    public List<(ParkedRecord Note, bool IsReplayed)> NotesIn(PartitionId partition) =>
+    [
+        .. Parked.Where(one => one.Partition == partition.Value && !one.IsReplaying).Select(one => (one, false)),
+        .. (Replayed ?? []).Where(one => one.Partition == partition.Value && HasLetters).Select(one => (one, true)),
+    ];
+
+    public SubscriptionState WithoutNotes(HashSet<ParkedRecord> applied) =>
+        this with { Parked = [.. Parked.Where(one => !applied.Contains(one))], Replayed = ReplayedWhere(one => !applied.Contains(one)) };
 
     public SubscriptionState Without(ParkedRecord parked) => Parked.Contains(parked)
         ? this with { Parked = [.. Parked.Where(one => one != parked)] } : this;
@@ -127,11 +146,13 @@ internal sealed record SubscriptionState
     {
         Position = position.ToString(),
         Parked = [.. Parked.Where(one => one.Offset < ends[one.Partition])],
-        Replayed = Replayed?.Where(one => one.Offset < ends[one.Partition]).ToList() is [_, ..] kept ? kept : null,
+        Replayed = ReplayedWhere(one => one.Offset < ends[one.Partition]),
     };
 
     /// <summary>Whether another event can be parked after this one.</summary>
-    public bool HasRoom() => (this with { Replayed = null }).ToBytes().Length <= CoordinationKey.MaxValueBytes - Reserve;
+    /// <param name="isReplay">True if it is parked again. That must succeed in a record that is full of replays, to empty it.</param>
+    public bool HasRoom(bool isReplay = false) =>
+        (this with { Replayed = null }).ToBytes().Length <= CoordinationKey.MaxValueBytes - Reserve + (isReplay ? Reserve / 2 : 0);
 
     /// <summary>Leaves out <see cref="Replayed"/> and then <see cref="Crashes"/> if the record would be too large with them: saving
     /// progress matters more.</summary>
@@ -157,6 +178,9 @@ internal sealed record SubscriptionState
                 $"The coordination record '{record.Key}' is not a subscription record: {e.Message}", e);
         }
     }
+
+    private List<ParkedRecord>? ReplayedWhere(Func<ParkedRecord, bool> isKept) =>
+        Replayed?.Where(isKept).ToList() is [_, ..] kept ? kept : null;
 
     private static string? DigitsOrNull(char[] crashes) => crashes.AsSpan().ContainsAnyExcept('0') ? new string(crashes) : null;
 }

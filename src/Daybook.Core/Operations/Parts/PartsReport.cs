@@ -25,9 +25,12 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
         var heads = (await book.Watch.LookAsync(cancellationToken).ConfigureAwait(false)).Report.Partitions;
         foreach (var name in await stored.ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false))
         {
-            if (await new SubscriptionRecord(partitions, name).ReadAsync(cancellationToken).ConfigureAwait(false) is { } state)
-                rows.Add(new SubscriptionRow(name, state.Members.Count, LagOf(state, heads), state.Parked.Count,
-                    state.Parked is [.., var last] ? last.Reason : null));
+            var record = new SubscriptionRecord(partitions, name);
+            if (await record.ReadAsync(cancellationToken).ConfigureAwait(false) is not { } state)
+                continue;
+            var parked = await new ParkedEvents(record, partitions).ListAsync(state, cancellationToken).ConfigureAwait(false);
+            rows.Add(new SubscriptionRow(
+                name, state.Members.Count, LagOf(state, heads), parked.Count, parked is [.., var last] ? last.Reason : null));
         }
         return rows;
     }

@@ -31,6 +31,8 @@ internal sealed class LocalPartitionClient(
 
     public required IDeadLetters DeadLetters { get; init; }
 
+    public required IParkedLetters Parked { get; init; }
+
     public JournalTruncation Truncation => truncation;
 
     public BookAgreement Agreement => agreement;

@@ -1,0 +1,22 @@
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>Finds a parked event for a replay: in its dead letter, or else in the journal.</summary>
+internal static class ParkedSearch
+{
+    /// <exception cref="InvalidOperationException">The journal does not have it.</exception>
+    public static async ValueTask<BookEvent> FindAsync(
+        SubscriptionContext context, BookPosition start, ParkedRecord parked, bool mayHaveLetter, CancellationToken cancellationToken)
+    {
+        var partition = new PartitionId(parked.Partition);
+        var (stream, version) = (new StreamId(parked.Stream), new StreamVersion(parked.Version));
+        var from = start.With(partition, new ReadPlace(new JournalOffset(parked.Offset)));
+        var filter = context.Filter with { Partition = partition, Types = null, IncludesEngineEvents = true }; // its types may have changed
+        if (mayHaveLetter && await context.Parked.ReadCopyAsync(stream, version, cancellationToken).ConfigureAwait(false) is { } copy)
+            return await context.Reader.PresentAsync(copy, from, filter, cancellationToken).ConfigureAwait(false);
+        return await context.Reader.ReadAsync(from, filter, isEndless: false, cancellationToken)
+            .FirstAsync(next => next.Recorded.Version == version && context.Scope.Stored(next.Recorded.Stream) == stream, cancellationToken)
+            .ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,107 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Rpc;
+
+/// <inheritdoc cref="IParkedLetters.ListAsync"/>
+internal sealed class ParkedLettersQuery(PartitionId partition, string subscription) : RpcRequest<List<ParkedRecord>>(Number, partition)
+{
+    private const int LeastBytes = 13;
+
+    public const RpcKind Number = (RpcKind)83;
+
+    public override bool MayBeSlow => true;
+
+    public static ParkedLettersQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        encoder.WriteText(subscription);
+    }
+
+    public override ValueTask<List<ParkedRecord>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.Parked.ListAsync(subscription, cancellationToken);
+
+    public override List<ParkedRecord> ReadResponse(ref RecordDecoder decoder)
+    {
+        var all = new List<ParkedRecord>(decoder.ReadCountOf(LeastBytes));
+        for (var left = all.Capacity; left > 0; left--)
+        {
+            all.Add(new ParkedRecord(decoder.ReadCount(), decoder.ReadVarint(), decoder.ReadStream().Value, decoder.ReadVarint(),
+                decoder.ReadText(), decoder.ReadTime()));
+        }
+        return all;
+    }
+
+    protected override void WriteResponse(RecordEncoder encoder, List<ParkedRecord> response)
+    {
+        encoder.WriteVarint(response.Count);
+        foreach (var parked in response)
+        {
+            encoder.WriteVarint(parked.Partition);
+            encoder.WriteVarint(parked.Offset);
+            encoder.WriteText(parked.Stream);
+            encoder.WriteVarint(parked.Version);
+            encoder.WriteText(parked.Reason);
+            encoder.WriteInt64(parked.At.UtcTicks);
+        }
+    }
+}
+
+/// <summary>Reads the copy of a parked event, or drops its letter. The response has the event, or nothing.</summary>
+internal sealed class ParkedLetterQuery(LetterAddress parked, bool drops) : RpcRequest<List<RecordedEvent>>(Number, parked.Partition)
+{
+    public const RpcKind Number = (RpcKind)84;
+
+    public override bool MayBeSlow => true;
+
+    public static ParkedLetterQuery Read(ref RecordDecoder decoder) => new(LetterAddress.Read(ref decoder), decoder.ReadByte() != 0);
+
+    public override void Write(RecordEncoder encoder)
+    {
+        parked.Write(encoder);
+        encoder.WriteByte(drops ? (byte)1 : (byte)0);
+    }
+
+    public override async ValueTask<List<RecordedEvent>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        if (!drops)
+            return await owner.Parked.ReadAsync(parked, cancellationToken).ConfigureAwait(false) is { } copy ? [copy] : [];
+        await owner.Parked.DropAsync(parked, cancellationToken).ConfigureAwait(false);
+        return [];
+    }
+
+    public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) =>
+        EventsRpc.ReadPage(ref decoder, Partition, parked.Stream);
+
+    protected override void WriteResponse(RecordEncoder encoder, List<RecordedEvent> response) => EventsRpc.WritePage(encoder, response);
+}
+
+/// <inheritdoc cref="IParkedLetters.ApplyNotesAsync"/>
+internal sealed class ParkedNotesQuery(PartitionId partition, string subscription) : RpcRequest<bool>(Number, partition)
+{
+    public const RpcKind Number = (RpcKind)85;
+
+    public override bool MayBeSlow => true;
+
+    public static ParkedNotesQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        encoder.WriteText(subscription);
+    }
+
+    public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        await owner.Parked.ApplyNotesAsync(owner, subscription, Partition, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    public override bool ReadResponse(ref RecordDecoder decoder) => true;
+
+    protected override void WriteResponse(RecordEncoder encoder, bool response)
+    {
+    }
+}
