@@ -40,9 +40,9 @@ public sealed partial class DaybookBuilder
 
     /// <summary>The read models alone, for a process that owns nothing of the book. It must have chosen their store.</summary>
     internal ReadModels ReadModels(
-        IServiceProvider services, Func<int?> partitions, BookClosing closing, TimeProvider time, ILoggerFactory logging) =>
+        IServiceProvider services, ReadModelSite site, BookClosing closing, TimeProvider time, ILoggerFactory logging) =>
         new(PlanOf(Projections, new CodecDecoder(new CurrentModel(BuildModel(), new InjectedObjects(services))), services)
-            with { MayRun = false, Site = new(partitions, IsSpread: true) }, new BookReadiness(Scheduler), closing, time, logging);
+            with { MayRun = false, Site = site }, new BookReadiness(Scheduler), closing, time, logging);
 
     /// <summary>How documents are written where nothing else was chosen. A program without reflection has only the contexts of its
     /// models.</summary>

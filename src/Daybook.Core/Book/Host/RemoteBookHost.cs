@@ -42,7 +42,11 @@ internal sealed class RemoteBookHost(
     {
         if (builder.DocumentTypes.Count > 0)
         {
-            _readModels = builder.ReadModels(services, () => Client?.Partitions.Map.Count, _closing, time, logging);
+            var site = new ReadModelSite(() => Client?.Partitions.Map.Count, IsSpread: true)
+            {
+                WaitAtOwner = (projection, position, token) => Client?.Partitions.ProjectedAsync(projection, position, token) ?? default,
+            };
+            _readModels = builder.ReadModels(services, site, _closing, time, logging);
             _readModels.Opening.Start();
         }
         _connecting = ConnectAsync(_closing.Token);

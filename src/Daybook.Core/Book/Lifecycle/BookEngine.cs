@@ -93,6 +93,7 @@ internal sealed class BookEngine
     private ReadModelSite Site => new(() => Plan.Options.Partitions, IsSpread: Network is { HasOneOwner: false })
     {
         ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
+        WaitAtOwner = (projection, position, token) => Client!.Partitions.ProjectedAsync(projection, position, token),
     };
 
     private IPartitionNetwork? Network => Plan.Seams.Network;

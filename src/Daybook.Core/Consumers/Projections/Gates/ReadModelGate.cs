@@ -107,22 +107,25 @@ internal sealed class ReadModelGate
         return null;
     }
 
-    /// <summary>A runner in this process tells when it is there. Progress in other processes is polled.</summary>
+    /// <summary>A runner in this process tells when it is there. Progress in other processes is polled. Their runners delay the
+    /// checkpoint of records that they ignore, unless somebody waits for it.</summary>
     private async Task PauseAsync(VersionLag lag, int attempt, long attachments, CancellationToken cancellationToken)
     {
         using var over = new CancellationTokenSource(s_pauses.After(attempt), _time);
         using var pausing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, over.Token);
         try
         {
-            if (lag.Awaited is { } awaited)
+            if (lag is { IsLocal: true, Awaited: { } awaited })
             {
                 await _host.WaitForAsync(Projection.Name, new(lag.Partition, awaited.Plus(-1)), pausing.Token).ConfigureAwait(false);
                 return;
             }
+            if (lag is { Kind: LagKind.Trailing, Awaited: { } needed } && attempt > 1)
+                await _site.WaitAtOwner(Projection.Name, new(lag.Partition, needed.Plus(-1)), pausing.Token).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code != ErrorCode.PoisonEvent)
+        catch (DaybookException e) when (e.Code != ErrorCode.PoisonEvent || !lag.IsLocal)
         {
-            // The runner has ended, and the next owner will start another.
+            // The runner has ended, and the next owner will start another. Another process may also have another version.
         }
         await _host.AttachedAfterAsync(attachments, pausing.Token).ConfigureAwait(false);
     }

@@ -8,6 +8,9 @@ internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
     /// <summary>Returns whether the process has had no reason to wait for the book, and so expects to own it.</summary>
     public Func<bool> ExpectsBook { get; init; } = static () => false;
 
+    /// <summary>Waits on the owner of a partition until a projection shows a record, which makes it store its checkpoint.</summary>
+    public Func<string, Position, CancellationToken, ValueTask> WaitAtOwner { get; init; } = static (_, _, _) => default;
+
     /// <summary>Where no owner runs the versions of this process; null if nothing looks for that.</summary>
     public Vacancies? Vacancies { get; init; }
 }

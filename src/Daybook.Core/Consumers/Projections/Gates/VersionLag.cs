@@ -22,9 +22,12 @@ internal enum LagKind
 /// <param name="Kind">How far it is from being readable.</param>
 /// <param name="Partition">A partition on which it is behind.</param>
 /// <param name="Reason">The cause, as the predicate of a sentence.</param>
-/// <param name="Awaited">The checkpoint that it needs there, if this process owns the partition.</param>
+/// <param name="Awaited">The checkpoint that it needs there, if that is known.</param>
 internal sealed record VersionLag(LagKind Kind, PartitionId Partition, string Reason, JournalOffset? Awaited)
 {
+    /// <summary>Whether this process owns the partition.</summary>
+    public bool IsLocal { get; init; }
+
     /// <summary>The worst of some lags; null if there is none.</summary>
     public static VersionLag? WorstOf(IEnumerable<VersionLag?> lags) => lags.OfType<VersionLag>().MaxBy(lag => lag.Kind);
 }
@@ -72,6 +75,6 @@ internal readonly struct VersionPosition(PartitionId partition, VersionCheckpoin
             ProjectionState.Retrying => (LagKind.Filling, $"It is retrying at offset {At} of partition {partition}: {error}"),
             _ => (usual, $"It is at offset {At} of partition {partition}"),
         };
-        return new(kind, partition, $"{what}. {detail}.", run?.TakenOverAt is null ? null : needed);
+        return new(kind, partition, $"{what}. {detail}.", needed) { IsLocal = run?.TakenOverAt is not null };
     }
 }

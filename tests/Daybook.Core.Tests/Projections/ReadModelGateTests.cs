@@ -1,0 +1,50 @@
+using Daybook.Projections;
+using Daybook.Servers;
+using Daybook.Testing.Projections;
+
+namespace Daybook.Core.Tests.Projections;
+
+/// <summary>A process reads version 1, which another process runs, while version 2 is ahead.</summary>
+public sealed class ReadModelGateTests
+{
+    private static readonly ProjectionId s_read = new("lines", 1);
+
+    [Fact]
+    public async Task Read_makes_the_owner_store_the_checkpoint_of_records_that_it_has_ignored()
+    {
+        var (sink, asked) = (new TwoVersions(), new List<(string, Position)>());
+        var options = new ProjectionOptions { ReadModelWait = Wait.Limit };
+        await using var host = new ProjectionHost([], MemoryEventFeed.Decoder, options, TimeProvider.System, new Random(1));
+        var site = new ReadModelSite(() => 1, IsSpread: false)
+        {
+            WaitAtOwner = (projection, position, _) =>
+            {
+                asked.Add((projection, position));
+                sink.Stored = position.Offset.Plus(1);
+                return default;
+            },
+        };
+
+        await new ReadModelGate(s_read, sink, host, site).PassAsync(default);
+
+        Assert.Equal(("lines", new Position(default, new JournalOffset(9))), Assert.Single(asked));
+    }
+
+    private sealed class TwoVersions : IProjectionSink, IVersionedSink
+    {
+        public JournalOffset Stored { get; set; } = new(5);
+
+        public ValueTask<IReadOnlyList<VersionCheckpoint>> ReadVersionsAsync(
+            IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken) =>
+            new([Running(s_read, Stored), Running(new ProjectionId("lines", 2), new JournalOffset(10))]);
+
+        public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
+            where TDocument : class => throw new NotSupportedException();
+
+        public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
+            where TDocument : class => throw new NotSupportedException();
+
+        private static VersionCheckpoint Running(ProjectionId version, JournalOffset next) =>
+            new(version, default, next, new Epoch(1), HasCaughtUp: true, Book: null) { State = ProjectionState.Running };
+    }
+}
