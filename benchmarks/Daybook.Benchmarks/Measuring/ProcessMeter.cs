@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Globalization;
+using Daybook.Servers.Processes;
 
 namespace Daybook.Benchmarks.Measuring;
 
@@ -41,6 +43,25 @@ internal sealed class ProcessMeter : IDisposable
             sum += process.TotalProcessorTime;
         }
         return sum;
+    }
+
+    /// <summary>The processor time of a process on Linux and of its children, those that have ended included.</summary>
+    public static TimeSpan CpuWithChildrenOf(int id)
+    {
+        return TimeSpan.FromSeconds(ProcessTree.ChildrenOf(id).Prepend(id).Sum(TicksOf) / 100.0);
+
+        static long TicksOf(int process)
+        {
+            try
+            {
+                var stat = File.ReadAllText($"/proc/{process}/stat");
+                return stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[11..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture));
+            }
+            catch (IOException)
+            {
+                return 0; // it has just ended
+            }
+        }
     }
 
     public void Dispose() => _process.Dispose();

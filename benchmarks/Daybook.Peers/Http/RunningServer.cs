@@ -43,7 +43,7 @@ internal sealed class RunningServer : IAsyncDisposable
         var (own, cpu) = (JsonSerializer.Deserialize<ServerFigures>(line)!, ProcessMeter.CpuOf([_process.Id]));
         if (_database is null)
             return new ServerReading(own, cpu, default, double.NaN);
-        var databaseCpu = ProcessMeter.CpuOf([_database.Id, .. ProcessTree.ChildrenOf(_database.Id)]);
+        var databaseCpu = ProcessMeter.CpuWithChildrenOf(_database.Id);
         var commits = await _database.QueryAsync("select pg_snapshot_xmax(pg_current_snapshot())");
         return new ServerReading(own, cpu, databaseCpu, double.Parse(commits, CultureInfo.InvariantCulture));
     }
