@@ -1,3 +1,4 @@
+using System.Buffers;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Watching;
 using Daybook.Postgres.Writing;
@@ -18,11 +19,14 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
         "excluded.document";
 
     private readonly Dictionary<string, DocumentSlot<TDocument>> _loading = new(StringComparer.Ordinal);
+    private ArrayBufferWriter<byte>? _buffer;
 
     public void Plan(ProjectionBatch batch, JournalOffset from)
     {
         _loading.Clear();
-        foreach (var slot in fold.Plan(batch, from))
+        var slots = fold.Plan(batch, from);
+        _loading.EnsureCapacity(slots.Count);
+        foreach (var slot in slots)
             _loading.Add(slot.Key, slot);
     }
 
@@ -97,6 +101,7 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
     {
         fold.Clear();
         _loading.Clear();
+        _buffer = null;
     }
 
     private List<DocumentSlot<TDocument>> Changed() => [.. Ordered().Where(s => s.ChangedBy is not null)];
@@ -113,7 +118,7 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
     {
         try
         {
-            return target.Write(slot.Document!);
+            return target.Write(slot.Document!, _buffer ??= new());
         }
         catch (Exception error)
         {

@@ -80,9 +80,10 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
 
     public IProjectionTarget Of(BuildKey other) => new DocumentTarget<TDocument>(_database, other, _code);
 
-    internal byte[] Write(TDocument document)
+    /// <summary>The stored form of a document, written by way of a buffer that the caller reuses.</summary>
+    internal byte[] Write(TDocument document, ArrayBufferWriter<byte> json)
     {
-        var json = new ArrayBufferWriter<byte>();
+        json.ResetWrittenCount();
         _form.Write(document, json);
         return _jsonb.ToStored(json.WrittenMemory).ToArray();
     }

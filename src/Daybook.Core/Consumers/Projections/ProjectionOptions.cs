@@ -14,8 +14,8 @@ public sealed record ProjectionOptions
     public int CatchUpRecords { get; init; } = 32_768;
 
     /// <summary>How often read models in SQLite and PostgreSQL are written under load. A lone event, or one that somebody waits for, is
-    /// written at once. From 0, which gives each batch its own transaction, to 1 h. Default 50 ms.</summary>
-    public TimeSpan WriteInterval { get; init; } = TimeSpan.FromMilliseconds(50);
+    /// written at once. From 0, which gives each batch its own transaction, to 1 h. Default 100 ms.</summary>
+    public TimeSpan WriteInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The pause after the first failed attempt; doubles with each further one. Default 100 ms.</summary>
     public TimeSpan FirstRetryDelay { get; init; } = TimeSpan.FromMilliseconds(100);
