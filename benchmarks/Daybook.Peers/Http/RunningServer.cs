@@ -29,8 +29,11 @@ internal sealed class RunningServer : IAsyncDisposable
     {
         var store = HttpSystem.HasDatabase(system) ? await StartDatabaseAsync(arguments.Delay) : folder;
         var settings = new ServerSettings(system, store, arguments.Accounts, arguments.Partitions, arguments.Allocations);
-        _process = ServerProcess.Start("dotnet",
-            ["exec", typeof(TransferServer).Assembly.Location, TransferServer.Verb, JsonSerializer.Serialize(settings)]);
+        _process = ServerProcess.Start("env",
+        [
+            "DOTNET_gcServer=1", // the default of an ASP.NET Core application
+            "dotnet", "exec", typeof(TransferServer).Assembly.Location, TransferServer.Verb, JsonSerializer.Serialize(settings),
+        ]);
         Url = await _process.ReadLineAsync("http://") + TransferServer.Route;
     }
 
