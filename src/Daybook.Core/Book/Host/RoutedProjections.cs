@@ -24,16 +24,18 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
         var stored = Models is { } models && (uint)position.Partition.Value < (uint)client.Partitions.Map.Count
             ? await models.StoredWaitAsync(projection, cancellationToken).ConfigureAwait(false)
             : null;
-        for (var isUnknown = false; ; isUnknown = true)
+        for (var wasAsked = false; ; wasAsked = true)
         {
-            if (stored is not null && await stored.TryAsync(position, isUnknown, cancellationToken).ConfigureAwait(false))
+            if (stored is not null && await stored.TryAsync(position, wasAsked, cancellationToken).ConfigureAwait(false))
                 return;
             try
             {
+                var isLocal = stored is null || stored.RunsHere(position);
                 await client.Partitions.ProjectedAsync(projection, position, cancellationToken).ConfigureAwait(false);
-                return;
+                if (stored is null || (isLocal && stored.RunsHere(position)))
+                    return;
             }
-            catch (DaybookException e) when (e.Code == ErrorCode.UnknownType && stored is not null && !isUnknown)
+            catch (DaybookException e) when (e.Code == ErrorCode.UnknownType && stored is not null && !wasAsked)
             {
                 // The owner runs a release without this projection.
             }

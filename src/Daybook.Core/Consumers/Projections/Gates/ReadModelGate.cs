@@ -11,6 +11,7 @@ internal sealed class ReadModelGate
     private static readonly TimeSpan s_trusted = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_trustedWhileRenewed = TimeSpan.FromSeconds(3); // so that readers do not queue behind the renewal
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(100));
+    private static readonly VersionLag s_unnoticed = new(LagKind.Trailing, default, "has just started.", null);
 
     private readonly ProjectionHost _host;
     private readonly ReadModelSite _site;
@@ -18,6 +19,7 @@ internal sealed class ReadModelGate
     private readonly TimeSpan _patience;
     private readonly TimeProvider _time;
     private long _passedAt;
+    private long _announcedAt = long.MinValue;
     private volatile bool _isTrusted;
     private volatile bool _hasPassed;
     private volatile bool _hasTimedOut;
@@ -47,8 +49,21 @@ internal sealed class ReadModelGate
             : WaitAsync(cancellationToken);
 
     /// <summary>Why the version has not caught up as far as all processes can tell, whatever its readers see meanwhile.</summary>
-    public VersionLag? LagIn(VersionSurvey survey) =>
-        _judge.LagOf([], survey, survey, isFirst: true) is { Kind: not LagKind.Trailing } lag ? lag : null;
+    public VersionLag? LagIn(VersionSurvey survey)
+    {
+        _ = MayBeUnnoticed(survey);
+        return _judge.LagOf([], survey, survey, isFirst: true) is { Kind: not LagKind.Trailing } lag ? lag : null;
+    }
+
+    /// <summary>Whether the readers of another version may still trust a verdict from before this one ran. They would miss what it
+    /// shows.</summary>
+    private bool MayBeUnnoticed(VersionSurvey survey)
+    {
+        if (survey.IsAnnounced)
+            Interlocked.CompareExchange(ref _announcedAt, _time.GetTimestamp(), long.MinValue);
+        var at = Interlocked.Read(ref _announcedAt);
+        return survey.HasRival && (at == long.MinValue || _time.GetElapsedTime(at) < s_trusted);
+    }
 
     private async ValueTask WaitAsync(CancellationToken cancellationToken)
     {
@@ -60,9 +75,14 @@ internal sealed class ReadModelGate
         for (var attempt = 1; ; attempt++)
         {
             var attachments = _host.Attachments;
-            (var lag, first) = await JudgeAsync(first, cancellationToken).ConfigureAwait(false);
+            (var lag, first) = await JudgeAsync(first, late.IsCancellationRequested, cancellationToken).ConfigureAwait(false);
             if (lag is null)
                 return;
+            if (lag == s_unnoticed)
+            {
+                await _host.Context.Scheduler.DelayAsync(s_pauses.After(attempt), _time, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
             _site.Vacancies?.RequestLook();
             _hasTimedOut |= late.IsCancellationRequested;
             // During a long build, requests would pile up if each of them waited.
@@ -73,7 +93,8 @@ internal sealed class ReadModelGate
         }
     }
 
-    private async ValueTask<(VersionLag? Lag, VersionSurvey? First)> JudgeAsync(VersionSurvey? first, CancellationToken cancellationToken)
+    private async ValueTask<(VersionLag? Lag, VersionSurvey? First)> JudgeAsync(
+        VersionSurvey? first, bool isLate, CancellationToken cancellationToken)
     {
         var (began, runs) = (_time.GetTimestamp(), _host.RunsOf(Projection.Name));
         if (_host.IsStopped || runs.Values.Any(run => run.Status.Code == ErrorCode.OtherBook))
@@ -83,6 +104,8 @@ internal sealed class ReadModelGate
         if (await TrySurveyAsync(Sampler, cancellationToken).ConfigureAwait(false) is not { } now)
             return default;
         var lag = now.IsBorrowing ? _judge.BorrowedLagOf(now) : _judge.LagOf(runs, now, first ?? now, isFirst: !_hasPassed);
+        if (lag is null && !_hasPassed && !now.IsBorrowing && MayBeUnnoticed(now) && !isLate)
+            return (s_unnoticed, null);
         _isTrusted &= lag is null;
         return (lag ?? Pass(began, isLasting: !now.HasRival), first ?? now);
     }

@@ -13,20 +13,24 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
 
     private bool IsAtomic => host.Atomic.Contains(projection.Name);
 
+    /// <summary>Whether this process owns the partition whose runner applies a record.</summary>
+    public bool RunsHere(Position position) => host.Owns(RunnerOf(position));
+
     /// <param name="position">The record to wait for.</param>
-    /// <param name="isUnknownToOwner">Whether the owner has replied that it has no such projection.</param>
+    /// <param name="wasOwnerAsked">Whether an owner in another process has replied. The reply does not name its version.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>False if the owner runs this version, and should be asked instead.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.PoisonEvent"/>: the version is parked before the position.</exception>
-    public async ValueTask<bool> TryAsync(Position position, bool isUnknownToOwner, CancellationToken cancellationToken)
+    public async ValueTask<bool> TryAsync(Position position, bool wasOwnerAsked, CancellationToken cancellationToken)
     {
-        var runsOn = IsAtomic ? AtomicSource.Lead : position.Partition;
+        var runsOn = RunnerOf(position);
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                var survey = await sampler.RecentAsync(attempt == 1 ? s_recent : TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
-                if (!survey.IsBorrowing && (host.Owns(runsOn) || !(isUnknownToOwner || IsInDoubt(survey, runsOn))))
+                var maxAge = attempt == 1 && !wasOwnerAsked ? s_recent : TimeSpan.Zero;
+                var survey = await sampler.RecentAsync(maxAge, cancellationToken).ConfigureAwait(false);
+                if (!survey.IsBorrowing && (host.Owns(runsOn) || !(wasOwnerAsked || IsInDoubt(survey, runsOn))))
                     return false;
                 if (await CoversAsync(survey, position, cancellationToken).ConfigureAwait(false))
                     return true;
@@ -35,13 +39,15 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
             }
             catch (DaybookException e) when (e.IsTransient)
             {
-                if (attempt == 1 && !isUnknownToOwner && (host.Owns(runsOn) || site.Vacancies?.Has(projection.Name, runsOn) != true))
+                if (attempt == 1 && !wasOwnerAsked && (host.Owns(runsOn) || site.Vacancies?.Has(projection.Name, runsOn) != true))
                     return false; // the owner waits for the sink too
             }
             site.Vacancies?.RequestLook();
             await host.Context.Scheduler.DelayAsync(s_pauses.After(attempt), host.Context.Time, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    private PartitionId RunnerOf(Position position) => IsAtomic ? AtomicSource.Lead : position.Partition;
 
     private bool IsInDoubt(VersionSurvey survey, PartitionId partition) =>
         survey.HasRival || survey.IsDisplacedOn(partition) || site.Vacancies?.Has(projection.Name, partition) == true;

@@ -26,6 +26,9 @@ internal sealed class VersionSurvey
     /// <summary>Whether some process runs another version.</summary>
     public bool HasRival { get; }
 
+    /// <summary>Whether the processes of other versions see this one as their rival.</summary>
+    public bool IsAnnounced => _own.Values.Any(IsRunning);
+
     /// <summary>How many partitions the checkpoints show.</summary>
     public int Partitions { get; }
 
