@@ -15,7 +15,7 @@ internal sealed class ProgressSchedule(
     Func<ProgressRecorder, Task> write, Scheduler scheduler, TimeProvider time, CancellationToken closing)
 {
     /// <summary>How many records that are not urgent are written in a round.</summary>
-    private const int LazyWrites = 4;
+    private const int LazyWrites = 2;
 
     private static readonly TimeSpan s_round = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_lazyAfter = TimeSpan.FromSeconds(30);
