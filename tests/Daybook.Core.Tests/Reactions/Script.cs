@@ -18,6 +18,9 @@ internal sealed class Script(int seed = 1)
 
     internal Func<ReactionContext, CancellationToken, Task> React { get; set; } = (_, _) => Task.CompletedTask;
 
+    /// <summary>Called whenever the reaction is asked whether an event concerns it.</summary>
+    internal Action<ProjectedEvent> Asked { get; set; } = _ => { };
+
     internal List<(ReactionContext Context, DateTimeOffset At)> Calls { get; } = [];
 
     internal List<RecordedEvent> Handled { get; } = [];
@@ -43,8 +46,11 @@ internal sealed class Scripted(Script script) : IReaction
 
     public int Concurrency => script.Concurrency;
 
-    public bool Concerns(ProjectedEvent projected) =>
-        projected.Body is Added or Subscribed or Opened { Limit: ScriptedBook.Trigger } or Changed { By: ScriptedBook.Trigger };
+    public bool Concerns(ProjectedEvent projected)
+    {
+        script.Asked(projected);
+        return projected.Body is Added or Subscribed or Opened { Limit: ScriptedBook.Trigger } or Changed { By: ScriptedBook.Trigger };
+    }
 
     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {

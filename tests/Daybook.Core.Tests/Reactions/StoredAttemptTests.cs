@@ -37,6 +37,26 @@ public sealed class StoredAttemptTests
         });
     }
 
+    [Theory, InlineData(1), InlineData(4)]
+    public void Event_that_ends_the_process_in_Concerns_becomes_a_dead_letter_and_no_other(int concurrency)
+    {
+        var script = new Script { Concurrency = concurrency, Retry = new() { MaxAttempts = 3, Then = GiveUp.DeadLetter } };
+        ScriptedBook.Run(script, async book =>
+        {
+            KillAt(script, book, "wallet/none");
+            script.Asked = projected => book.Records.IsDead |= projected.Recorded.Stream.Value == "wallet/bad";
+            await book.OpenWalletAsync("ignored", limit: 1);
+            await book.OpenWalletAsync("bad");
+            var last = await book.OpenWalletAsync("after");
+
+            Assert.Equal(5, await RestartUntilAliveAsync(script, book));
+
+            await book.PassedAsync(last);
+            Assert.Equal("wallet/bad", Assert.Single(await book.Book.DeadLetters.ListAsync()).Stream.Value);
+            Assert.Equal(["wallet/after"], script.Handled.Select(handled => handled.Stream.Value).Distinct());
+        });
+    }
+
     [Fact]
     public void Reaction_that_parks_stays_parked_at_such_an_event_until_it_is_retried()
     {

@@ -13,8 +13,9 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
 
     private readonly StoredAttempts? _attempts = run.Effect.InBook is { } book ? new StoredAttempts(run, book) : null;
 
-    /// <inheritdoc cref="ReactionCaller.MayConcern"/>
-    public bool MayConcern(ProjectedEvent projected) => caller.MayConcern(projected);
+    /// <summary>Whether an event is delivered. One that may end the process is, so that the reaction is asked within an attempt.</summary>
+    public async ValueTask<bool> MayConcernAsync(ProjectedEvent projected) =>
+        (_attempts is not null && await _attempts.DistrustsAsync(projected.Recorded).ConfigureAwait(false)) || caller.MayConcern(projected);
 
     /// <summary>Loads the dead letters, if the reaction can have any.</summary>
     public async ValueTask PrepareAsync(CancellationToken cancellationToken)

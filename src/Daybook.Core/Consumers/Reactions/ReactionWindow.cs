@@ -47,7 +47,7 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
         {
             if (mayBeFull)
                 await WaitForRoomAsync(projected.Recorded.Position.Offset, cancellationToken).ConfigureAwait(false);
-            mayBeFull = deliverer.MayConcern(projected);
+            mayBeFull = await deliverer.MayConcernAsync(projected).ConfigureAwait(false);
             if (mayBeFull)
                 Add(projected);
         }

@@ -20,10 +20,28 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
 
     private bool IsInTime => _firstDelivery is not { } first || run.Context.Time.GetElapsedTime(first) < s_suspicion;
 
+    /// <summary>Whether the event may have ended an earlier process. The reaction's code must then get it only in a watched attempt.
+    /// Otherwise the record is marked, because asking whether the event concerns the reaction may end this process.</summary>
+    public async ValueTask<bool> DistrustsAsync(RecordedEvent recorded)
+    {
+        if (!IsInherited(recorded))
+            return false;
+        if (await _table.FindAsync(recorded).ConfigureAwait(false) is { Crashes: > 0 } || (_table.WasMarked && IsInTime))
+            return true;
+        lock (_lock)
+        {
+            _firstDelivery ??= run.Context.Time.GetTimestamp();
+            if (!IsInTime || !_table.Mark(true))
+                return false;
+        }
+        await _table.SaveAsync(run.Ending).ConfigureAwait(false);
+        return false;
+    }
+
     /// <summary>Continues the counts of earlier owners, before the first attempt at an event.</summary>
     public async ValueTask BeginAsync(RecordedEvent recorded, Delivery delivery)
     {
-        if (recorded.Position.Offset >= run.Feed.TakenOverAt || !_table.IsAllowed)
+        if (!IsInherited(recorded))
             return;
         if (await _table.FindAsync(recorded).ConfigureAwait(false) is { } found)
         {
@@ -111,6 +129,8 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
         _table.Mark(false);
         await book.BrieflyAsync(_table.SaveAsync(CancellationToken.None).AsTask()).ConfigureAwait(false);
     }
+
+    private bool IsInherited(RecordedEvent recorded) => recorded.Position.Offset < run.Feed.TakenOverAt && _table.IsAllowed;
 
     private ValueTask SaveAsync(RecordedEvent recorded, Delivery delivery, bool isInFlight)
     {
