@@ -19,14 +19,17 @@ internal sealed class ParkedLetters(LetterContext context, LetterIndex index) : 
             letter => new ParkedRecord(letter.Partition, letter.Offset, letter.Stream, letter.Version, letter.Error, letter.FailedAt));
     }
 
-    public async ValueTask<RecordedEvent?> ReadAsync(LetterAddress parked, CancellationToken cancellationToken)
+    public async ValueTask<ParkedCopy?> ReadAsync(LetterAddress parked, CancellationToken cancellationToken)
     {
-        var (key, copy) = (KeyOf(parked), default(RecordedEvent));
+        var (key, copy) = (KeyOf(parked), default(ParkedCopy));
         await index.UseAsync(parked.Partition, async letters =>
         {
+            if (!context.Router.Owns(parked.Partition)) // a standby does not hear of the owner's changes
+                letters = await index.RecentAsync(cancellationToken).ConfigureAwait(false);
             if (letters.Find(key)?.ReplayedAt is null
                 && await letters.Store.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } letter)
-                copy = await letters.Store.ReadEventAsync(key, letter, cancellationToken).ConfigureAwait(false);
+                copy = new(await letters.Store.ReadEventAsync(key, letter, cancellationToken).ConfigureAwait(false),
+                    letter.Error, letter.FailedAt);
         }, cancellationToken).ConfigureAwait(false);
         return copy;
     }
@@ -60,7 +63,7 @@ internal sealed class ParkedLetters(LetterContext context, LetterIndex index) : 
             foreach (var (note, isReplayed) in state?.NotesIn(partition) ?? [])
             {
                 var key = LetterKey.Of(LetterKey.OfSubscription(subscription), new StreamId(note.Stream), new StreamVersion(note.Version));
-                if (isReplayed ? await TryEndAsync(letters, key).ConfigureAwait(false)
+                if (isReplayed ? await TryEndAsync(letters, key).ConfigureAwait(false) || !state!.Remembers(note)
                     : await TryKeepAsync(owner, letters, key, note, cancellationToken).ConfigureAwait(false))
                     applied.Add(note);
             }

@@ -8,7 +8,6 @@ internal sealed class HeldPartition : IAsyncDisposable
 {
     private const string Abandoned = "The loop ended while it had the event, by an exception or a break.";
     private const string Crashed = "The process ended or the loop hung while it had the event.";
-    private static readonly TimeSpan s_applying = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_measuring = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(1);
 
@@ -21,7 +20,6 @@ internal sealed class HeldPartition : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly Task _following;
     private readonly Task _measuring;
-    private Task _applying = Task.CompletedTask;
     private ReadPlace _place;
 
     /// <summary>Goes on after what is done.</summary>
@@ -68,7 +66,7 @@ internal sealed class HeldPartition : IAsyncDisposable
             _place = place;
     }
 
-    /// <summary>Offers the parked events again that the record marks, each once, and has its other notes applied.</summary>
+    /// <summary>Offers the parked events again that the record marks, each once.</summary>
     public void Follow(SubscriptionState state)
     {
         var wanted = state.Parked.Where(parked => parked.IsReplaying && parked.Partition == Partition.Value).ToArray();
@@ -76,8 +74,6 @@ internal sealed class HeldPartition : IAsyncDisposable
             _replays.Remove(over);
         foreach (var parked in wanted.Where(parked => !_replays.ContainsKey(parked)))
             _replays.Add(parked, InsistAsync(() => ReplayAsync(parked, state.HasLetters)));
-        if (_applying.IsCompleted && state.NotesIn(Partition).Count > 0)
-            _applying = InsistAsync(ApplyLeftNotesAsync);
     }
 
     /// <summary>Counts an event that the loop had when it ended as a failed attempt, and parks it after the last.</summary>
@@ -89,7 +85,7 @@ internal sealed class HeldPartition : IAsyncDisposable
     {
         await _context.Scheduler.CancelAsync(_lost).ConfigureAwait(false);
         _context.Handover.Withdraw(this);
-        await Task.WhenAll([_following, _measuring, _applying, .. _replays.Values]).ConfigureAwait(false);
+        await Task.WhenAll([_following, _measuring, .. _replays.Values]).ConfigureAwait(false);
         SubscriptionTelemetry.Lag(Subscription, Partition, 0); // its next holder measures it
         _lost.Dispose();
     }
@@ -140,13 +136,6 @@ internal sealed class HeldPartition : IAsyncDisposable
                 SubscriptionTelemetry.Lag(Subscription, Partition, Math.Max(0, end.Value - Place.Next.Value));
             }
         }
-    }
-
-    /// <summary>A note is applied at once, unless that fails or the book's level is too low.</summary>
-    private async Task ApplyLeftNotesAsync()
-    {
-        await _context.TryApplyNotesAsync(Partition).ConfigureAwait(false);
-        await PauseAsync(s_applying).ConfigureAwait(false);
     }
 
     private async Task ReplayAsync(ParkedRecord parked, bool mayHaveLetter)

@@ -45,8 +45,8 @@ internal sealed class ParkedEvents(SubscriptionRecord record, IPartitionClient p
     }
 
     /// <summary>The copy of an event in its letter; null if it has none.</summary>
-    public async ValueTask<RecordedEvent?> ReadCopyAsync(StreamId stream, StreamVersion version, CancellationToken cancellationToken) =>
-        (await partitions.QueryAsync(Letter(stream, version, drops: false), cancellationToken).ConfigureAwait(false)).FirstOrDefault();
+    public ValueTask<ParkedCopy?> ReadCopyAsync(StreamId stream, StreamVersion version, CancellationToken cancellationToken) =>
+        partitions.QueryAsync(Letter(stream, version, drops: false), cancellationToken);
 
     public ValueTask<bool> ApplyNotesAsync(PartitionId partition, CancellationToken cancellationToken) =>
         partitions.QueryAsync(new ParkedNotesQuery(partition, record.Name), cancellationToken);
@@ -59,9 +59,11 @@ internal sealed class ParkedEvents(SubscriptionRecord record, IPartitionClient p
     {
         var before = await record.ReadAsync(cancellationToken).ConfigureAwait(false);
         var wanted = NoteOf(parked, before?.Parked);
+        if (wanted is { IsReplaying: true })
+            return true;
         if (wanted is null && before is { HasLetters: true }
             && await ReadCopyAsync(parked.Stream, parked.Version, cancellationToken).ConfigureAwait(false) is { } copy)
-            wanted = ParkedRecord.Of(copy, parked.Reason, parked.ParkedAt);
+            wanted = ParkedRecord.Of(copy.Recorded, copy.Reason, copy.At); // the time tells this replay from an earlier one
         var hasRoom = true;
         await record.ChangeAsync(state =>
         {
@@ -69,7 +71,8 @@ internal sealed class ParkedEvents(SubscriptionRecord record, IPartitionClient p
             if (state is null || wanted is null || (note is null && (!state.HasLetters || NoteOf(parked, state.Replayed) is not null)))
                 return state;
             var next = state.With((note ?? wanted) with { IsReplaying = true });
-            hasRoom = note is not null || next.HasRoom() || !state.Parked.Any(one => one.IsReplaying); // replays empty a full record
+            // A lone replay always fits, because replays empty a full record.
+            hasRoom = note is not null || next.HasRoomForReplay() || !state.Parked.Any(one => one.IsReplaying);
             return hasRoom ? next : state;
         }, cancellationToken).ConfigureAwait(false);
         return hasRoom;

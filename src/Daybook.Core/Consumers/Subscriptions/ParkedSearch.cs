@@ -14,7 +14,7 @@ internal static class ParkedSearch
         var from = start.With(partition, new ReadPlace(new JournalOffset(parked.Offset)));
         var filter = context.Filter with { Partition = partition, Types = null, IncludesEngineEvents = true }; // its types may have changed
         if (mayHaveLetter && await context.Parked.ReadCopyAsync(stream, version, cancellationToken).ConfigureAwait(false) is { } copy)
-            return await context.Reader.PresentAsync(copy, from, filter, cancellationToken).ConfigureAwait(false);
+            return await context.Reader.PresentAsync(copy.Recorded, from, filter, cancellationToken).ConfigureAwait(false);
         return await context.Reader.ReadAsync(from, filter, isEndless: false, cancellationToken)
             .FirstAsync(next => next.Recorded.Version == version && context.Scope.Stored(next.Recorded.Stream) == stream, cancellationToken)
             .ConfigureAwait(false);

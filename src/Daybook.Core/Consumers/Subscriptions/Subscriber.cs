@@ -15,6 +15,7 @@ internal sealed class Subscriber : IAsyncDisposable
 
     private readonly SubscriptionContext _context;
     private readonly EventSelection _selection;
+    private readonly LeftNotes _notes;
     private readonly CancellationToken _stopping;
     private readonly Dictionary<PartitionId, HeldPartition> _held = [];
     private readonly Dictionary<string, (long Beat, long Since)> _seen = [];
@@ -22,7 +23,7 @@ internal sealed class Subscriber : IAsyncDisposable
     private Task _running = Task.CompletedTask;
 
     private Subscriber(SubscriptionContext context, EventSelection selection, CancellationToken stopping) =>
-        (_context, _selection, _stopping) = (context, selection, stopping);
+        (_context, _selection, _notes, _stopping) = (context, selection, new(context, selection.Partitions), stopping);
 
     /// <summary>Begins to share a subscription.</summary>
     /// <param name="context">Which.</param>
@@ -49,6 +50,7 @@ internal sealed class Subscriber : IAsyncDisposable
         await _running.ConfigureAwait(false);
         foreach (var held in _held.Values)
             await held.DisposeAsync().ConfigureAwait(false);
+        await _notes.Applying.ConfigureAwait(false);
         _stop.Dispose();
         try
         {
@@ -109,6 +111,7 @@ internal sealed class Subscriber : IAsyncDisposable
             _held.Add(taken, new HeldPartition(_context, taken, position, state));
         foreach (var held in _held.Values)
             held.Follow(state);
+        _notes.Follow(state);
         if (state.Find(_context.Member) is { } me)
             _context.Handover.Renew(me.Beat);
     }

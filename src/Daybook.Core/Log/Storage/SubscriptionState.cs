@@ -130,11 +130,16 @@ internal sealed record SubscriptionState
     public SubscriptionState Without(ParkedRecord parked) => Parked.Contains(parked)
         ? this with { Parked = [.. Parked.Where(one => one != parked)] } : this;
 
-    /// <summary>Removes a parked event that was handled, unless it was parked again.</summary>
+    /// <summary>Removes a parked event that was handled, unless it was parked again. If there may be letters, only an owner can tell which
+    /// of the replayed events may be forgotten.</summary>
     public SubscriptionState AfterReplay(ParkedRecord parked, DateTimeOffset now) => !Parked.Contains(parked) ? this : Without(parked) with
     {
-        Replayed = [.. (Replayed ?? []).Append(parked with { Reason = "", At = now, IsReplaying = false }).TakeLast(MostReplayed)],
+        Replayed = [.. (Replayed ?? []).Append(parked with { Reason = "", At = now, IsReplaying = false })
+                .TakeLast(HasLetters ? int.MaxValue : MostReplayed)],
     };
+
+    /// <summary>Whether a replayed event without a letter is among the latest, which are kept.</summary>
+    public bool Remembers(ParkedRecord replayed) => Replayed?.TakeLast(MostReplayed).Contains(replayed) == true;
 
     public SubscriptionState WithoutOldReplays(DateTimeOffset now) =>
         Replayed is [.., var last] && now - last.At > s_replayedRetention ? this with { Replayed = null } : this;
@@ -153,6 +158,11 @@ internal sealed record SubscriptionState
     /// <param name="isReplay">True if it is parked again. That must succeed in a record that is full of replays, to empty it.</param>
     public bool HasRoom(bool isReplay = false) =>
         (this with { Replayed = null }).ToBytes().Length <= CoordinationKey.MaxValueBytes - Reserve + (isReplay ? Reserve / 2 : 0);
+
+    /// <summary>Whether the replays fit without pushing out <see cref="Replayed"/>, which hides the letters of handled events.</summary>
+    public bool HasRoomForReplay() =>
+        JsonSerializer.SerializeToUtf8Bytes(this, SubscriptionJson.Default.SubscriptionState).Length
+        <= CoordinationKey.MaxValueBytes - Reserve;
 
     /// <summary>Leaves out <see cref="Replayed"/> and then <see cref="Crashes"/> if the record would be too large with them: saving
     /// progress matters more.</summary>

@@ -9,7 +9,7 @@ internal interface IParkedLetters
     ValueTask<List<ParkedRecord>> ListAsync(string subscription, CancellationToken cancellationToken);
 
     /// <summary>The copy of the event; null if no such letter waits.</summary>
-    ValueTask<RecordedEvent?> ReadAsync(LetterAddress parked, CancellationToken cancellationToken);
+    ValueTask<ParkedCopy?> ReadAsync(LetterAddress parked, CancellationToken cancellationToken);
 
     ValueTask DropAsync(LetterAddress parked, CancellationToken cancellationToken);
 
@@ -17,3 +17,6 @@ internal interface IParkedLetters
     /// where earlier releases look for parked events in the record.</summary>
     ValueTask ApplyNotesAsync(LocalPartitionClient owner, string subscription, PartitionId partition, CancellationToken cancellationToken);
 }
+
+/// <summary>The event in a letter, with the reason and time of its last failure.</summary>
+internal sealed record ParkedCopy(RecordedEvent Recorded, string Reason, DateTimeOffset At);

@@ -50,7 +50,7 @@ internal sealed class ParkedLettersQuery(PartitionId partition, string subscript
 }
 
 /// <summary>Reads the copy of a parked event, or drops its letter. The response has the event, or nothing.</summary>
-internal sealed class ParkedLetterQuery(LetterAddress parked, bool drops) : RpcRequest<List<RecordedEvent>>(Number, parked.Partition)
+internal sealed class ParkedLetterQuery(LetterAddress parked, bool drops) : RpcRequest<ParkedCopy?>(Number, parked.Partition)
 {
     public const RpcKind Number = (RpcKind)84;
 
@@ -64,18 +64,25 @@ internal sealed class ParkedLetterQuery(LetterAddress parked, bool drops) : RpcR
         encoder.WriteByte(drops ? (byte)1 : (byte)0);
     }
 
-    public override async ValueTask<List<RecordedEvent>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<ParkedCopy?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         if (!drops)
-            return await owner.Parked.ReadAsync(parked, cancellationToken).ConfigureAwait(false) is { } copy ? [copy] : [];
+            return await owner.Parked.ReadAsync(parked, cancellationToken).ConfigureAwait(false);
         await owner.Parked.DropAsync(parked, cancellationToken).ConfigureAwait(false);
-        return [];
+        return null;
     }
 
-    public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) =>
-        EventsRpc.ReadPage(ref decoder, Partition, parked.Stream);
+    public override ParkedCopy? ReadResponse(ref RecordDecoder decoder) =>
+        EventsRpc.ReadPage(ref decoder, Partition, parked.Stream) is [var copy] ? new(copy, decoder.ReadText(), decoder.ReadTime()) : null;
 
-    protected override void WriteResponse(RecordEncoder encoder, List<RecordedEvent> response) => EventsRpc.WritePage(encoder, response);
+    protected override void WriteResponse(RecordEncoder encoder, ParkedCopy? response)
+    {
+        EventsRpc.WritePage(encoder, response is null ? [] : [response.Recorded]);
+        if (response is null)
+            return;
+        encoder.WriteText(response.Reason);
+        encoder.WriteInt64(response.At.UtcTicks);
+    }
 }
 
 /// <inheritdoc cref="IParkedLetters.ApplyNotesAsync"/>
