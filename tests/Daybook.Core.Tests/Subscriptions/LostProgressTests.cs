@@ -36,4 +36,29 @@ public sealed class LostProgressTests
         Assert.Equal(head.With(default, new ReadPlace(hasHistory ? new JournalOffset(2) : ends[0])).ToString(), state.Position);
         Assert.Equal("meter/kept", Assert.Single(state.Parked).Stream);
     }
+
+    [Fact]
+    public async Task Parked_event_that_the_journal_has_lost_loses_its_letter()
+    {
+        await using var book = new MeteredBook();
+        await book.OpenAsync();
+        await book.FillAsync(rounds: 1);
+        var (head, first) = (await book.Book.Streams.HeadAsync(), (await book.Book.Streams.ReadAllAsync().FirstAsync()).Recorded);
+        await book.CloseAsync();
+        var state = new SubscriptionState { Filter = "all", Position = head.ToString(), HasLetters = true };
+        await book.Coordinator.CreateAsync("subscriptions/s", state.ToBytes());
+        var (letters, name) = (new LetterStore(book.Coordinator), LetterKey.OfSubscription("s"));
+        var lost = first with { Stream = new StreamId("meter/lost"), Position = new Position(default, new JournalOffset(800)) };
+        foreach (var recorded in (RecordedEvent[])[first, lost])
+        {
+            var parts = LetterContent.Split(recorded);
+            var letter = LetterRecord.Of(name, recorded, parts, new LetterFailure(1, default, "why"));
+            await letters.CreateAsync(LetterKey.Of(name, recorded.Stream, recorded.Version), letter, parts, default);
+        }
+
+        await BookRollback.RewindSubscriptionsAsync(book.Ledgers, book.Coordinator);
+
+        await book.OpenAsync();
+        Assert.Equal(first.Stream, Assert.Single(await book.Book.Streams.ParkedAsync("s")).Stream);
+    }
 }

@@ -41,7 +41,8 @@ public static class BookRollback
             .ConfigureAwait(false);
     }
 
-    /// <summary>Moves each named subscription that counts lost records back to its last progress within the journals.</summary>
+    /// <summary>Moves each named subscription that counts lost records back to its last progress within the journals, and drops
+    /// its parked events that were lost.</summary>
     [Experimental("DAYBOOK900")]
     public static async ValueTask RewindSubscriptionsAsync(
         ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken = default)
@@ -55,6 +56,8 @@ public static class BookRollback
             if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
                 await RewindAsync(coordinator, record, ends, cancellationToken).ConfigureAwait(false);
         }
+        if (ends is not null)
+            await LetterCopies.DropLostParkedAsync(new LetterStore(coordinator), ends, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads the offset after the last record of each partition. A checkpoint beyond it counts records that were lost.</summary>

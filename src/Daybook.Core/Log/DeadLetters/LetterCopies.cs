@@ -35,6 +35,17 @@ internal static class LetterCopies
             ? record with { Value = Move(LetterRecord.Parse(record), former, key.PartitionIn(map)).ToBytes() }
             : record);
 
+    /// <summary>Deletes the letters of subscriptions whose events lie beyond the ends of the journals.</summary>
+    public static async ValueTask DropLostParkedAsync(LetterStore store, IReadOnlyList<long> ends, CancellationToken cancellationToken)
+    {
+        foreach (var entry in await store.ListAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (entry.Key.IsOfSubscription && await store.ReadAsync(entry.Key, cancellationToken).ConfigureAwait(false) is { } letter
+                && !IsBefore(letter, ends.ElementAtOrDefault(letter.Partition), time: null))
+                await store.DeleteAsync(entry, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     private static LetterRecord Move(LetterRecord letter, FormerPositions former, PartitionId partition)
     {
         var mark = former.Marks.LastOrDefault(mark => mark[letter.Partition] <= letter.Offset) ?? former.Marks[0];
