@@ -1,6 +1,7 @@
 using Daybook.Projections;
 using Daybook.Servers;
 using Daybook.Testing.Projections;
+using Daybook.Testing.Simulation;
 
 namespace Daybook.Core.Tests.Projections;
 
@@ -30,13 +31,41 @@ public sealed class ReadModelGateTests
         Assert.Equal(("lines", new Position(default, new JournalOffset(9))), Assert.Single(asked));
     }
 
+    [Theory]
+    [InlineData(null, false, true)]
+    [InlineData(ProjectionState.Stopped, false, true)]
+    [InlineData(ProjectionState.CatchingUp, false, false)]
+    [InlineData(null, true, false)]
+    public void Wait_fails_if_no_process_runs_the_version_or_will(ProjectionState? state, bool standsIn, bool fails)
+    {
+        var (scheduler, sink) = (new SimulatedScheduler(1), new TwoVersions { State = state });
+        scheduler.Run(async () =>
+        {
+            await using var host = new ProjectionHost([], MemoryEventFeed.Decoder, null, scheduler.Time, new Random(1), null, scheduler);
+            var site = new ReadModelSite(() => 1, IsSpread: true) { Vacancies = standsIn ? new Vacancies(scheduler) : null };
+            site.Vacancies?.Set([new Vacancy("lines", default, default)]);
+            var wait = new StoredWait(s_read, new VersionSampler(sink, s_read, scheduler, scheduler.Time), host, site);
+
+            var waiting = wait.TryAsync(new Position(default, new JournalOffset(9)), wasOwnerAsked: false, default).AsTask();
+            await scheduler.DelayAsync(TimeSpan.FromMinutes(1), scheduler.Time);
+            sink.Stored = new JournalOffset(10);
+
+            if (fails)
+                Assert.Equal(ErrorCode.Unavailable, (await Assert.ThrowsAsync<DaybookException>(() => waiting)).Code);
+            else
+                Assert.True(await waiting);
+        });
+    }
+
     private sealed class TwoVersions : IProjectionSink, IVersionedSink
     {
+        public ProjectionState? State { get; init; } = ProjectionState.Running;
+
         public JournalOffset Stored { get; set; } = new(5);
 
         public ValueTask<IReadOnlyList<VersionCheckpoint>> ReadVersionsAsync(
             IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken) =>
-            new([Running(s_read, Stored), Running(new ProjectionId("lines", 2), new JournalOffset(10))]);
+            new([Running(s_read, Stored) with { State = State }, Running(new ProjectionId("lines", 2), new JournalOffset(10))]);
 
         public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
             where TDocument : class => throw new NotSupportedException();

@@ -9,6 +9,7 @@ namespace Daybook.Projections;
 internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler, ProjectionHost host, ReadModelSite site)
 {
     private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_leastPatience = TimeSpan.FromSeconds(10); // a runner takes a few seconds to start and report
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(100));
 
     private bool IsAtomic => host.Atomic.Contains(projection.Name);
@@ -20,11 +21,12 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
     /// <param name="wasOwnerAsked">Whether an owner in another process has replied. The reply does not name its version.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>False if the owner runs this version, and should be asked instead.</returns>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.PoisonEvent"/>: the version is parked before the position.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.PoisonEvent"/>: the version is parked before the position.
+    /// <see cref="ErrorCode.Unavailable"/>: no process runs it, and this one cannot.</exception>
     public async ValueTask<bool> TryAsync(Position position, bool wasOwnerAsked, CancellationToken cancellationToken)
     {
-        var runsOn = RunnerOf(position);
-        for (var attempt = 1; ; attempt++)
+        var (runsOn, time) = (RunnerOf(position), host.Context.Time);
+        for (var (attempt, hadRunner) = (1, time.GetTimestamp()); ; attempt++)
         {
             try
             {
@@ -36,18 +38,32 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
                     return true;
                 if (attempt > 1)
                     RequireRunning(survey, position.Partition);
+                if (HasRunner(survey, runsOn))
+                    hadRunner = time.GetTimestamp();
+                else if (time.GetElapsedTime(hadRunner) is var without && without > s_leastPatience
+                    && without > host.Context.Options.ReadModelWait)
+                    break;
             }
             catch (DaybookException e) when (e.IsTransient)
             {
                 if (attempt == 1 && !wasOwnerAsked && (host.Owns(runsOn) || site.Vacancies?.Has(projection.Name, runsOn) != true))
                     return false; // the owner waits for the sink too
+                hadRunner = time.GetTimestamp();
             }
             site.Vacancies?.RequestLook();
-            await host.Context.Scheduler.DelayAsync(s_pauses.After(attempt), host.Context.Time, cancellationToken).ConfigureAwait(false);
+            await host.Context.Scheduler.DelayAsync(s_pauses.After(attempt), time, cancellationToken).ConfigureAwait(false);
         }
+        throw new DaybookException(ErrorCode.Unavailable,
+            $"No process runs projection {projection} on partition {runsOn}, so it does not show the position. Deploy the same " +
+            "version to the book's owners and to this process, and let them use the same read models.");
     }
 
     private PartitionId RunnerOf(Position position) => IsAtomic ? AtomicSource.Lead : position.Partition;
+
+    /// <summary>Whether some process runs what readers of the version see, or this one is about to.</summary>
+    private bool HasRunner(VersionSurvey survey, PartitionId partition) =>
+        survey.IsAnnounced || (survey.IsBorrowing && survey.HasRival) || host.Owns(partition)
+        || site.Vacancies?.Has(projection.Name, partition) == true;
 
     private bool IsInDoubt(VersionSurvey survey, PartitionId partition) =>
         survey.HasRival || survey.IsDisplacedOn(partition) || site.Vacancies?.Has(projection.Name, partition) == true;
