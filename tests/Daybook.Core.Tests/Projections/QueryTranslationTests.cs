@@ -44,7 +44,25 @@ public sealed class QueryTranslationTests
         o => new HashSet<string>(StringComparer.OrdinalIgnoreCase) { "A" }.Contains(o.Name),
         o => o.Name.StartsWith("a", StringComparison.CurrentCulture));
 
-    private static async Task ExpectAsync(bool isInSink, params Expression<Func<Item, bool>>[] conditions)
+    [Fact]
+    public async Task Two_long_lists_in_an_alternative_are_not_multiplied_out()
+    {
+        var (wanted, unwanted) = (Enumerable.Range(0, 500).Select(i => $"n{i}").Append("a").Append("b").ToList(), new List<long> { 1 });
+        unwanted.AddRange(Enumerable.Range(2, 500).Select(i => (long)i));
+        var sizes = new List<int>();
+        var model = new PlanChanger<Item>(await FilledAsync(), plan =>
+        {
+            sizes.Add(plan.Choices.Sum(choice => choice.Alternatives.Sum(filters => filters.Count)));
+            return plan;
+        });
+
+        var query = model.Query().Where(o => (wanted.Contains(o.Name) && !unwanted.Contains(o.Serial) && o.Count == 3) || o.Name == "c");
+
+        Assert.Equal(["b", "c"], (await query.PageAsync(10)).Items.Select(item => item.Key));
+        Assert.InRange(sizes.Max(), 1, 2000);
+    }
+
+    private static async Task<MemoryProjectionWriter<Item>> FilledAsync()
     {
         var json = new JsonSerializerOptions { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
         var sink = new MemoryProjectionWriter<Item>(new Items(), json);
@@ -53,6 +71,12 @@ public sealed class QueryTranslationTests
         var run = await feed.ReadAsync(default, 1);
         await sink.StartAsync(default, new Epoch(1));
         await sink.ApplyAsync(new ProjectionBatch(default, new Epoch(1), default, run.Next, [new ProjectedEvent("", run.Events[0])]));
+        return sink;
+    }
+
+    private static async Task ExpectAsync(bool isInSink, params Expression<Func<Item, bool>>[] conditions)
+    {
+        var sink = await FilledAsync();
         s_limit = 5;
 
         foreach (var condition in conditions)

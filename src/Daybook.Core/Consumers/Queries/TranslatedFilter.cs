@@ -13,6 +13,9 @@ internal sealed record TranslatedFilter(
     /// <summary>Multiplying out <c>(a || b) &amp;&amp; (c || d)</c> stops at this many alternatives.</summary>
     private const int MaxProduct = 256;
 
+    /// <summary>It also stops at this many comparisons in all. Each may become a parameter of a statement.</summary>
+    private const int MaxComparisons = 30_000;
+
     /// <summary>The condition that no document meets.</summary>
     public static TranslatedFilter Never { get; } = new([Mark(ExpressionType.IsFalse)], [], _ => false, IsExact: true);
 
@@ -35,7 +38,8 @@ internal sealed record TranslatedFilter(
         var isExact = true;
         foreach (var part in parts)
         {
-            var fits = Math.Min(stored.Length, part.Stored.Count) <= 1 || (long)stored.Length * part.Stored.Count <= MaxProduct;
+            var fits = (Math.Min(stored.Length, part.Stored.Count) <= 1 || (long)stored.Length * part.Stored.Count <= MaxProduct)
+                && (SizeOf(stored) * part.Stored.Count) + (SizeOf(part.Stored) * stored.Length) <= MaxComparisons;
             if (fits)
                 stored = [.. stored.SelectMany(_ => part.Stored, IReadOnlyList<QueryFilter> (first, second) => [.. first, .. second])];
             isExact &= fits && part.IsExact;
@@ -43,6 +47,8 @@ internal sealed record TranslatedFilter(
         return new([.. parts.SelectMany(part => part.Declared)], stored,
             document => Array.TrueForAll(parts, part => part.Test(document)), isExact);
     }
+
+    private static long SizeOf(IEnumerable<IReadOnlyList<QueryFilter>> alternatives) => alternatives.Sum(filters => (long)filters.Count);
 
     /// <summary>Stands for the structure of a condition in the hash of a cursor.</summary>
     private static QueryFilter Mark(ExpressionType kind) => new(new QueryProperty([], QueryValueKind.Text), kind, null);
