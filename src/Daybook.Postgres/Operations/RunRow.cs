@@ -9,7 +9,7 @@ namespace Daybook.Postgres.Operations;
 /// <param name="Build">Projection, version and number of the build.</param>
 /// <param name="Partition">The partition.</param>
 /// <param name="Checkpoint">The offset of the first record not yet applied.</param>
-/// <param name="Head">The end of the journal; the checkpoint when no node has reported.</param>
+/// <param name="Head">The end of the journal. If its node is silent, that is what other runs report, or else the last known end.</param>
 /// <param name="State">Its state; null when no node has reported.</param>
 /// <param name="Error">The fault, if any.</param>
 /// <param name="ParkedAt">The offset of the event that it is parked at or retrying; null when there is none.</param>
@@ -37,13 +37,18 @@ internal sealed record RunRow(
         CancellationToken cancellationToken) =>
         connection.QueryAsync(
             $"""
-            select c.version, c.build, c.partition, c.next_offset, coalesce(greatest(r.head, c.next_offset), c.next_offset),
+            with heads as (
+                select partition, max(head) as head from {RunBoard.Rows(schema)} live
+                where heard_at > now() - interval '10 seconds' group by partition)
+            select c.version, c.build, c.partition, c.next_offset,
+                greatest(r.head, c.next_offset, case when r.heard_at > now() - interval '10 seconds' then null else h.head end),
                 r.state, r.error, r.parked_at, r.parked_event,
                 (select count(*) from {schema}.skips s
                     where s.projection = c.projection and s.version = c.version and s.build = c.build
                         and s.partition = c.partition)::integer,
                 split_part(r.node, ' #', 1), coalesce(extract(epoch from now() - r.heard_at), 0)::double precision
             from {schema}.checkpoints c left join {RunBoard.Rows(schema)} r using (projection, version, build, partition)
+                left join heads h using (partition)
             where projection = $1 order by 1, 2, 3
             """,
             row => new RunRow(

@@ -67,6 +67,21 @@ public sealed class StatusTests(SharedPostgres postgres)
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task Version_that_no_node_runs_shows_how_far_it_is_behind()
+    {
+        var database = await postgres.DatabaseAsync();
+        _feeds[0].Append("s", new Added(1, "a"));
+        await using (var node = await Node.StartAsync(database, _feeds))
+            await node.LevelAsync(_feeds);
+        await Sql.ExecuteAsync(database, "update daybook.runs set seen_at = now() - interval '1 minute'");
+        _feeds[0].Append("s", new Added(1, "a"));
+
+        await using var next = await Node.StartAsync(database, _feeds, sink => sink.Writer(new Lenient()));
+
+        Assert.Contains(" at 1 of 2", await StatusAsync(database, "Running at 2 of 2"), StringComparison.Ordinal);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Build_that_cannot_be_made_is_logged()
     {
         var database = await postgres.DatabaseAsync();
