@@ -62,6 +62,16 @@ public sealed class QueryTranslationTests
         Assert.InRange(sizes.Max(), 1, 2000);
     }
 
+    [Fact]
+    public async Task Member_of_an_id_that_is_stored_as_one_value_is_refused_with_the_remedy()
+    {
+        IReadModel<Item> items = await FilledAsync();
+
+        var error = await Assert.ThrowsAsync<ArgumentException>(async () => await items.Query().Where(o => o.Id.Value == 1).CountAsync());
+
+        Assert.Contains("compare the ItemId itself", error.Message, StringComparison.Ordinal);
+    }
+
     private static async Task<MemoryProjectionWriter<Item>> FilledAsync()
     {
         var json = new JsonSerializerOptions { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };

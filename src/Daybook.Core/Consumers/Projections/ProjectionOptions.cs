@@ -40,8 +40,8 @@ public sealed record ProjectionOptions
     /// gives up, and with zero it does not wait. Default 600 s.</summary>
     public TimeSpan MaxReadinessDelay { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How many dead letters a reaction may have; an event counts once for each 16 KiB. At the limit the reaction parks. From 1 to
-    /// 10,000. Default 1,000.</summary>
+    /// <summary>How many dead letters a reaction or a named subscription may have; an event counts once for each 16 KiB. At the limit a
+    /// reaction parks. From 1 to 10,000. Default 1,000.</summary>
     public int MaxDeadLetters { get; init; } = 1000;
 
     /// <summary>How long a replayed dead letter is kept for restores to a time before the replay, unless new letters need its place.

@@ -84,7 +84,7 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
                 return [Flag(flag, true)];
             default:
                 throw Unsupported(lambda, $"'{condition}' is not supported. Compare a property with a value, call StartsWith on it, " +
-                    "or look for it in a list with Contains. Join conditions with && and ||");
+                    "or look for it in a list of your own, as in ids.Contains(d.Id). Join conditions with && and ||");
         }
     }
 

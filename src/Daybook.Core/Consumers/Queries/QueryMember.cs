@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Daybook.Projections.Queries;
 
@@ -62,7 +63,8 @@ internal sealed class QueryMember
         // A cast to a base type or an interface does not change how the object was written.
         var type = Unwrapped(owner).Type is var uncast && owner.Type.IsAssignableFrom(uncast) ? uncast : owner.Type;
         var found = (json.TryGetTypeInfo(type, out var contract) ? MemberJson.Find(member, contract) : null)
-            ?? throw Unsupported($"{member.Name} is not serialized. Store it in a property of the document, and query that");
+            ?? throw Unsupported($"{member.Name} is not serialized. Store it in a property of the document, and query that" +
+                (contract?.Kind == JsonTypeInfoKind.None ? $", or compare the {type.Name} itself" : ""));
         return !found.OmitsDefault ? found : throw Unsupported($"the JSON omits {member.Name} when it has its default value. Mark it " +
             "[JsonIgnore(Condition = JsonIgnoreCondition.Never)], and raise the projection's version");
     }
