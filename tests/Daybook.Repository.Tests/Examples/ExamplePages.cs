@@ -42,7 +42,7 @@ internal static class ExamplePages
         ("docs/reading.md", 1, "await foreach", $"{AppendPayment} $0"),
         ("docs/reading.md", 5, "payments)", "$0.Take(1)"),
         ("docs/reading.md", 6, "payments)", "$0.Take(1)"),
-        ("docs/reading.md", 7, "in transactions", "$0.Take(1)"),
+        ("docs/reading.md", 8, "in transactions", "$0.Take(1)"),
         ("docs/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
         ("docs/upgrading.md", 1, "var failures",
             """await (await new DaybookBuilder().UseEmbedded("copy-of-production").OpenAsync()).DisposeAsync(); $0"""),
