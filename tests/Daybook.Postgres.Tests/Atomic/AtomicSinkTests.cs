@@ -40,8 +40,13 @@ public sealed class AtomicSinkTests(SharedPostgres postgres) : IDisposable
     public async Task It_parks_before_the_transaction_of_a_bad_event_until_that_event_is_skipped(string sink)
     {
         Position before, cursed;
+        await using (var first = await OpenAsync<JarLevels>(sink)) // a read model that was never complete cannot be read
+        {
+            await first.BecomesAsync(ProjectionState.Running);
+            await first.ShowsAsync(before = await first.PourAsync(0, 1, 5));
+        }
         await using (var plain = await JarBook.In(_folder["book"]).OpenAsync())
-            (before, cursed) = (await plain.PourAsync(0, 1, 5), await plain.PourAsync(1, 2, JarLevels.Poison));
+            cursed = await plain.PourAsync(1, 2, JarLevels.Poison);
         await using (var book = await OpenAsync<JarLevels>(sink))
         {
             var halted = await Assert.ThrowsAsync<DaybookException>(() => book.ShowsAsync(cursed));

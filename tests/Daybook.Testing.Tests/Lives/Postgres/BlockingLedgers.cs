@@ -36,7 +36,7 @@ internal sealed class BlockingLedgers(PostgresLedgerStore store, Scheduler sched
         Ids.PassAsync(ledger, cancellationToken).Block();
 
     public async ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
-        new Reader(store, await store.OpenAsync(ledger, cancellationToken).Block(), ChangesOf(ledger));
+        new Reader(store, await Blocking.Read(() => store.OpenAsync(ledger, cancellationToken)), ChangesOf(ledger));
 
     public async ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken = default)
     {
@@ -57,7 +57,7 @@ internal sealed class BlockingLedgers(PostgresLedgerStore store, Scheduler sched
     private static async IAsyncEnumerable<T> AllAsync<T>(
         IAsyncEnumerable<T> items, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var item in await items.ToListAsync(cancellationToken).Block())
+        foreach (var item in await Blocking.Read(() => items.ToListAsync(cancellationToken)))
             yield return item;
     }
 
@@ -105,7 +105,7 @@ internal sealed class BlockingLedgers(PostgresLedgerStore store, Scheduler sched
         public EntryId LastAddConfirmed => _reader.LastAddConfirmed;
 
         public ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default) =>
-            _reader.ReadAsync(entry, cancellationToken).Block();
+            Blocking.Read(() => _reader.ReadAsync(entry, cancellationToken));
 
         public IAsyncEnumerable<LedgerEntry> ReadAsync(EntryId first, EntryId last, CancellationToken cancellationToken = default) =>
             AllAsync(_reader.ReadAsync(first, last, cancellationToken), cancellationToken);
@@ -120,7 +120,7 @@ internal sealed class BlockingLedgers(PostgresLedgerStore store, Scheduler sched
 
         private bool KnowsWhenReopened(EntryId entry)
         {
-            _reader = store.OpenAsync(Id).AsTask().GetAwaiter().GetResult();
+            _reader = Blocking.Read(() => store.OpenAsync(Id)).AsTask().GetAwaiter().GetResult();
             return Knows(entry);
         }
     }
