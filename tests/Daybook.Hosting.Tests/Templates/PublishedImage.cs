@@ -36,6 +36,8 @@ internal sealed class PublishedImage(string solution)
 
     public async Task BuildAsync()
     {
+        if (Command("RUN").Contains("--self-contained"))
+            await PackageFolder.RestoreRuntimeAsync();
         var command = Command("RUN").Select(word => word == "/app" ? _app : word)
             .Append("-p:PublishReadyToRunComposite=false"); // it takes five minutes on two cores
         (await Tool.RunAsync("env", [$"--chdir={solution}", .. command, .. PackageFolder.OneNode])).Succeeded();

@@ -36,6 +36,23 @@ public sealed class PackageFolder : IDisposable
         return made;
     }
 
+    /// <summary>Restores the runtime packs and the ReadyToRun compiler into the machine's cache. No project of the build needs
+    /// them.</summary>
+    public static async Task RestoreRuntimeAsync()
+    {
+        using var folder = new TemporaryFolder();
+        folder.Write("Runtime.csproj", """
+            <Project Sdk="Microsoft.NET.Sdk.Web">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework>
+                <SelfContained>true</SelfContained>
+                <PublishReadyToRun>true</PublishReadyToRun>
+              </PropertyGroup>
+            </Project>
+            """);
+        (await Tool.RunAsync("dotnet", ["restore", folder["Runtime.csproj"], "--use-current-runtime", .. OneNode])).Succeeded();
+    }
+
     /// <summary>Adds the packages of some projects, as a release had them.</summary>
     public async Task AddAsync(Release release, params string[] projects)
     {
