@@ -58,12 +58,12 @@ public static class ClientExtensions
         : new BookSiloNetwork(
             ActivatorUtilities.CreateInstance<BookSilos>(services), new RemoteSilos(services), services.GetRequiredService<TimeProvider>());
 
-    private static async Task<(Guid Book, int Partitions)> DescribeAsync(IServiceProvider services)
+    private static async Task<(Guid Book, int Partitions, PlacementRule Placement)> DescribeAsync(IServiceProvider services)
     {
         var describing = NetworkOf(services) is BookSiloNetwork silo
             ? silo.DescribeAsync()
             : services.GetRequiredService<IGrainFactory>().GetGrain<IRelayGrain>(0).DescribeAsync();
         var described = await describing.ConfigureAwait(false);
-        return (described.Book, described.Partitions);
+        return (described.Book, described.Partitions, PlacementRule.FromStored(described.Placement));
     }
 }

@@ -11,6 +11,10 @@ public sealed record EventFilter
     /// upcasts connect it with. Default: all of the application's types.</summary>
     public IReadOnlyCollection<string>? Types { get; init; }
 
+    /// <summary>The streams of one placement group: those whose keys have this prefix under the book's rule, such as <c>17</c> for
+    /// <c>customer/17</c> and <c>wallet/17:eur</c>. Only the group's partition is read. Default: all streams.</summary>
+    public string? Group { get; init; }
+
     /// <summary>One partition. Default: all of them.</summary>
     public PartitionId? Partition { get; init; }
 

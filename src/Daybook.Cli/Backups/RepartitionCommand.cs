@@ -3,6 +3,7 @@ using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Projections;
+using Daybook.Core.Log;
 using Daybook.Postgres;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -11,8 +12,8 @@ using Daybook.Tiering.Progress;
 
 namespace Daybook.Cli.Backups;
 
-/// <summary><c>daybook repartition</c>: makes a book with another number of partitions of a closed one in a folder,
-/// or of one on a server while it is used.</summary>
+/// <summary><c>daybook repartition</c>: changes the partition count or the placement rule of a closed book in a folder, or of one on a
+/// server while it is used.</summary>
 internal static class RepartitionCommand
 {
     public static Command Create(Func<string, string?> variable)
@@ -20,21 +21,29 @@ internal static class RepartitionCommand
         var from = new BookPlace { IsWritable = true };
         var to = new Option<string>("--to") { HelpName = "PLACE", Required = true,
             Description = $"The location of the new book: {AddressSchemes.Stores}." };
-        var partitions = new Option<int>("--partitions") { HelpName = "NUMBER", Required = true,
-            Description = "The partition count of the new book." };
+        var partitions = new Option<int?>("--partitions") { HelpName = "NUMBER",
+            Description = "The partition count of the new book. Default: the current count." };
+        var placement = BookLayout.PlacementOption("the current rule");
         var database = new ReadModelOptions(variable);
         var command = new Command("repartition",
-            "Replace a book with a copy that has a different partition count. If it is interrupted, run it again.")
+            "Replace a book with a copy that has a different partition count or placement rule. If it is interrupted, run it again.")
         {
-            to, partitions, database.Connection, database.Schema,
+            to, partitions, placement, database.Connection, database.Schema,
         };
         from.AddTo(command);
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(partitions) is null && result.GetResult(placement) is null)
+                result.AddError("Specify --partitions, --placement or both.");
+        });
         command.SetAction(async (words, token) =>
         {
-            var (place, count, output) = (words.GetRequiredValue(to), words.GetRequiredValue(partitions),
-                words.InvocationConfiguration.Output);
+            var (place, output) = (words.GetRequiredValue(to), words.InvocationConfiguration.Output);
             var (source, address) = (from.Find(words)!, from.Find(words, place));
             await using var book = await from.OpenAsync(words, token).ConfigureAwait(false);
+            var count = words.GetValue(partitions) ?? await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false);
+            var rule = words.GetValue(placement)
+                ?? await StoredBook.ReadPlacementAsync(book.Coordinator, token).ConfigureAwait(false) ?? PlacementRule.Spread;
             var readModels = database.Find(words);
             var inFolder = readModels is null
                 ? await SinkProgress.ReadAsync(words, book, source, token).ConfigureAwait(false)
@@ -43,13 +52,14 @@ internal static class RepartitionCommand
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {
                 await RepartitionExtensions.RepartitionAsync(
-                    new MeteredLedgers(book.Ledgers, meter), book.Coordinator, keys, address.Choose(), count,
+                    new MeteredLedgers(book.Ledgers, meter), book.Coordinator, keys, address.Choose().UsePlacement(rule), count,
                     () => readModels is null ? Task.FromResult(inFolder) : ReactionsAsync(book, readModels, token),
                     ProgressBar.IsShown(words) ? null : new Tenths(output), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
+            var withRule = rule.Equals(PlacementRule.Spread) ? "" : $" and UsePlacement(PlacementRule.Parse(\"{rule}\"))";
             await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-                $"The book has moved to '{Passwords.Hide(place)}'. Open it there with Partitions set to {count}.{advice}"))
+                $"The book has moved to '{Passwords.Hide(place)}'. Open it there with Partitions set to {count}{withRule}.{advice}"))
                 .ConfigureAwait(false);
         });
         return command;

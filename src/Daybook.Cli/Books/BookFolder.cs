@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Embedded.Coordination;
 
 namespace Daybook.Cli.Books;
@@ -14,13 +13,13 @@ internal static class BookFolder
     }
 
     /// <returns>Null if there is no book.</returns>
-    public static async Task<int?> ReadPartitionsAsync(string folder)
+    public static async Task<BookLayout?> ReadLayoutAsync(string folder)
     {
         var records = Path.Combine(folder, "coordination");
         if (!File.Exists(Path.Combine(records, "FORMAT")))
             return null;
         await using var coordinator = await LocalCoordinator.OpenAsync(records).ConfigureAwait(false);
-        return await StoredBook.ReadPartitionsAsync(coordinator, CancellationToken.None).ConfigureAwait(false);
+        return await BookLayout.ReadAsync(coordinator, CancellationToken.None).ConfigureAwait(false);
     }
 
     private static DaybookException NoBookIn(string folder) =>

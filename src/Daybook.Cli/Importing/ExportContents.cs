@@ -1,3 +1,4 @@
+using Daybook.Cli.Books;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
 using Daybook.Memory;
@@ -21,6 +22,7 @@ internal sealed class ExportContents : IDisposable
     private readonly TemporaryList<int> _order = new();
     private int _usedPartitions;
     private int? _statedPartitions;
+    private PlacementRule _placement = PlacementRule.Spread;
 
     public ExportContents(ExportFile file) => (_file, _tags, _commands) = (file, new ExportedTags(file), new ExportedCommands(file));
 
@@ -35,10 +37,11 @@ internal sealed class ExportContents : IDisposable
     public IEnumerable<LineRange[]> Commands =>
         _order.Range(0, _order.Count).Select(first => _commands.PartsWith(first).Order().Select(part => _commands[part].Lines).ToArray());
 
-    /// <summary>The partition count of the exported book. A file of 0.2.0 does not state it: a book with timers has events in every
-    /// partition, but in others the last ones may be empty.</summary>
-    public int Partitions => _statedPartitions
-        ?? (_withTimerEnds.Count > 0 ? _usedPartitions : Math.Max(_usedPartitions, new DaybookOptions().Partitions));
+    /// <summary>The layout of the exported book. A file of 0.2.0 does not state the partition count: a book with timers has events in
+    /// every partition, but in others the last ones may be empty.</summary>
+    public BookLayout Layout => field ??= new(
+        _statedPartitions ?? (_withTimerEnds.Count > 0 ? _usedPartitions : Math.Max(_usedPartitions, new DaybookOptions().Partitions)),
+        _placement);
 
     /// <summary>Reads the file. Call it once, before anything else.</summary>
     /// <param name="allowsPartial">Whether a part of a transaction may become a whole one.</param>
@@ -68,14 +71,19 @@ internal sealed class ExportContents : IDisposable
     }
 
     /// <summary>Checks that each partition's own stream stays with the aggregates whose timers it ends.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has another number of partitions.</exception>
-    public void CheckPartitions(int partitions)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has another layout.</exception>
+    public void CheckLayout(BookLayout layout)
     {
+        var partitions = layout.Partitions;
         var moved = _ownStreams.FindIndex(own => StoredBook.PartitionOf(own.Stream, partitions) != own.Partition);
-        if (moved >= 0 || (_withTimerEnds.Count > 0 && partitions != Partitions))
+        if (moved >= 0 || (_withTimerEnds.Count > 0 && partitions != Layout.Partitions))
             throw _file.ErrorAt(_ownStreams.Count > 0 ? _ownStreams[Math.Max(moved, 0)].Number : 1,
                 "Timers and erased personal data need the partition count of the exported book, but this book has " +
                 $"{partitions} partitions. Import into a new book with the original count as --partitions.");
+        if (_withTimerEnds.Count > 0 && !layout.Placement.Equals(_placement))
+            throw _file.ErrorAt(_ownStreams.Count > 0 ? _ownStreams[0].Number : 1,
+                $"Timers need the placement rule of the exported book, '{_placement}', but this book has '{layout.Placement}'. " +
+                "Import into a new book without --placement, and then run 'daybook repartition'.");
     }
 
     public void Dispose()
@@ -99,7 +107,8 @@ internal sealed class ExportContents : IDisposable
                     "events, use 'daybook backup' and 'restore'."));
         _streams[e.Stream.Value] = new StreamEnd(expected, _commands.Add(line, expected == 1 ? null : last.Part));
         _usedPartitions = Math.Max(_usedPartitions, partition.Value + 1);
-        _statedPartitions ??= line.Json.BookPartitions;
+        if (_statedPartitions is null && line.Json.BookPartitions is { } stated)
+            (_statedPartitions, _placement) = (stated, PlacementIn(line));
         Events++;
         Streams += expected == 1 ? 1 : 0;
         if (line.Json.BookRecords is { } records)
@@ -110,6 +119,18 @@ internal sealed class ExportContents : IDisposable
             _firstTimers.TryAdd(partition, line.Number);
         else if (e.Type == TimersEnded)
             _withTimerEnds.Add(partition);
+    }
+
+    private PlacementRule PlacementIn(ExportLine line)
+    {
+        try
+        {
+            return PlacementRule.Parse(line.Json.BookPlacement ?? PlacementRule.Spread.ToString());
+        }
+        catch (DaybookException e)
+        {
+            throw _file.ErrorAt(line.Number, $"\"bookPlacement\" cannot be read, so export the book again: {e.Message}", e.Code, e);
+        }
     }
 
     private void Complete(bool allowsPartial)

@@ -29,14 +29,20 @@ internal static class ImportCommand
             Description = $"The book: a folder or {PostgresAddress.Form}. No process may have it open." };
         var partitions = new Option<int>("--partitions") { HelpName = "N", Description = "The partition count of a new book.",
             DefaultValueFactory = _ => new DaybookOptions().Partitions };
+        var placement = BookLayout.PlacementOption("spread");
         var report = new Option<string?>("--report") { HelpName = "FILE",
             Description = "A file for the event counts and checksums of each stream, in Marten and in the book." };
         var marten = new Command("marten", "Copy a Marten event store into a closed book. Run it again to resume or to copy new events. " +
-            "Exits with 1 if the two differ, or if it created the mapping file.") { from, schema, map, data, partitions, report };
+            "Exits with 1 if the two differ, or if it created the mapping file.")
+        {
+            from, schema, map, data, partitions, placement, report,
+        };
         marten.SetAction((words, _) => RunAsync(
             new MartenSource(PostgresAddress.Parse(words.GetRequiredValue(from)), words.GetRequiredValue(schema)),
             words.GetRequiredValue(map),
-            new BookTarget(AddressOf(words.GetRequiredValue(data)), words.GetValue(partitions), words.GetValue(report)), words));
+            new BookTarget(AddressOf(words.GetRequiredValue(data)),
+                new BookLayout(words.GetValue(partitions), words.GetValue(placement) ?? PlacementRule.Spread), words.GetValue(report)),
+            words));
         return new Command("import", "Copy events into a book.") { JsonLinesCommand.Create(), marten };
     }
 
@@ -83,7 +89,7 @@ internal static class ImportCommand
         MartenStore store, ImportMap map, BookTarget to, TemporaryMap<CopiedStream> streams, ParseResult words)
     {
         var output = words.InvocationConfiguration.Output;
-        await using var book = await TargetBook.OpenAsync(to.Address, to.Partitions).ConfigureAwait(false);
+        await using var book = await TargetBook.OpenAsync(to.Address, to.Layout).ConfigureAwait(false);
         using var there = new TemporaryMap<StreamTally>();
         await CountAsync(book, there, words).ConfigureAwait(false);
         var total = ProgressBar.IsShown(words) ? await store.CountAsync().ConfigureAwait(false) : 0; // the import needs the connection
@@ -102,7 +108,7 @@ internal static class ImportCommand
     /// <summary>Opens the book again, so that what is compared comes from its journals.</summary>
     private static async Task<int> CompareAsync(TemporaryMap<CopiedStream> streams, BookTarget to, ParseResult words)
     {
-        await using var book = await TargetBook.OpenAsync(to.Address, to.Partitions).ConfigureAwait(false);
+        await using var book = await TargetBook.OpenAsync(to.Address, to.Layout).ConfigureAwait(false);
         using var there = new TemporaryMap<StreamTally>();
         await CountAsync(book, there, words).ConfigureAwait(false);
         var lines = streams.InOrder().Select(s => (s.Key, Marten: s.Value.Tally, Book: there[s.Key] ?? default));
@@ -132,5 +138,5 @@ internal static class ImportCommand
 
     private sealed record MartenSource(PostgresAddress Database, string Schema);
 
-    private sealed record BookTarget(BookAddress.Stored Address, int Partitions, string? Report);
+    private sealed record BookTarget(BookAddress.Stored Address, BookLayout Layout, string? Report);
 }

@@ -25,6 +25,7 @@ internal static class JsonLinesCommand
         {
             HelpName = "N", Description = "The partition count of a new book. Default: that of the exported book.",
         };
+        var placement = BookLayout.PlacementOption("that of the exported book");
         var partial = new Option<bool>("--allow-partial")
         {
             Description = "Import transactions of which the file has only some events. Readers will take them for whole ones.",
@@ -32,7 +33,7 @@ internal static class JsonLinesCommand
         var cluster = new ClusterOptions();
         var command = new Command("jsonl", "Import an export into a closed book. Run it again to resume.")
         {
-            from, to, partitions, partial,
+            from, to, partitions, placement, partial,
         };
         cluster.AddTo(command);
         command.SetAction(async (words, token) =>
@@ -42,22 +43,24 @@ internal static class JsonLinesCommand
             using var contents = new ExportContents(file);
             await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "events checked", count: null,
                 meter => contents.ReadAsync(words.GetValue(partial), meter, token)).ConfigureAwait(false);
-            await RunAsync(file, contents, address, words.GetValue(partitions) ?? contents.Partitions, words, token).ConfigureAwait(false);
+            var layout = new BookLayout(
+                words.GetValue(partitions) ?? contents.Layout.Partitions, words.GetValue(placement) ?? contents.Layout.Placement);
+            await RunAsync(file, contents, address, layout, words, token).ConfigureAwait(false);
         });
         return command;
     }
 
     private static async Task RunAsync(
-        ExportFile file, ExportContents contents, BookAddress.Stored address, int partitionsIfNew, ParseResult words,
+        ExportFile file, ExportContents contents, BookAddress.Stored address, BookLayout layoutIfNew, ParseResult words,
         CancellationToken cancellationToken)
     {
-        var existing = await TargetBook.ReadPartitionsAsync(address).ConfigureAwait(false);
-        var (partitions, console) = (existing ?? partitionsIfNew, words.InvocationConfiguration);
-        var builder = address.Choose().Configure(options => options.Partitions = partitions);
+        var existing = await TargetBook.ReadLayoutAsync(address).ConfigureAwait(false);
+        var (layout, console) = (existing ?? layoutIfNew, words.InvocationConfiguration);
+        var builder = layout.ApplyTo(address.Choose());
         builder.Setup.Options.Validate();
-        contents.CheckPartitions(partitions);
+        contents.CheckLayout(layout);
         await using var book = await builder.Setup.OpenForImportAsync(cancellationToken).ConfigureAwait(false);
-        using var import = new JsonLinesImport(file, contents, book, partitions);
+        using var import = new JsonLinesImport(file, contents, book, layout);
         if (existing is not null)
             await ProgressLines.RunAsync(console.Error, "events compared", count: null,
                 meter => import.CompareAsync(meter, cancellationToken)).ConfigureAwait(false);
@@ -67,6 +70,6 @@ internal static class JsonLinesCommand
             await console.Error.WriteLineAsync(hasMixedShapes ? MixedShapes : NoShapes).ConfigureAwait(false);
         await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
             $"The file has {contents.Events:N0} events in {contents.Streams:N0} streams. Imported {appended:N0}; the book already " +
-            $"had {contents.Events - appended:N0}. It has {partitions} partitions.")).ConfigureAwait(false);
+            $"had {contents.Events - appended:N0}. It has {layout}.")).ConfigureAwait(false);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Cli.Books;
 using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Diagnostics;
@@ -9,8 +10,8 @@ namespace Daybook.Cli.Importing;
 /// <param name="file">The export.</param>
 /// <param name="contents">What it holds.</param>
 /// <param name="book">The book, opened for an import.</param>
-/// <param name="partitions">The number of its partitions.</param>
-internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, StoredBook book, int partitions) : IDisposable
+/// <param name="layout">Its layout.</param>
+internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, StoredBook book, BookLayout layout) : IDisposable
 {
     private readonly TemporaryMap<PresentStream> _present = new();
     private long _appended;
@@ -100,8 +101,8 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
 
     /// <summary>The id of a transaction across partitions begins with the partition that retries of its command are sent to.</summary>
     private PartitionId? CoordinatorOf(string? transaction) =>
-        partitions == contents.Partitions && transaction?.Split('.') is [var first, _, _]
-        && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var coordinator) && coordinator < partitions
+        layout == contents.Layout && transaction?.Split('.') is [var first, _, _]
+        && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var coordinator) && coordinator < layout.Partitions
         ? new PartitionId(coordinator)
         : null;
 

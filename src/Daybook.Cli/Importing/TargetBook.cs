@@ -1,5 +1,4 @@
 using Daybook.Cli.Books;
-using Daybook.Core.Log;
 
 namespace Daybook.Cli.Importing;
 
@@ -12,18 +11,18 @@ internal sealed class TargetBook : IAsyncDisposable
 
     /// <summary>Opens the book, or creates it.</summary>
     /// <param name="address">Where it is.</param>
-    /// <param name="partitions">The number of partitions of a new book.</param>
+    /// <param name="layout">The layout of a new book.</param>
     /// <exception cref="DaybookException">It is open elsewhere, or damaged.</exception>
-    public static async Task<TargetBook> OpenAsync(BookAddress.Stored address, int partitions)
+    public static async Task<TargetBook> OpenAsync(BookAddress.Stored address, BookLayout layout)
     {
-        var existing = await ReadPartitionsAsync(address).ConfigureAwait(false);
-        return new(await address.Choose().Configure(o => o.Partitions = existing ?? partitions).OpenAsync().ConfigureAwait(false));
+        var existing = await ReadLayoutAsync(address).ConfigureAwait(false);
+        return new(await (existing ?? layout).ApplyTo(address.Choose()).OpenAsync().ConfigureAwait(false));
     }
 
     /// <returns>Null if there is no book yet.</returns>
     /// <exception cref="DaybookException">It is open elsewhere, or damaged.</exception>
-    public static Task<int?> ReadPartitionsAsync(BookAddress.Stored address) =>
-        address is BookAddress.InFolder { Folder: var folder } ? BookFolder.ReadPartitionsAsync(folder) : PartitionsOfUnusedAsync(address);
+    public static Task<BookLayout?> ReadLayoutAsync(BookAddress.Stored address) =>
+        address is BookAddress.InFolder { Folder: var folder } ? BookFolder.ReadLayoutAsync(folder) : LayoutOfUnusedAsync(address);
 
     /// <summary>All stored events, those of the engine included, partition by partition.</summary>
     public IAsyncEnumerable<RecordedEvent> ReadAsync() => Book.Partitions.ToAsyncEnumerable()
@@ -33,12 +32,12 @@ internal sealed class TargetBook : IAsyncDisposable
     public ValueTask DisposeAsync() => Book.DisposeAsync();
 
     /// <summary>Opening a book that is in use would wait for its lease, and take it from the application at the next restart.</summary>
-    private static async Task<int?> PartitionsOfUnusedAsync(BookAddress.Stored address)
+    private static async Task<BookLayout?> LayoutOfUnusedAsync(BookAddress.Stored address)
     {
         await using var stores = await address.Choose().Setup.OpenStoresAsync(CancellationToken.None).ConfigureAwait(false);
         if (await stores.HolderOfAsync(new PartitionId(0), CancellationToken.None).ConfigureAwait(false) is { } owner)
             throw new DaybookException(ErrorCode.AlreadyInUse,
                 $"The book is in use by {owner}. Stop the application first. If that process was killed, retry in a few seconds.");
-        return await StoredBook.ReadPartitionsAsync(stores.Coordinator, CancellationToken.None).ConfigureAwait(false);
+        return await BookLayout.ReadAsync(stores.Coordinator, CancellationToken.None).ConfigureAwait(false);
     }
 }

@@ -10,6 +10,9 @@ public sealed partial class DaybookOptions
     /// </summary>
     public int Partitions { get; set; } = 8;
 
+    /// <summary>The rule of <see cref="PlacementExtensions.UsePlacement"/>; null if the application has not chosen one.</summary>
+    internal PlacementRule? Placement { get; set; }
+
     /// <summary>
     /// For how long a retry finds the first outcome of its command, at any rate of commands; zero to 36,500 days. Default 1 d. A later
     /// retry may count as a new command. The commands of reactions and timers are remembered for ever.

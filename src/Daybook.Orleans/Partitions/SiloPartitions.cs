@@ -77,5 +77,5 @@ internal sealed class SiloPartitions(IBookHost host, int count, Scheduler schedu
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store of the book is not open yet.</exception>
-    public BookDescription Describe() => new(Node.Book, count);
+    public BookDescription Describe() => new(Node.Book, count, Node.Placement.ToStored());
 }

@@ -17,13 +17,16 @@ internal static class BackupManifest
     /// <summary>The version of an object that only counts the objects in which the manifest is.</summary>
     private const int SplitVersion = 2;
 
+    /// <summary>The version for a book with placement groups, which earlier releases would restore without its rule.</summary>
+    private const int PlacedVersion = 3;
+
     private static ReadOnlySpan<byte> Mark => "DAYBOOKB"u8;
 
     /// <summary>The copies of the backup's ledgers.</summary>
     public static IEnumerable<(LedgerId Ledger, LedgerCopy Copy)> Copies(this BookImage image) =>
         image.LedgerRecords().Select(each => (each.Ledger, LedgerCopy.Parse(each.Record.Key, each.Record.Value.Span)));
 
-    public static byte[] ToBytes(this BookImage image) => Frame(Version, image.ToJson());
+    public static byte[] ToBytes(this BookImage image) => Frame(image.Placement is null ? Version : PlacedVersion, image.ToJson());
 
     /// <summary>What takes the place of a manifest that is stored in several objects.</summary>
     public static byte[] HeadOf(int parts) => Frame(SplitVersion, Encoding.ASCII.GetBytes(parts.ToString(CultureInfo.InvariantCulture)));
@@ -41,7 +44,7 @@ internal static class BackupManifest
     {
         try
         {
-            return Open(place, name, bytes) == Version && BookImage.FromJson(bytes[HeaderBytes..]) is { } image
+            return Open(place, name, bytes) is Version or PlacedVersion && BookImage.FromJson(bytes[HeaderBytes..]) is { } image
                 ? image
                 : throw UnderStoreErrors.Damaged(place, name);
         }
@@ -67,9 +70,9 @@ internal static class BackupManifest
         if (bytes.Length < HeaderBytes || !bytes.StartsWith(Mark))
             throw UnderStoreErrors.Damaged(place, name);
         var version = BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
-        if (version > SplitVersion)
+        if (version > PlacedVersion)
             throw new DaybookException(ErrorCode.NewerFormat,
-                $"Object '{name}' in {place} is a backup of format {version}; this version reads up to {SplitVersion}. Use the " +
+                $"Object '{name}' in {place} is a backup of format {version}; this version reads up to {PlacedVersion}. Use the " +
                 "version that made the backup, or a later one.");
         return BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]) == Crc32C.Compute(bytes[HeaderBytes..])
             ? version

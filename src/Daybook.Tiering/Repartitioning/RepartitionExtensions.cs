@@ -7,24 +7,25 @@ using Daybook.Tiering.Progress;
 
 namespace Daybook.Tiering;
 
-/// <summary>Changes the number of partitions of books.</summary>
+/// <summary>Changes the partition count or the placement rule of a book.</summary>
 public static class RepartitionExtensions
 {
     /// <summary>
-    /// Makes a new book of this one, with another number of partitions. The book works on while its events are placed anew, and is closed
-    /// for the last of them. Then open the new one by <paramref name="target"/> and with as many partitions. It has the same streams,
-    /// versions, outcomes of commands and timers; reactions and named subscriptions continue. Read models are made anew.
+    /// Copies this book into a new one with another partition count or placement rule. The book keeps serving during the copy, and closes
+    /// for the last events. Then open the new one in the stores of <paramref name="target"/>, with the new count and rule. It has the same
+    /// streams, versions, command outcomes and timers; reactions and named subscriptions continue. Read models are rebuilt.
     /// </summary>
     /// <remarks>On a cluster, other processes may own partitions. They lose them for good when the new book begins,
     /// and get them back when this fails. The keys of personal data are copied to a target in PostgreSQL, unless either side has called
     /// <c>UseSubjectKeys</c>.</remarks>
     /// <param name="book">The book. It is closed when the task completes, also when it fails after the partitions have stopped.</param>
-    /// <param name="target">Chooses the stores of the new book, which have none yet.</param>
+    /// <param name="target">Chooses the empty stores of the new book. The placement rule stays, unless this builder has called
+    /// <c>UsePlacement</c>.</param>
     /// <param name="partitions">The number of partitions of the new book; 1 to 4096.</param>
     /// <param name="progress">Receives how far it is, some times a second; may be null.</param>
     /// <param name="cancellationToken">Stops it. The book stays where it is.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is a book in the new stores, this one has as many
-    /// partitions, or the number is out of range. <see cref="ErrorCode.Truncated"/>: the book was truncated again and again before its
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is a book in the new stores, nothing would
+    /// change, or the count is out of range. <see cref="ErrorCode.Truncated"/>: the book was truncated again and again before its
     /// events were placed. Any other: a store failed, for example since it is full. After every failure the book is where it was. Call it
     /// again: it removes what the attempt has left.</exception>
     public static async ValueTask RepartitionAsync(

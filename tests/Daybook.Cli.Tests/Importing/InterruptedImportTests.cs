@@ -21,7 +21,7 @@ public sealed class InterruptedImportTests
         {
             var (ledgers, records) = (new FaultyLedgerStore(new MemoryLedgerStore(isOrdered)), new MemoryCoordinator());
             var book = await StoredBook.OpenAsync(
-                _ => new(ledgers), _ => new(records), null, _ => { }, Partitions, null, new Random(1), default);
+                _ => new(ledgers), _ => new(records), null, _ => { }, new(Partitions), null, new Random(1), default);
             LedgerId? failing = null;
             var commands = Commands(0).Index().Select(each =>
             {

@@ -44,7 +44,7 @@ public sealed class LetterLimitTests
         Assert.NotNull(await book.ChargeAsync("c", failures: 1));
 
         var kept = Assert.Single(await _billing.EntriesAsync(), entry => !entry.IsPending);
-        Assert.Equal(LetterKey.Of(Charge.Name, newer!.Stream, newer.Version), kept.Key);
+        Assert.Equal(LetterKey.Of(Charge.Name, newer!.Stream, newer.Version, new PartitionMap(1)), kept.Key);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class LetterLimitTests
         await using var book = await _billing.OpenAsync();
         var pending = await book.ChargeAsync("a", failures: 1);
         await book.ReplayAsync(await book.ChargeAsync("b", failures: 1));
-        var interrupted = LetterKey.Of(Charge.Name, new StreamId("wallet/c"), new StreamVersion(2));
+        var interrupted = LetterKey.Of(Charge.Name, new StreamId("wallet/c"), new StreamVersion(2), new PartitionMap(1));
         await _billing.Coordinator.CreateAsync(interrupted.Part(1), LetterPart.ToBytes("AA"));
 
         await SweepUntilAsync(letters: 2);

@@ -22,7 +22,7 @@ public sealed class LetterRecordTests
         new StreamId("order/7"), new StreamVersion(3), new Position(new PartitionId(1), new JournalOffset(12)), "paid", "{}"u8.ToArray(),
         new EventMetadata { CommandId = new CommandId(new Guid("00000000-0000-0000-0000-000000000001")), Time = s_time });
 
-    private static readonly LetterKey s_key = LetterKey.Of("pay", s_paid.Stream, s_paid.Version);
+    private static readonly LetterKey s_key = LetterKey.Of("pay", s_paid.Stream, s_paid.Version, new PartitionMap(1));
 
     private readonly MemoryCoordinator _coordinator = new();
 
@@ -110,7 +110,8 @@ public sealed class LetterRecordTests
     {
         var parts = LetterContent.Split(recorded);
         var letter = LetterRecord.Of("pay", recorded, parts, new LetterFailure(5, s_time.AddHours(1), error));
-        await new LetterStore(coordinator).CreateAsync(LetterKey.Of("pay", recorded.Stream, recorded.Version), letter, parts, default);
+        var key = LetterKey.Of("pay", recorded.Stream, recorded.Version, new PartitionMap(1));
+        await new LetterStore(coordinator).CreateAsync(key, letter, parts, default);
     }
 
     private async Task<List<CoordinationRecord>> RecordsAsync()

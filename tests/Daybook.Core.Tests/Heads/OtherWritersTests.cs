@@ -74,7 +74,8 @@ public sealed class OtherWritersTests
     {
         await using (var book = await _book.OpenAsync())
             await FillAsync(book, 1, 600);
-        var stored = await StoredBook.OpenAsync(_ => new(_book.Ledgers), _ => new(_book.Records), null, _ => { }, 1, null, new(1), default);
+        var stored = await StoredBook.OpenAsync(
+            _ => new(_book.Ledgers), _ => new(_book.Records), null, _ => { }, new(1), null, new(1), default);
 
         var error = await Assert.ThrowsAsync<DaybookException>(() => stored.ImportAsync([], [Change(version: 1)], default));
         await stored.ImportAsync([], [Change(version: 2)], default);

@@ -27,7 +27,7 @@ public sealed class RepartitionMemoryTests
         var identity = new JournalIdentity(Guid.NewGuid(), 1, default) { Level = BookLevels.V03 };
         var target = new TargetJournal(new MemoryLedgerStore(), identity, new Epoch(100), s_options, _memory);
         var source = new SourceJournal(_book.Ledgers, _book.Records, default, _memory);
-        await using var merge = new JournalMerge([source], [target], new Epoch(100));
+        await using var merge = new JournalMerge([source], [target], new MapChange(new(1), new(1)), new Epoch(100));
         await source.RefreshAsync(default);
         await target.BeginLedgerAsync(default);
 

@@ -53,7 +53,7 @@ public sealed class LostProgressTests
         {
             var parts = LetterContent.Split(recorded);
             var letter = LetterRecord.Of(name, recorded, parts, new LetterFailure(1, default, "why"));
-            await letters.CreateAsync(LetterKey.Of(name, recorded.Stream, recorded.Version), letter, parts, default);
+            await letters.CreateAsync(LetterKey.Of(name, recorded.Stream, recorded.Version, new PartitionMap(1)), letter, parts, default);
         }
 
         await BookRollback.RewindSubscriptionsAsync(book.Ledgers, book.Coordinator);

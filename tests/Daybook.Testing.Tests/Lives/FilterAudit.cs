@@ -32,7 +32,7 @@ internal static class FilterAudit
         }
         foreach (var filter in Enumerable.Range(step * FiltersInStep, FiltersInStep).Select(i => s_filters[i % s_filters.Length]))
         {
-            var selection = new EventSelection(filter, ends.Count, book.Client.Models);
+            var selection = new EventSelection(filter, book.Client.Partitions.Map, book.Client.Models);
             var expected = all.SelectMany(selection.CountedIn).Where(selection.Has).Select(selection.Present);
             var found = await book.Streams.ReadAllAsync(filter: filter).Select(each => each.Recorded).ToListAsync();
             inspection.Expect(Subject, $"of {selection}", Describe(expected), Describe(found));

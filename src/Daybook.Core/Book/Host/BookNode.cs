@@ -71,6 +71,8 @@ internal sealed class BookNode(
     public ValueTask LevelReachedAsync(Version level, CancellationToken cancellationToken) =>
         CurrentLevel.ReachedAsync(level, cancellationToken);
 
+    public PlacementRule Placement => router.Map.Rule;
+
     public PartitionId PartitionOf(StreamId stream) => router.Map.Of(stream);
 
     /// <inheritdoc cref="PartitionRouter.Owns"/>

@@ -72,7 +72,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
     public ValueTask<StoredBook> OpenForImportAsync(CancellationToken cancellationToken) => StoredBook.OpenAsync(
         token => DaybookBuilder.Chosen(builder.Ledgers, "ledgers")(token),
         token => DaybookBuilder.Chosen(builder.Coordinator, "coordinator")(token), tiers: null, check: static _ => { },
-        builder.Options.Partitions, choice: null, builder.Scheduler.NewRandom(), cancellationToken);
+        PartitionMap.For(builder.Options), choice: null, builder.Scheduler.NewRandom(), cancellationToken);
 
     public void UseTiers(TierFactory tiers) => Tiers = tiers;
 
@@ -127,7 +127,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <param name="describe">Asks the cluster which book it has.</param>
     public void RegisterClient(
         IServiceCollection services, Func<IServiceProvider, IPartitionNetwork> network,
-        Func<IServiceProvider, Task<(Guid Book, int Partitions)>> describe) => Register(services, null,
+        Func<IServiceProvider, Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe) => Register(services, null,
         (provider, time, logging) => new RemoteBookHost(builder, provider, network(provider), () => describe(provider), time, logging));
 
     /// <summary>Replaces the parts that depend on where the book runs: in a cluster or in a simulation.</summary>

@@ -10,8 +10,8 @@ namespace Daybook;
 /// <see cref="DaybookOptions.RequestTimeout"/>.
 /// </summary>
 internal sealed class RemoteBookHost(
-    DaybookBuilder builder, IServiceProvider services, IPartitionNetwork network, Func<Task<(Guid Book, int Partitions)>> describe,
-    TimeProvider time, ILoggerFactory logging)
+    DaybookBuilder builder, IServiceProvider services, IPartitionNetwork network,
+    Func<Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe, TimeProvider time, ILoggerFactory logging)
     : BookHost, IDisposable
 {
     private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(1600));
@@ -82,7 +82,7 @@ internal sealed class RemoteBookHost(
             try
             {
                 var options = builder.Setup.Options;
-                (var book, options.Partitions) = await describe().WaitAsync(stopping).ConfigureAwait(false);
+                (var book, options.Partitions, options.Placement) = await describe().WaitAsync(stopping).ConfigureAwait(false);
                 var models = new CurrentModel(_model, new InjectedObjects(services)) { Ambient = Ambient };
                 Client = BookClient.Remote(models, book, network, _closing, options, builder.Scheduler, time, observedAs: "");
                 _connected.Raise();

@@ -45,7 +45,7 @@ internal sealed class BookEngine
             NewTruncation(), _agreement,
             new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time),
                 new SubscriptionHistory(plan.Logger, time))) { DeadLetters = DeadLetters, Parked = DeadLetters.Parked };
-        Feeds = new BookFeeds(Storage, _closing, options.Partitions, Router.FeedOf, scheduler, time);
+        Feeds = new BookFeeds(Storage, _closing, plan.Map, Router.FeedOf, scheduler, time);
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
@@ -116,7 +116,7 @@ internal sealed class BookEngine
         Stop = () => Storage.Value?.Stop ?? (Storage.Why is { } why && BookStop.AwaitsOperator(why) ? why : null),
         Closing = _closing,
         Models = Plan.Models,
-        Map = new PartitionMap(Plan.Options.Partitions),
+        Map = Plan.Map,
         Limits = Plan.Limits,
         CommandWindow = Plan.Memory.CommandWindow,
         Filters = new FilterBudget(Plan.Options.CommandFilterBytes, Plan.Memory.HasOwnCommandFilters ? null : heads.Filters),

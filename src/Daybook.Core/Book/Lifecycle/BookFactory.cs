@@ -15,6 +15,8 @@ internal static partial class BookFactory
     {
         foreach (var warning in plan.Models.Now.Warnings.Texts)
             LogModelWarning(plan.Logger, warning);
+        foreach (var category in plan.Map.Rule.Categories.Except(plan.Models.Now.Aggregates.Select(aggregate => aggregate.Category)))
+            LogModelWarning(plan.Logger, $"The placement rule names the category '{category}', which no aggregate has.");
         var engine = new BookEngine(plan, token => OpenStorageAsync(plan, token));
         var book = new Book(engine);
         BookFeatures.Attach(book, engine);
@@ -38,7 +40,7 @@ internal static partial class BookFactory
             plan.Ledgers, plan.Coordinator,
             plan.Tiers is not { } tiers ? null
                 : (ledgers, records) => tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, plan.Time, plan.Logging),
-            ledgers => Check(plan.Limits, ledgers), plan.Options.Partitions, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken,
+            ledgers => Check(plan.Limits, ledgers), plan.Map, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken,
             book => DeletedEventsWarning.RunAsync(book, plan.Retention is not null, plan.Logger, cancellationToken)).ConfigureAwait(false);
         try
         {

@@ -44,6 +44,8 @@ internal sealed record BookPlan
     /// <summary>Has this process serve what the processes of the book have agreed on; null when there is nothing to agree on.</summary>
     public Func<StoredBook, bool, CancellationToken, ValueTask>? Agree { get; init; }
 
+    public PartitionMap Map => field ??= PartitionMap.For(Options);
+
     public MemoryShares Memory => field ??= MemoryShares.Of(Options);
 
     /// <summary>The sizes that partitions keep to.</summary>

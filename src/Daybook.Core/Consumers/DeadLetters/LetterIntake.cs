@@ -13,7 +13,7 @@ internal sealed class LetterIntake(LetterContext context, LetterIndex index)
     /// <inheritdoc cref="LocalDeadLetters.AddAsync"/>
     public ValueTask AddAsync(string reaction, RecordedEvent recorded, int attempts, Exception error, CancellationToken cancellationToken)
     {
-        var (key, parts) = (LetterKey.Of(reaction, recorded.Stream, recorded.Version), LetterContent.Split(recorded));
+        var (key, parts) = (LetterKey.Of(reaction, recorded.Stream, recorded.Version, context.Router.Map), LetterContent.Split(recorded));
         var letter = LetterRecord.Of(reaction, recorded, parts, context.FailureOf(recorded, attempts, error));
         return index.UseAsync(key.PartitionIn(context.Router.Map), StoreAsync, cancellationToken);
 

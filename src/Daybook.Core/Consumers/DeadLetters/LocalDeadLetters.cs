@@ -92,7 +92,7 @@ internal sealed class LocalDeadLetters : IDeadLetters
                 _busy.TryRemove(key, out _);
             }
         },
-        LetterKey.Of(reaction, stream, version), cancellationToken);
+        LetterKey.Of(reaction, stream, version, _context.Router.Map), cancellationToken);
 
     /// <summary>A former owner may have stored the letter after the last listing.</summary>
     private async ValueTask<LetterEntry?> FindAsync(LetterKey key, CancellationToken cancellationToken)

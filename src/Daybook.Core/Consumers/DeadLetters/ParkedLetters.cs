@@ -62,7 +62,7 @@ internal sealed class ParkedLetters(LetterContext context, LetterIndex index) : 
             var applied = new HashSet<ParkedRecord>();
             foreach (var (note, isReplayed) in state?.NotesIn(partition) ?? [])
             {
-                var key = LetterKey.Of(LetterKey.OfSubscription(subscription), new StreamId(note.Stream), new StreamVersion(note.Version));
+                var key = KeyOf(new LetterAddress(partition, subscription, new StreamId(note.Stream), new StreamVersion(note.Version)));
                 if (isReplayed ? await TryEndAsync(letters, key).ConfigureAwait(false) || !state!.Remembers(note)
                     : await TryKeepAsync(owner, letters, key, note, cancellationToken).ConfigureAwait(false))
                     applied.Add(note);
@@ -72,8 +72,8 @@ internal sealed class ParkedLetters(LetterContext context, LetterIndex index) : 
         }
     }
 
-    private static LetterKey KeyOf(LetterAddress parked) =>
-        LetterKey.Of(LetterKey.OfSubscription(parked.Reaction), parked.Stream, parked.Version);
+    private LetterKey KeyOf(LetterAddress parked) =>
+        LetterKey.Of(LetterKey.OfSubscription(parked.Reaction), parked.Stream, parked.Version, context.Router.Map);
 
     private async ValueTask<bool> TryEndAsync(ListedLetters letters, LetterKey key)
     {

@@ -8,12 +8,12 @@ namespace Daybook.Core.Consumers;
 /// <summary>Feeds that any process of the book can read, also one that stands by.</summary>
 /// <param name="storage">Where the ledgers are.</param>
 /// <param name="closing">Ends all reads.</param>
-/// <param name="partitions">How many there are.</param>
+/// <param name="map">The partitions.</param>
 /// <param name="owned">The feed of a partition that is owned in this process; null for any other.</param>
 /// <param name="scheduler">Runs the pauses.</param>
 /// <param name="time">Measures them.</param>
 internal sealed class BookFeeds(
-    Opening<StoredBook> storage, BookClosing closing, int partitions, Func<PartitionId, PartitionFeed?> owned, Scheduler scheduler,
+    Opening<StoredBook> storage, BookClosing closing, PartitionMap map, Func<PartitionId, PartitionFeed?> owned, Scheduler scheduler,
     TimeProvider time)
     : IFeedSource
 {
@@ -24,7 +24,9 @@ internal sealed class BookFeeds(
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
 
-    public int Partitions => partitions;
+    public int Partitions => map.Count;
+
+    public PartitionMap Map => map;
 
     public BookClosing Closing => closing;
 
@@ -37,7 +39,7 @@ internal sealed class BookFeeds(
 
     public async ValueTask<IEventFeed> OpenAsync(PartitionId partition, CancellationToken cancellationToken)
     {
-        RequestCheck.Partition(partition, partitions);
+        RequestCheck.Partition(partition, map.Count);
         return new EndingFeed(await closing.EndsAsync(OpenLedgersAsync, partition, cancellationToken).ConfigureAwait(false), closing);
     }
 

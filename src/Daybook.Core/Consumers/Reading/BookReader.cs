@@ -13,7 +13,7 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
     private const int RecordsAhead = 65_536;
 
     /// <summary>Checks a filter.</summary>
-    public EventSelection SelectionOf(EventFilter? filter) => new(filter, feeds.Partitions, models);
+    public EventSelection SelectionOf(EventFilter? filter) => new(filter, feeds.Map, models);
 
     /// <summary>The position after the last event of each partition.</summary>
     public async ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken)
@@ -88,7 +88,7 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         var book = await feeds.BookAsync(cancellationToken).ConfigureAwait(false);
         if (from is not null && from.Book != book && await feeds.FormerAsync(cancellationToken).ConfigureAwait(false) is { } former
             && former.Book == from.Book)
-            from = former.Find(from, book);
+            from = former.Find(selection.GroupIn(former.FormerMap()) is { } only ? FormerPositions.OnlyIn(from, only) : from, book);
         PositionCheck.Book(from, book, feeds.Partitions);
         var opened = await OpenAsync(selection, from, cancellationToken).ConfigureAwait(false);
         var position = from ?? Start(book, opened);

@@ -12,26 +12,29 @@ internal sealed class EventSelection
     private readonly TenantScope _scope;
     private readonly string[]? _categories;
     private readonly string? _prefix;
+    private readonly KeyGroup? _group;
     private readonly HashSet<string>? _types;
     private readonly PartitionId? _only;
     private readonly bool _includesEngineEvents;
     private ExpandedTypes? _expanded;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a condition that no event can fulfil.</exception>
-    public EventSelection(EventFilter? filter, int partitions, CurrentModel models)
+    public EventSelection(EventFilter? filter, PartitionMap map, CurrentModel models)
     {
         if (filter?.Tenant is { } tenant)
             _scope = models.Now.Codec.Reserved.Checked(TenantScope.Named(tenant));
         if (filter?.Category is { } category)
             (_categories, _prefix) = ([category], Prefix(category) + _scope.Prefix);
+        if (filter?.Group is { } group)
+            _group = new KeyGroup(map.Rule, _scope, group, filter.Category);
         if (filter?.Types is { } types)
             _types = types.Count > 0 && !types.Any(string.IsNullOrEmpty)
                 ? [.. types]
                 : throw Bad($"{nameof(EventFilter.Types)} must contain at least one type and no empty names; leave it null for all types");
         if (filter?.Partition is { } one)
-            RequestCheck.Partition(one, partitions);
+            RequestCheck.Partition(one, map.Count);
         (_models, _only, _includesEngineEvents) = (models, filter?.Partition, filter is { IncludesEngineEvents: true });
-        Partitions = _only is { } only ? [only] : [.. Enumerable.Range(0, partitions).Select(i => new PartitionId(i))];
+        Partitions = (_only ?? GroupIn(map)) is { } only ? [only] : [.. map.All];
         if (_types is { } named)
             Ranges = () => Expansion(named).Ranges;
         else if (RangesOf(null) is { } ranges)
@@ -44,6 +47,11 @@ internal sealed class EventSelection
     /// <summary>Returns the filter for the ranges that may have its events; null if it needs all.</summary>
     public Func<RangeFilter?>? Ranges { get; }
 
+    /// <summary>The partition that has all selected streams, because they are one placement group; null if they are not.</summary>
+    public PartitionId? GroupIn(PartitionMap map) => _group is null || _group.IsGroupUnder(map.Rule)
+        ? map.OfGroup(_scope, _group?.Name)
+        : map.OfGroup(_scope);
+
     /// <summary>The events of a batch that a position counts: all but copies, and the copies in the filter's category.</summary>
     public IReadOnlyList<RecordedEvent> CountedIn(FeedBatch batch) => _prefix is not null && batch.WithCopies is { } all
         ? [.. all.Where(recorded => !recorded.IsCopy || IsInCategory(recorded))]
@@ -53,6 +61,8 @@ internal sealed class EventSelection
     public bool Has(RecordedEvent recorded)
     {
         if ((_prefix is not null && !IsInCategory(recorded)) || !(_scope.Contains(recorded.Stream) || LocalNotice(recorded) is not null))
+            return false;
+        if (_group?.Contains(recorded.Stream) == false)
             return false;
         if (_types is not null)
             return Expanded(_types).Contains(recorded.Type);
@@ -92,7 +102,8 @@ internal sealed class EventSelection
         : throw Bad($"'{category}' is not a valid category. A category is the part of a stream's name before the first '/'");
 
     private string StreamsText =>
-        _prefix is not null ? $"streams '{_prefix}…'" : _scope.IsNone ? "all streams" : $"streams of tenant '{_scope.Tenant}'";
+        (_prefix is not null ? $"streams '{_prefix}…'" : _scope.IsNone ? "all streams" : $"streams of tenant '{_scope.Tenant}'")
+        + (_group is null ? "" : $" in group '{_group.Name}'");
 
     private string PartitionText => _only is null ? "" : $", partition {_only}";
 

@@ -7,7 +7,9 @@ namespace Daybook.Core.Consumers;
 internal interface IFeedSource
 {
     /// <summary>How many partitions there are.</summary>
-    int Partitions { get; }
+    int Partitions => Map.Count;
+
+    PartitionMap Map { get; }
 
     /// <summary>Ends the waits of readers.</summary>
     BookClosing Closing { get; }

@@ -10,7 +10,7 @@ namespace Daybook.Core.Consumers;
 /// <param name="closing">Ends the waits of readers.</param>
 internal sealed class OwnersFeeds(IPartitionClient owners, Guid book, BookClosing closing) : IFeedSource
 {
-    public int Partitions => owners.Map.Count;
+    public PartitionMap Map => owners.Map;
 
     public BookClosing Closing => closing;
 

@@ -25,7 +25,10 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         var handover = new Handover(scheduler, time);
         var context = new SubscriptionContext(scheduler.NewId().ToString("N"), record, reader, filter ?? new EventFilter(), handover,
             scheduler, time) { IsObserved = IsObserved, Parked = new ParkedEvents(record, partitions) };
-        var first = new SubscriptionState { Filter = selection.ToString(), Position = position };
+        var first = new SubscriptionState
+        {
+            Filter = selection.ToString(), Position = position, GroupPartition = selection.GroupIn(feeds.Map)?.Value,
+        };
         var subscriber = await Subscriber.JoinAsync(context, selection, first, cancellationToken).ConfigureAwait(false);
         await using var disposing = subscriber.ConfigureAwait(false);
         var recorder = new AttemptRecorder(context);

@@ -36,7 +36,8 @@ internal sealed class Subscriber : IAsyncDisposable
     {
         var subscriber = new Subscriber(context, selection, cancellationToken);
         var joined = await context.Record.ChangeAsync(
-            found => subscriber.Renew(found is null ? first : subscriber.Checked(found) with { Filter = first.Filter }),
+            found => subscriber.Renew(found is null ? first
+                : subscriber.Checked(found) with { Filter = first.Filter, GroupPartition = first.GroupPartition }),
             cancellationToken).ConfigureAwait(false);
         subscriber.Keep(joined!);
         subscriber._running = subscriber.RunAsync();

@@ -26,7 +26,7 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
         var token = !cancellationToken.CanBeCanceled ? _request.Token : _request.Token.CanBeCanceled ? either.Token : cancellationToken;
         token.ThrowIfCancellationRequested();
         var (readers, models) = await _store.TransactionsAsync(token).ConfigureAwait(false);
-        var selection = new EventSelection(_request.Filter, readers.Feeds.Partitions, models);
+        var selection = new EventSelection(_request.Filter, readers.Feeds.Map, models);
         Func<RecordedEvent, object> decode = recorded => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
         var filtered = readers with { Ranges = selection.Ranges };
         var reader = _reader = await filtered.OpenAsync(_request.From, _request.IsEndless, token).ConfigureAwait(false);

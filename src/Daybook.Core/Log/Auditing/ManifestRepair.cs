@@ -48,7 +48,8 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
             report("Nothing was changed. To write these manifests: daybook repair --book FOLDER --apply");
             return false;
         }
-        await WriteAsync(BookKeys.Partitions, new PartitionsRecord(book.Partitions).ToBytes(), cancellationToken).ConfigureAwait(false);
+        var map = new PartitionMap(book.Partitions, PlacementRule.FromStored(book.Placement));
+        await WriteAsync(BookKeys.Partitions, new PartitionsRecord(map).ToBytes(), cancellationToken).ConfigureAwait(false);
         await WriteAsync(BookKeys.Id, Encoding.ASCII.GetBytes(book.Book.ToString("D")), cancellationToken).ConfigureAwait(false);
         await LevelRepair.RecordAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
         report("The manifests were written.");

@@ -22,6 +22,10 @@ internal sealed record BookImage
     /// <summary>The offset after the last record, for each partition.</summary>
     public required IReadOnlyList<long> Ends { get; init; }
 
+    /// <summary>The book's placement rule; null if it has no groups.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Placement { get; init; }
+
     /// <summary>The ledgers that the cut went through: the last entry of their copies may lack records.</summary>
     public required IReadOnlyList<long> CutLedgers { get; init; }
 
@@ -56,10 +60,11 @@ internal sealed record BookImage
         StoredBook book, Func<LedgerId, long, ReadOnlyMemory<byte>, ValueTask<byte[]>> copy, Func<PartitionId, JournalOffset?> owned,
         Scheduler scheduler, TimeProvider time, CancellationToken cancellationToken)
     {
-        var partitions = await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
-        var ends = new JournalEnds(book.Ledgers, book.Coordinator, partitions, owned, scheduler, time);
-        return await new ImageCapture(book, ends, (ledger, end) => copy(ledger, end.Entries, end.Rest)).RunAsync(cancellationToken)
+        var map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
+        var ends = new JournalEnds(book.Ledgers, book.Coordinator, map.Count, owned, scheduler, time);
+        var image = await new ImageCapture(book, ends, (ledger, end) => copy(ledger, end.Entries, end.Rest)).RunAsync(cancellationToken)
             .ConfigureAwait(false);
+        return image with { Placement = map.Rule.ToStored() };
     }
 
     /// <summary>Null unless partitions and journals match, and every ledger has a copy.</summary>

@@ -61,8 +61,8 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to, Func<Task> f
         // A manifest may name a deleted ledger, which its next owner deletes again: no other ledger may have that id by then.
         var unused = await IncomingLedgers.NextIdAsync(from.Ledgers, cancellationToken).ConfigureAwait(false);
         await incoming.PassAsync(unused, cancellationToken).ConfigureAwait(false);
-        if (await StoredBook.ReadPartitionsAsync(from.Coordinator, cancellationToken).ConfigureAwait(false) is { } partitions)
-            await incoming.RecordAsync(partitions, cancellationToken).ConfigureAwait(false);
+        if (await PartitionsRecord.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false) is { } partitions)
+            await incoming.RecordAsync(partitions.ToMap(), cancellationToken).ConfigureAwait(false);
         var carried = await from.ReadCarriedAsync(CopyKind.Promotion, cancellationToken).ConfigureAwait(false);
         await book.CarryAsync(carried, move: null, cancellationToken).ConfigureAwait(false);
         foreach (var (key, journal) in journals)

@@ -38,12 +38,12 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
         var whole = new BookCut(image.Ends, image.Manifests(), new Dictionary<LedgerId, LedgerEnd>());
         var cut = await whole.UpToAsync(source, Position, Time, image.Taken, cancellationToken).ConfigureAwait(false);
         await checkLedgers(cut.Ledgers).ConfigureAwait(false);
-        var former = image.Former();
+        var (former, map) = (image.Former(), new PartitionMap(cut.Ends.Count, PlacementRule.FromStored(image.Placement)));
         var carried = await RewindAsync(whole, cut, former, cancellationToken).ConfigureAwait(false);
         var incoming = await IncomingLedgers.OpenAsync(to.Ledgers, to.Coordinator, cancellationToken).ConfigureAwait(false);
         await _book.ClaimAsync(earlier: null, cancellationToken).ConfigureAwait(false);
         await CopyLedgersAsync(cut, incoming, cancellationToken).ConfigureAwait(false);
-        await incoming.RecordAsync(cut.Ends.Count, cancellationToken).ConfigureAwait(false);
+        await incoming.RecordAsync(map, cancellationToken).ConfigureAwait(false);
 
         await _book.CarryAsync(carried, static subscription => subscription, cancellationToken).ConfigureAwait(false);
         if (former is not null)

@@ -83,10 +83,10 @@ internal sealed class IncomingLedgers
         await DeleteAsync(last, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Writes the book's number of partitions, and where its ledgers are. Call it after the last of them.</summary>
-    public async ValueTask RecordAsync(int partitions, CancellationToken cancellationToken)
+    /// <summary>Writes the book's partition map, and where its ledgers are. Call it after the last of them.</summary>
+    public async ValueTask RecordAsync(PartitionMap map, CancellationToken cancellationToken)
     {
-        var record = new PartitionsRecord(partitions, _start > 0 && _last is { } last ? new LedgerRelocation(last, _start) : null);
+        var record = new PartitionsRecord(map, _start > 0 && _last is { } last ? new LedgerRelocation(last, _start) : null);
         await SettledWrite.WriteAsync(_coordinator, BookKeys.Partitions, record.ToBytes(), null, cancellationToken).ConfigureAwait(false);
     }
 

@@ -62,9 +62,10 @@ internal static class JournalCheck
         ILedgerStore ledgers, ICoordinator coordinator, int partitions, Scheduler scheduler, TimeProvider time)
     {
         var book = await BookIdentity.EstablishAsync(coordinator, scheduler.NewRandom(), CancellationToken.None).ConfigureAwait(false);
+        var rule = await StoredBook.ReadPlacementAsync(coordinator, CancellationToken.None).ConfigureAwait(false) ?? PlacementRule.Spread;
         for (var partition = 0; partition < partitions; partition++)
         {
-            var identity = new JournalIdentity(book, partitions, new PartitionId(partition));
+            var identity = new JournalIdentity(book, partitions, new PartitionId(partition)) { Placement = rule };
             for (var attempt = 1; await InspectAsync(
                 new JournalTakeover(ledgers, coordinator, identity, scheduler), identity.Partition, scheduler)
                 .ConfigureAwait(false) is var (problem, isTransient); attempt++)

@@ -26,14 +26,20 @@ internal static class LetterCopies
             && entry.Size >= letter.Parts && IsBefore(letter, ends.ElementAtOrDefault(letter.Partition), hasMoved ? null : time);
     }
 
-    /// <summary>The records for a re-partitioned book, in which each letter has a position at or before its event.</summary>
+    /// <summary>The records for a re-partitioned book, in which each letter has a position at or before its event. A new placement rule
+    /// changes the hash in its keys.</summary>
     /// <param name="records">Those of the former book.</param>
     /// <param name="former">Translates its positions.</param>
     /// <param name="map">The partitions of the new book.</param>
-    public static IEnumerable<CoordinationRecord> Move(IEnumerable<CoordinationRecord> records, FormerPositions former, PartitionMap map) =>
-        records.Select(record => LetterKey.Parse(record.Key) is { } key && key.Head == record.Key
-            ? record with { Value = Move(LetterRecord.Parse(record), former, key.PartitionIn(map)).ToBytes() }
-            : record);
+    public static IEnumerable<CoordinationRecord> Move(IEnumerable<CoordinationRecord> records, FormerPositions former, PartitionMap map)
+    {
+        foreach (var same in records.GroupBy(record => LetterKey.Parse(record.Key)))
+        {
+            var head = same.FirstOrDefault(record => record.Key == same.Key?.Head);
+            foreach (var record in head is null ? same : Move(same, head, former, map))
+                yield return record;
+        }
+    }
 
     /// <summary>Deletes the letters of subscriptions whose events lie beyond the ends of the journals.</summary>
     public static async ValueTask DropLostParkedAsync(LetterStore store, IReadOnlyList<long> ends, CancellationToken cancellationToken)
@@ -44,6 +50,18 @@ internal static class LetterCopies
                 && !IsBefore(letter, ends.ElementAtOrDefault(letter.Partition), time: null))
                 await store.DeleteAsync(entry, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private static IEnumerable<CoordinationRecord> Move(
+        IGrouping<LetterKey?, CoordinationRecord> records, CoordinationRecord head, FormerPositions former, PartitionMap map)
+    {
+        var letter = LetterRecord.Parse(head);
+        var key = LetterKey.Of(records.Key!.Value.Reaction, letter.ToStreamId(), new StreamVersion(letter.Version), map);
+        return records.Select(record => record with
+        {
+            Key = key.Head + record.Key[head.Key.Length..],
+            Value = record.Key == head.Key ? Move(letter, former, key.PartitionIn(map)).ToBytes() : record.Value,
+        });
     }
 
     private static LetterRecord Move(LetterRecord letter, FormerPositions former, PartitionId partition)

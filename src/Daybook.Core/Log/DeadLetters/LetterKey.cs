@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
@@ -25,9 +24,9 @@ internal readonly record struct LetterKey(string Reaction, string Event)
     /// <summary>The <see cref="Reaction"/> of a named subscription's letters.</summary>
     public static string OfSubscription(string name) => SubscriptionPrefix + name;
 
-    public static LetterKey Of(string reaction, StreamId stream, StreamVersion version)
+    public static LetterKey Of(string reaction, StreamId stream, StreamVersion version, PartitionMap map)
     {
-        var (hash, digest) = (PartitionMap.HashOf(Encoding.UTF8.GetBytes(stream.Value)), NameBasedId.Of(stream.Value, version.ToString()));
+        var (hash, digest) = (map.HashOf(stream), NameBasedId.Of(stream.Value, version.ToString()));
         return new(reaction, string.Create(CultureInfo.InvariantCulture, $"{hash:x8}{digest:N}"));
     }
 

@@ -31,7 +31,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     /// <summary>Takes every journal over, and resolves the transactions that earlier owners left in doubt.</summary>
     public async ValueTask TakeOverAsync(bool hasPreviewNames, Scheduler scheduler, CancellationToken cancellationToken)
     {
-        _map = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false));
+        _map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
         var shares = MemoryShares.Of(new DaybookOptions { Partitions = _map.Count });
         var memory = new HeadMemory(shares, scheduler);
         for (var partition = new PartitionId(0); partition.Value < _map.Count; partition = new PartitionId(partition.Value + 1))
@@ -39,7 +39,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
             var lease = _parts.Own(await book.AcquireLeaseAsync(partition, cancellationToken).ConfigureAwait(false));
             var identity = new JournalIdentity(book.Id, _map.Count, partition)
             {
-                PreviewNames = hasPreviewNames, Level = book.Level > BookLevels.V02 ? book.Level : null,
+                PreviewNames = hasPreviewNames, Level = book.Level > BookLevels.V02 ? book.Level : null, Placement = _map.Rule,
             };
             var journal = _parts.Own(await new JournalTakeover(book.Ledgers, book.Coordinator, identity, scheduler)
                 .RunAsync(lease, cancellationToken).ConfigureAwait(false));

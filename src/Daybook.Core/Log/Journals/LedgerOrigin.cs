@@ -46,6 +46,10 @@ internal sealed record LedgerOrigin
     /// <summary>How many partitions the book has.</summary>
     public int Partitions { get; init; }
 
+    /// <summary>The book's placement rule; null if it has no groups.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Placement { get; init; }
+
     public int Partition { get; init; }
 
     /// <summary>The owner that created it.</summary>
@@ -96,6 +100,8 @@ internal sealed record JournalIdentity(Guid Book, int Partitions, PartitionId Pa
     /// <inheritdoc cref="LedgerOrigin.PreviewNames"/>
     public bool PreviewNames { get; init; }
 
+    public PlacementRule Placement { get; init; } = PlacementRule.Spread;
+
     /// <summary>The <see cref="JournalManifest.Level"/> that the journal gets if it does not exist yet.</summary>
     public Version? Level { get; init; }
 
@@ -108,5 +114,6 @@ internal sealed record JournalIdentity(Guid Book, int Partitions, PartitionId Pa
     public LedgerOrigin Origin(LedgerPurpose purpose, Epoch epoch) => new()
     {
         Purpose = purpose, Book = Book, Partitions = Partitions, Partition = Partition.Value, Epoch = epoch, PreviewNames = PreviewNames,
+        Placement = Placement.ToStored(),
     };
 }

@@ -5,13 +5,18 @@ using Daybook.Coordination;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// The record <c>book/partitions</c>: the number of partitions and, for a book that was moved into a cluster that had used its ledger ids,
-/// where those ledgers are. Both are in one record because every release reads it first: one that does not know relocation fails here,
-/// before it can take another book's ledgers for its own.
+/// The record <c>book/partitions</c>: the number of partitions, the placement rule and, for a book that was moved into a cluster that had
+/// used its ledger ids, where those ledgers are. All are in one record because every release reads it first: one that does not know
+/// relocation or placement fails here, before it can use another book's ledgers or the wrong partition.
 /// </summary>
 internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation = null)
 {
     private const int MostPartitions = 4096;
+    private const string Placed = " placed ";
+
+    public PartitionsRecord(PartitionMap map, LedgerRelocation? relocation = null) : this(map.Count, relocation) => Placement = map.Rule;
+
+    public PlacementRule Placement { get; private init; } = PlacementRule.Spread;
 
     /// <summary>Null when there is no book.</summary>
     public static async ValueTask<PartitionsRecord?> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
@@ -19,15 +24,22 @@ internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation 
             ? Parse(Encoding.ASCII.GetString(record.Value.Span)) : null;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
-    public static PartitionsRecord Parse(string text) => text.Split(' ') switch
+    public static PartitionsRecord Parse(string text)
     {
-        [var count] when Number(count) is > 0 and <= MostPartitions and { } partitions => new((int)partitions),
-        [var count, "relocated", var last, "to", var start] when Number(count) is > 0 and <= MostPartitions and { } partitions
-            && Number(last) is { } highest && Number(start) is { } first && first > highest =>
-            new((int)partitions, new LedgerRelocation(new LedgerId(highest), first)),
-        _ => throw new DaybookException(ErrorCode.Corrupted,
-            $"The coordination record '{BookKeys.Partitions}' contains '{text}', which is not a valid partition count."),
-    };
+        var parts = text.Split(Placed, 2);
+        var record = parts[0].Split(' ') switch
+        {
+            [var count] when Number(count) is > 0 and <= MostPartitions and { } partitions => new PartitionsRecord((int)partitions),
+            [var count, "relocated", var last, "to", var start] when Number(count) is > 0 and <= MostPartitions and { } partitions
+                && Number(last) is { } highest && Number(start) is { } first && first > highest =>
+                new PartitionsRecord((int)partitions, new LedgerRelocation(new LedgerId(highest), first)),
+            _ => throw new DaybookException(ErrorCode.Corrupted,
+                $"The coordination record '{BookKeys.Partitions}' contains '{text}', which is not a valid partition count."),
+        };
+        return record with { Placement = PlacementRule.FromStored(parts.ElementAtOrDefault(1)) };
+    }
+
+    public PartitionMap ToMap() => new(Count, Placement);
 
     /// <summary>Creates the record, or checks that the stored one is the same.</summary>
     public async ValueTask EstablishAsync(ICoordinator coordinator, CancellationToken cancellationToken)
@@ -40,13 +52,18 @@ internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation 
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The option {nameof(DaybookOptions)}.{nameof(DaybookOptions.Partitions)} is {Count}, but this book was created with " +
                 $"{made.Count}. Set it to {made.Count}, or run 'daybook repartition' to create a book with a different partition count.");
+        if (!made.Placement.Equals(Placement))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"This process has the placement rule '{Placement}', but the book was created with '{made.Placement}'. Call " +
+                $"UsePlacement(PlacementRule.Parse(\"{made.Placement}\")), or run 'daybook repartition --placement \"{Placement}\"' to " +
+                "create a book with the new rule.");
     }
 
     public byte[] ToBytes() => Encoding.ASCII.GetBytes(ToString());
 
-    public override string ToString() => Relocation is { } moved
-        ? string.Create(CultureInfo.InvariantCulture, $"{Count} relocated {moved.Last.Value} to {moved.Start}")
-        : Count.ToString(CultureInfo.InvariantCulture);
+    public override string ToString() => Count.ToString(CultureInfo.InvariantCulture)
+        + (Relocation is { } moved ? string.Create(CultureInfo.InvariantCulture, $" relocated {moved.Last.Value} to {moved.Start}") : "")
+        + (Placement.IsSpread ? "" : Placed + Placement);
 
     private static long? Number(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;

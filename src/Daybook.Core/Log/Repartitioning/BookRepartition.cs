@@ -4,7 +4,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// Copies a book into a new one with another number of partitions. The book keeps serving while its records are copied; only the last
+/// Copies a book into a new one with another partition map. The book keeps serving while its records are copied; only the last
 /// of them wait until its partitions have stopped. If anything fails before the very end, the book opens in its old stores again.
 /// </summary>
 /// <param name="options">The options of the new book, validated.</param>
@@ -26,17 +26,16 @@ internal sealed class BookRepartition(
     public async ValueTask RunAsync(
         StoredBook from, Func<CancellationToken, ValueTask<StoredBook>> openTarget, CancellationToken cancellationToken)
     {
-        var partitions = await from.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
-        if (partitions == options.Partitions)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The book already has {partitions} partitions. Nothing was changed. Choose another number.");
+        var before = await from.ReadMapAsync(cancellationToken).ConfigureAwait(false);
+        var maps = new MapChange(before, new PartitionMap(options.Partitions, options.Placement ?? before.Rule));
+        maps.Check((await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level);
         var to = await openTarget(cancellationToken).ConfigureAwait(false);
         await using var closing = to.ConfigureAwait(false);
         if (await from.ResumeMoveAsync(to, scheduler, cancellationToken).ConfigureAwait(false) is not { } book)
             return;
         for (var number = 1; ; number++)
         {
-            var attempt = new RepartitionAttempt(book, partitions, to, options, scheduler, progress) { Finish = Finish };
+            var attempt = new RepartitionAttempt(book, maps, to, options, scheduler, progress) { Finish = Finish };
             try
             {
                 await attempt.RunAsync(stop, cancellationToken).ConfigureAwait(false);

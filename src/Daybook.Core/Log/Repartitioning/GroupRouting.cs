@@ -5,11 +5,11 @@ namespace Daybook.Core.Log;
 
 /// <summary>Finds the new partitions of the event groups of a record, and writes each group there as the next of its stream.</summary>
 /// <param name="journals">The new journals, by partition.</param>
-internal sealed class GroupRouting(TargetJournal[] journals)
+/// <param name="map">The new partitions.</param>
+internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
 {
     private const int MostMissing = 50_000;
 
-    private readonly PartitionMap _map = new(journals.Length);
     private readonly List<(PartitionId Partition, StreamHead Head, long Last)> _groups = [];
     private readonly List<PartitionId> _partitions = [];
     private long _number;
@@ -26,8 +26,8 @@ internal sealed class GroupRouting(TargetJournal[] journals)
         ILookup<PartitionId, string>? placed = null;
         foreach (var journal in journals.Where(journal => journal.State.Streams is { IsPartial: true } or { Changes.IsDue: true }))
         {
-            placed ??= streams().ToLookup(name => _map.Of(new StreamId(name)));
-            await journal.ResolveAsync(placed[journal.Partition].Append(_map.OwnStreamOf(journal.Partition).Value), cancellationToken)
+            placed ??= streams().ToLookup(name => map.Of(new StreamId(name)));
+            await journal.ResolveAsync(placed[journal.Partition].Append(map.OwnStreamOf(journal.Partition).Value), cancellationToken)
                 .ConfigureAwait(false);
         }
     }
@@ -45,7 +45,7 @@ internal sealed class GroupRouting(TargetJournal[] journals)
                 throw new DaybookException(ErrorCode.Corrupted,
                     $"A record has events of stream '{head.Name}' from version {group.FirstVersion}, but the preceding events end at " +
                     $"{head.Version}. Run 'daybook doctor'.");
-            var partition = _map.Of(group.Stream);
+            var partition = map.Of(group.Stream);
             _groups.Add((partition, head, group.LastVersion));
             if (!_partitions.Contains(partition))
                 _partitions.Add(partition);
@@ -87,14 +87,14 @@ internal sealed class GroupRouting(TargetJournal[] journals)
     {
         var snapshot = record.Read().Snapshot;
         var head = Fill(snapshot.Stream, snapshot.Version);
-        var at = journals[_map.Of(snapshot.Stream).Value].Copy(record.Kind, record.Body, features);
+        var at = journals[map.Of(snapshot.Stream).Value].Copy(record.Kind, record.Body, features);
         head.NoteSnapshot(snapshot.Version, at);
     }
 
     /// <summary>Pads a truncated stream up to a version, with events that count as expired.</summary>
     public StreamHead Fill(ReadOnlySpan<byte> stream, long version)
     {
-        var journal = journals[_map.Of(stream).Value];
+        var journal = journals[map.Of(stream).Value];
         var head = journal.State.Streams.GetOrAdd(stream);
         while (IsTruncated && head.Version < version)
         {

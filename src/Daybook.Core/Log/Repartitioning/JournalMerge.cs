@@ -4,8 +4,9 @@ namespace Daybook.Core.Log;
 /// in the order of the times of the commands.</summary>
 /// <param name="from">The journals of the book.</param>
 /// <param name="to">Those of the other.</param>
+/// <param name="maps">The partitions of both.</param>
 /// <param name="epoch">The epoch that the other begins with.</param>
-internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epoch epoch) : IAsyncDisposable
+internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, MapChange maps, Epoch epoch) : IAsyncDisposable
 {
     private const int RecordsToMark = 100;
     private const int StreamsAtOnce = 1024;
@@ -14,7 +15,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     /// <summary>The coordinator has room for about half of them.</summary>
     private const int MostOffsets = 1 << 14;
 
-    private readonly RecordPlacement _placement = new(to, new PartitionMap(from.Length), epoch);
+    private readonly RecordPlacement _placement = new(to, maps, epoch);
     private List<long[]> _marks = [];
     private long _records;
     private long _marked;
@@ -24,7 +25,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     public IReadOnlyList<long[]> Marks => _marks;
 
     /// <summary>Where the starts of its reactions lie in the other.</summary>
-    public ReactionStarts Starts { get; } = new(new PartitionMap(from.Length), to);
+    public ReactionStarts Starts { get; } = new(maps, to);
 
     /// <summary>Adds a reaction's start to <see cref="Starts"/>, unless the copy has passed it.</summary>
     public void Expect(PartitionId partition, JournalOffset start)

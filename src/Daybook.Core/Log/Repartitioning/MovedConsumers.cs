@@ -6,9 +6,12 @@ internal sealed class MovedConsumers(FormerPositions former, ReactionStarts star
     public SubscriptionState Move(SubscriptionState state)
     {
         var position = BookPosition.Parse(state.Position);
+        if (state.GroupPartition is { } only)
+            position = FormerPositions.OnlyIn(position, new PartitionId(only));
         return state with
         {
             Position = former.Find(position, book).ToString(),
+            GroupPartition = null,
             Parked = [.. state.Parked.Select(parked => Move(parked, position))],
             Replayed = state.Replayed?.Select(parked => Move(parked, position)).ToList(),
         };

@@ -4,11 +4,11 @@ namespace Daybook.Core.Log;
 /// Notes where the starts of reactions lie in the new journals. Marks are too coarse for that: the mark before a reaction's progress may
 /// also be before its start.
 /// </summary>
-/// <param name="before">The old partitions.</param>
+/// <param name="maps">The old and the new partitions.</param>
 /// <param name="to">The new journals, by partition.</param>
-internal sealed class ReactionStarts(PartitionMap before, TargetJournal[] to)
+internal sealed class ReactionStarts(MapChange maps, TargetJournal[] to)
 {
-    private readonly List<Start>[] _starts = [.. Enumerable.Range(0, before.Count).Select(_ => new List<Start>())];
+    private readonly List<Start>[] _starts = [.. Enumerable.Range(0, maps.Before.Count).Select(_ => new List<Start>())];
 
     /// <summary>Adds a start. No record from there on may have been placed yet.</summary>
     public void Add(PartitionId partition, JournalOffset offset)
@@ -34,7 +34,7 @@ internal sealed class ReactionStarts(PartitionMap before, TargetJournal[] to)
         foreach (var start in _starts[partition.Value])
         {
             if (start.Offset <= offset)
-                start.Places ??= before.Overlapping(partition, new PartitionMap(to.Length)).ToDictionary(p => p, p => to[p.Value].Next);
+                start.Places ??= maps.HeirsOf(partition).ToDictionary(p => p, p => to[p.Value].Next);
         }
     }
 

@@ -14,22 +14,17 @@ namespace Daybook.Core.Log;
 /// are one. Only an append of ready-made events names no other stream than that of its events.
 /// </remarks>
 /// <param name="journals">The new journals, by partition.</param>
-/// <param name="before">The old partitions.</param>
+/// <param name="maps">The old and the new partitions.</param>
 /// <param name="epoch">Higher than all that the old book had, so that its transactions have other ids.</param>
-internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap before, Epoch epoch)
+internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, Epoch epoch)
 {
-    private readonly GroupRouting _routing = new(journals);
-    private readonly PartitionMap _map = new(journals.Length);
+    private readonly GroupRouting _routing = new(journals, maps.After);
+    private readonly PartitionMap _map = maps.After;
     private readonly Dictionary<(PartitionId Partition, TransactionId Transaction), Pending> _prepared = [];
     private readonly HashSet<TransactionId> _decided = [];
     private readonly HashSet<PartitionId> _wholeOwnStreams = [];
     private long _number;
     private long _order;
-
-    /// <summary>For each old partition, the new ones that may have streams of it.</summary>
-    private readonly PartitionId[][] _heirs =
-        [.. Enumerable.Range(0, before.Count)
-            .Select(i => before.Overlapping(new PartitionId(i), new PartitionMap(journals.Length)).ToArray())];
 
     /// <summary>Looks up the streams of a journal's entry, and of the transactions that it commits. Call it before each slice.</summary>
     public ValueTask ResolveAsync(SourceJournal from, CancellationToken cancellationToken) =>
@@ -177,10 +172,11 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         }
         _routing.Route(events.Groups);
         var isFirstKnown = _routing.Partitions.Count == 1 && CommandFingerprint.IsOf(CommandFingerprint.Append, events.Command.Fingerprint);
-        IReadOnlyList<PartitionId> holders = isRemembered && !isFirstKnown ? _heirs[from.Partition.Value] : _routing.Partitions;
-        IReadOnlyList<PartitionId> others = participants.Length == 0
-            ? _routing.Partitions
-            : [.. participants.SelectMany(participant => _heirs[participant.Value]).Union(_routing.Partitions)];
+        var (holders, others) = (_routing.Partitions, _routing.Partitions);
+        if (isRemembered && !isFirstKnown)
+            holders = [.. maps.HeirsOf(from.Partition, events.Command).Union(holders)];
+        foreach (var participant in participants)
+            others = [.. maps.HeirsOf(participant, events.Command).Union(others)];
         foreach (var partition in holders)
         {
             var journal = journals[partition.Value];
@@ -208,7 +204,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         var group = events.Groups.Next();
         if (group.FirstVersion == 1)
             _wholeOwnStreams.Add(from.Partition);
-        foreach (var partition in _heirs[from.Partition.Value])
+        foreach (var partition in maps.HeirsOf(from.Partition))
         {
             var journal = journals[partition.Value];
             var head = journal.State.Streams.GetOrAdd(_map.OwnStreamOf(partition).Value);
@@ -260,7 +256,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     {
         var record = new JournalRecord(kind, body);
         var outcome = record.Outcome(default);
-        foreach (var partition in outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : _heirs[from.Partition.Value])
+        var holders = outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : maps.HeirsOf(from.Partition, record.Command);
+        foreach (var partition in holders)
             journals[partition.Value].Remember(record.Command, journals[partition.Value].Copy(kind, body, features), isIndexed: true);
     }
 

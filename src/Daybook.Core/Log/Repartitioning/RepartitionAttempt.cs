@@ -7,7 +7,7 @@ namespace Daybook.Core.Log;
 
 /// <summary>One attempt of a <see cref="BookRepartition"/>: follows the running book, stops it, copies the rest, and replaces it.</summary>
 internal sealed class RepartitionAttempt(
-    StoredBook from, int partitions, StoredBook to, DaybookOptions options, Scheduler scheduler, Action<long, long> progress)
+    StoredBook from, MapChange maps, StoredBook to, DaybookOptions options, Scheduler scheduler, Action<long, long> progress)
 {
     /// <summary>This many records are copied within a fraction of a second.</summary>
     private const int Few = 10_000;
@@ -16,10 +16,11 @@ internal sealed class RepartitionAttempt(
 
     private readonly Guid _id = scheduler.NewId();
     private readonly HashSet<(string Reaction, PartitionId Partition)> _expected = [];
-    private readonly JournalEnds _ends = new(from.Ledgers, from.Coordinator, partitions, _ => null, scheduler, TimeProvider.System);
+    private readonly JournalEnds _ends =
+        new(from.Ledgers, from.Coordinator, maps.Before.Count, _ => null, scheduler, TimeProvider.System);
     private readonly SourceJournal[] _sources =
     [
-        .. Enumerable.Range(0, partitions)
+        .. Enumerable.Range(0, maps.Before.Count)
             .Select(i => new SourceJournal(from.Ledgers, from.Coordinator, new PartitionId(i), HeadMemory.Default(scheduler))),
     ];
 
@@ -42,11 +43,11 @@ internal sealed class RepartitionAttempt(
         var targets = Enumerable.Range(0, options.Partitions)
             .Select(i => new JournalIdentity(_id, options.Partitions, new PartitionId(i))
             {
-                PreviewNames = naming.HasPreviewNames, Level = level > BookLevels.V02 ? level : null,
+                PreviewNames = naming.HasPreviewNames, Level = level > BookLevels.V02 ? level : null, Placement = maps.After.Rule,
             })
             .Select(identity => new TargetJournal(to.Ledgers, identity, epoch, options, memory))
             .ToArray();
-        var merge = new JournalMerge(_sources, targets, epoch);
+        var merge = new JournalMerge(_sources, targets, maps, epoch);
         await using var closing = merge.ConfigureAwait(false);
         await CopyWhileRunningAsync(merge, targets, cancellationToken).ConfigureAwait(false);
 
@@ -57,7 +58,11 @@ internal sealed class RepartitionAttempt(
         await EachAsync(_sources, source => source.SealAsync(succession, cancellationToken)).ConfigureAwait(false);
         await CopyRestAsync(merge, targets, cancellationToken).ConfigureAwait(false);
 
-        var former = new FormerPositions { Book = from.Id, Partitions = partitions, Marks = merge.Marks };
+        var former = new FormerPositions
+        {
+            Book = from.Id, Partitions = maps.Before.Count, Marks = merge.Marks,
+            Placement = maps.Before.Rule.ToStored(), NewPlacement = maps.After.Rule.ToStored(),
+        };
         await WriteRecordsAsync(naming, former, merge.Starts, reactions, cancellationToken).ConfigureAwait(false);
         await Finish().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // the last chance: the next step ends the old book
@@ -162,17 +167,15 @@ internal sealed class RepartitionAttempt(
     private async ValueTask WriteRecordsAsync(BookNaming naming, FormerPositions former, ReactionStarts starts,
         IReadOnlyList<ReactionProgress> reactions, CancellationToken cancellationToken)
     {
-        var consumers = new MovedConsumers(former, starts, _id, new PartitionMap(options.Partitions));
+        var consumers = new MovedConsumers(former, starts, _id, maps.After);
         var level = new StoredLevel((await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level);
         await Book.WriteAsync(BookKeys.Naming, NamingRecord.ToBytes(naming, level), cancellationToken).ConfigureAwait(false);
-        await Book.WriteAsync(BookKeys.Partitions, new PartitionsRecord(options.Partitions).ToBytes(), cancellationToken)
-            .ConfigureAwait(false);
+        await Book.WriteAsync(BookKeys.Partitions, new PartitionsRecord(maps.After).ToBytes(), cancellationToken).ConfigureAwait(false);
         await former.WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
         var source = from.Adopting(reactions, TimeProvider.System);
         var found = await source.ReadCarriedAsync(CopyKind.Repartition, cancellationToken).ConfigureAwait(false);
         await new PluginCopies(from, to with { Id = _id }).MoveAsync(found, cancellationToken).ConfigureAwait(false);
-        var carried = ProgressCopies.Move(found, partitions, consumers);
-        await Book.CarryAsync(LetterCopies.Move(carried, former, new PartitionMap(options.Partitions)), consumers.Move, cancellationToken)
-            .ConfigureAwait(false);
+        var carried = ProgressCopies.Move(found, maps.Before.Count, consumers);
+        await Book.CarryAsync(LetterCopies.Move(carried, former, maps.After), consumers.Move, cancellationToken).ConfigureAwait(false);
     }
 }

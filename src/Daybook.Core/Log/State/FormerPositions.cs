@@ -6,7 +6,7 @@ using Daybook.Coordination;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// Where the positions of a book lie in the one that was made of it with another number of partitions. While the events were placed anew,
+/// Where the positions of a book lie in the one that was made of it with another partition map. While the events were placed anew,
 /// marks were set: all that was before a mark in a partition of the one is before it in those of the other.
 /// </summary>
 internal sealed record FormerPositions
@@ -34,6 +34,14 @@ internal sealed record FormerPositions
 
     /// <summary>How many partitions it had.</summary>
     public required int Partitions { get; init; }
+
+    /// <summary>Its placement rule; null if it had no groups.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Placement { get; init; }
+
+    /// <summary>The rule of the present book; null if it has no groups.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? NewPlacement { get; init; }
 
     /// <summary>From the start to the end. Each has an offset in every partition of the former book,
     /// and then in every one of the present.</summary>
@@ -63,6 +71,13 @@ internal sealed record FormerPositions
     /// <summary>Reads what <see cref="ToBytes"/> has written.</summary>
     public static FormerPositions FromJson(ReadOnlySpan<byte> json) =>
         Parse(json) is var found && found.IsValid() ? found : throw Damaged();
+
+    /// <summary>The position of a reader that needs only one partition: it has nothing left to read in the others.</summary>
+    public static BookPosition OnlyIn(BookPosition position, PartitionId partition) => new(position.Book, [.. position.Places.ToArray()
+        .Select((place, i) => i == partition.Value ? place : new ReadPlace(new JournalOffset(long.MaxValue)))]);
+
+    /// <summary>The partitions of the former book.</summary>
+    public PartitionMap FormerMap() => new(Partitions, PlacementRule.FromStored(Placement));
 
     /// <summary>Whether journals that end at these offsets have all records of the former book.</summary>
     public bool IsWithin(IReadOnlyList<long> ends) =>
@@ -102,7 +117,7 @@ internal sealed record FormerPositions
     /// later than the mark.</param>
     public BookPosition Find(BookPosition former, Guid book, Func<Position, PartitionId, long>? floor = null)
     {
-        var present = new PartitionMap(Marks[0].Length - Partitions);
+        var (old, present) = (FormerMap(), new PartitionMap(Marks[0].Length - Partitions, PlacementRule.FromStored(NewPlacement)));
         var places = new long[present.Count];
         Array.Fill(places, long.MaxValue);
         // Between the last two marks lie the transactions that re-partitioning completed. No reader of the former book has seen those.
@@ -111,7 +126,7 @@ internal sealed record FormerPositions
         for (var i = 0; i < Partitions; i++)
         {
             var mark = marks.Last(mark => mark == Marks[0] || mark[i] <= former.Places[i].Next.Value);
-            foreach (var partition in new PartitionMap(Partitions).Overlapping(new PartitionId(i), present))
+            foreach (var partition in old.Overlapping(new PartitionId(i), present))
             {
                 var known = floor?.Invoke(new Position(new PartitionId(i), former.Places[i].Next), partition) ?? 0;
                 places[partition.Value] = Math.Min(places[partition.Value], Math.Max(known, mark[Partitions + partition.Value]));

@@ -91,13 +91,13 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     public static async ValueTask<StoredBook> OpenAsync(
         Func<CancellationToken, ValueTask<ILedgerStore>> ledgers, Func<CancellationToken, ValueTask<ICoordinator>> coordinator,
         Func<ILedgerStore, ICoordinator, ILedgerStore>? tiers,
-        Action<ILedgerStore> check, int partitions, KeyNaming? choice, Random random, CancellationToken cancellationToken,
+        Action<ILedgerStore> check, PartitionMap map, KeyNaming? choice, Random random, CancellationToken cancellationToken,
         Func<StoredBook, ValueTask>? identified = null)
     {
         var book = await AttachAsync(ledgers, coordinator, cancellationToken, check).ConfigureAwait(false);
         try
         {
-            var (layout, records) = (new PartitionsRecord(partitions, (book.Ledgers as RelocatedLedgers)?.Relocation), book.Coordinator);
+            var (layout, records) = (new PartitionsRecord(map, (book.Ledgers as RelocatedLedgers)?.Relocation), book.Coordinator);
             if (tiers is not null)
                 book = book.Through(tiers(book.Ledgers, records));
             var unnamed = await book.AuditAsync(tiers is not null, cancellationToken).ConfigureAwait(false);
@@ -125,12 +125,20 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     public static async ValueTask<int?> ReadPartitionsAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
         (await PartitionsRecord.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false))?.Count;
 
+    /// <summary>The placement rule of the book in a coordinator; null if there is no book.</summary>
+    public static async ValueTask<PlacementRule?> ReadPlacementAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
+        (await PartitionsRecord.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false))?.Placement;
+
     /// <summary>The same book, read through a store that wraps its own. Takes ownership of that store.</summary>
     public StoredBook Through(ILedgerStore tiers) => this with { Ledgers = Parts.Own(tiers) };
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no book.</exception>
     public async ValueTask<int> CountPartitionsAsync(CancellationToken cancellationToken) =>
-        await ReadPartitionsAsync(Coordinator, cancellationToken).ConfigureAwait(false)
+        (await ReadMapAsync(cancellationToken).ConfigureAwait(false)).Count;
+
+    /// <inheritdoc cref="CountPartitionsAsync"/>
+    public async ValueTask<PartitionMap> ReadMapAsync(CancellationToken cancellationToken) =>
+        (await PartitionsRecord.ReadAsync(Coordinator, cancellationToken).ConfigureAwait(false))?.ToMap()
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
                 "There is no book here: no process has opened one yet. Check the folder or the address.");
 

@@ -29,6 +29,10 @@ internal sealed record SubscriptionState
     /// <summary>What is done, for each partition; the text of a <see cref="BookPosition"/>. No partition goes back.</summary>
     public required string Position { get; init; }
 
+    /// <summary>The only partition that it reads, because its filter selects one placement group; null otherwise.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? GroupPartition { get; init; }
+
     /// <summary>The subscribers. A partition belongs to one of them at most.</summary>
     public IReadOnlyList<SubscriptionMember> Members { get; init; } = [];
 

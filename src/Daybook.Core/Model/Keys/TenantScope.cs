@@ -131,7 +131,7 @@ internal readonly record struct TenantScope
     private static Dictionary<string, string>? WithoutScope(IReadOnlyDictionary<string, string>? headers) =>
         headers?.Where(header => header.Key != Header).ToDictionary(StringComparer.Ordinal) is { Count: > 0 } others ? others : null;
 
-    private static bool IsName(ReadOnlySpan<char> text) =>
+    public static bool IsName(ReadOnlySpan<char> text) =>
         text.Length is > 0 and <= MaxNameLength && !text.ContainsAnyExcept(s_nameCharacters);
 
     private string Local(string stream) => stream.Remove(stream.Length - KeyOf(stream).Length, Prefix.Length);

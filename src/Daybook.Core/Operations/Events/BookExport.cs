@@ -34,8 +34,9 @@ internal sealed class BookExport(BookOperations book, bool withCopies)
                 if (exported is not null)
                     line = await WithTransactionAsync(census, line, recorded.Position, record.Count, cancellationToken)
                         .ConfigureAwait(false);
-                yield return (isFirst ? line with { BookPartitions = exported?.Partitions, BookRecords = exported?.Records } : line)
-                    .ToLine();
+                if (isFirst && exported is not null)
+                    line = line.Describing(exported);
+                yield return line.ToLine();
                 isFirst = false;
             }
         }

@@ -33,8 +33,15 @@ internal sealed record EventJson(
     /// <summary>On the first line of an export: <see cref="ExportedBook.Partitions"/>.</summary>
     public int? BookPartitions { get; init; }
 
+    /// <summary>On the first line of an export: <see cref="ExportedBook.Placement"/>.</summary>
+    public string? BookPlacement { get; init; }
+
     /// <summary>On the first line of an export: <see cref="ExportedBook.Records"/>.</summary>
     public IReadOnlyDictionary<string, byte[]>? BookRecords { get; init; }
+
+    /// <summary>This event as the first line of an export.</summary>
+    public EventJson Describing(ExportedBook book) =>
+        this with { BookPartitions = book.Partitions, BookPlacement = book.Placement, BookRecords = book.Records };
 
     public static EventJson Of(RecordedEvent recorded)
     {

@@ -8,7 +8,8 @@ namespace Daybook.Core.Operations;
 /// <summary>What an export says about the book as a whole.</summary>
 /// <param name="Partitions">The number of its partitions.</param>
 /// <param name="Records">Its <see cref="ExportedRecords"/>.</param>
-internal sealed record ExportedBook(int Partitions, IReadOnlyDictionary<string, byte[]> Records)
+/// <param name="Placement">Its placement rule; null if it has no groups.</param>
+internal sealed record ExportedBook(int Partitions, IReadOnlyDictionary<string, byte[]> Records, string? Placement = null)
 {
     public static Query<ExportedBook> Describe { get; } = Query.OfAnyBook("api/export", ExportJson.Default.ExportedBook, ReadAsync);
 
@@ -16,9 +17,12 @@ internal sealed record ExportedBook(int Partitions, IReadOnlyDictionary<string, 
     public static StoredBook StoresOf(IBookSource source) => source.Stored
         ?? throw new DaybookException(ErrorCode.InvalidArgument, "This process has no access to the book's ledgers. Ask one that owns it.");
 
-    private static async Task<ExportedBook> ReadAsync(IBookSource source, QueryArguments _, CancellationToken cancellationToken) => new(
-        await StoresOf(source).CountPartitionsAsync(cancellationToken).ConfigureAwait(false),
-        await ExportedRecords.ReadAsync(StoresOf(source), cancellationToken).ConfigureAwait(false));
+    private static async Task<ExportedBook> ReadAsync(IBookSource source, QueryArguments _, CancellationToken cancellationToken)
+    {
+        var book = StoresOf(source);
+        var map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
+        return new(map.Count, await ExportedRecords.ReadAsync(book, cancellationToken).ConfigureAwait(false), map.Rule.ToStored());
+    }
 }
 
 /// <summary>Tells which records of a partition belong to which transaction.</summary>

@@ -36,7 +36,7 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
     public override async IAsyncEnumerable<StreamReport> StreamsAsync(
         string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var (map, seen) = (new PartitionMap(await CountAsync(cancellationToken).ConfigureAwait(false)), new HashSet<string>());
+        var (map, seen) = (await MapAsync(cancellationToken).ConfigureAwait(false), new HashSet<string>());
         FoundStreams? page = null;
         do
         {
@@ -104,7 +104,7 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
         bool withCopies, (string? Prefix, string? Type) only, CancellationToken cancellationToken) => withCopies
         ? throw new DaybookException(ErrorCode.InvalidArgument,
             "A node does not serve the copies of tagged events. Stop the application, and pass the book's folder or store as --book.")
-        : await ForEachAsync(await CountAsync(cancellationToken).ConfigureAwait(false), async (partition, token) =>
+        : await ForEachAsync((await MapAsync(cancellationToken).ConfigureAwait(false)).Count, async (partition, token) =>
         {
             var range = await RunAsync(RecordPage.OfPartition, [("partition", Text(partition))], token).ConfigureAwait(false);
             return new MeasuredFeed(new PartitionId(partition), new JournalOffset(range.Start ?? 0), new JournalOffset(range.End ?? 0),
@@ -126,8 +126,11 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
         }
     }
 
-    private async Task<int> CountAsync(CancellationToken cancellationToken) =>
-        (await RunAsync(PartitionQueries.List, [("count", "0")], cancellationToken).ConfigureAwait(false)).Count;
+    private async Task<PartitionMap> MapAsync(CancellationToken cancellationToken)
+    {
+        var page = await RunAsync(PartitionQueries.List, [("count", "0")], cancellationToken).ConfigureAwait(false);
+        return new PartitionMap(page.Count, PlacementRule.FromStored(page.Placement));
+    }
 
     private async Task<long> VersionAsync(StreamId stream, CancellationToken cancellationToken) =>
         (await RunAsync(StreamQueries.Events, [("stream", stream.Value)], cancellationToken).ConfigureAwait(false)).Version;

@@ -20,7 +20,8 @@ internal static class PartitionQueries
         var rows = look.Report.Partitions.Skip(from).Take(count).Select(status => new PartitionRow(
             status.Partition.Value, status.OwnedBy, status.Epoch?.Value, status.Head?.Value, look.Recorded([status]),
             lags[status.Partition].DefaultIfEmpty().Max(), status.LockWaits, look.TroubleOf(status)));
-        return new PartitionPage(look.Report.Partitions.Count, from, [.. rows]);
+        var map = (await book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Partitions.Map;
+        return new PartitionPage(look.Report.Partitions.Count, from, [.. rows], map.Rule.ToStored());
     }
 
     private static async Task<PartitionReport> DetailsAsync(RunningBook book, QueryArguments arguments, CancellationToken cancellationToken)

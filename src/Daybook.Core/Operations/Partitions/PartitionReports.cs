@@ -8,7 +8,8 @@ namespace Daybook.Core.Operations;
 /// <param name="Count">How many there are in all.</param>
 /// <param name="From">The first of these.</param>
 /// <param name="Rows">The partitions.</param>
-internal sealed record PartitionPage(int Count, int From, IReadOnlyList<PartitionRow> Rows);
+/// <param name="Placement">The book's placement rule; null if it has no groups.</param>
+internal sealed record PartitionPage(int Count, int From, IReadOnlyList<PartitionRow> Rows, string? Placement = null);
 
 /// <summary>A partition.</summary>
 /// <param name="Partition">Its number.</param>

@@ -38,7 +38,8 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
     private static long LagOf(SubscriptionState state, IReadOnlyList<PartitionStatus> heads)
     {
         var position = BookPosition.Parse(state.Position);
-        return heads.Sum(partition => Math.Max(0, (partition.Head?.Value ?? 0) - position.Places[partition.Partition.Value].Next.Value));
+        return heads.Where(partition => (state.GroupPartition ?? partition.Partition.Value) == partition.Partition.Value)
+            .Sum(partition => Math.Max(0, (partition.Head?.Value ?? 0) - position.Places[partition.Partition.Value].Next.Value));
     }
 }
 

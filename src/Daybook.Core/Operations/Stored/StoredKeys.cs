@@ -70,7 +70,7 @@ internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, Ke
         var record = await CheckRecords.Keys.ReadAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var erased in CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses)?.Erased ?? [])
             erasures[erased.Subject] = erased.At;
-        var own = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).OwnStreamOf(partition!.Id);
+        var own = (await book.ReadMapAsync(cancellationToken).ConfigureAwait(false)).OwnStreamOf(partition!.Id);
         var view = await partition.ViewOfAsync(own, cancellationToken).ConfigureAwait(false);
         await foreach (var e in partition.Reader.BackwardsAsync(own.Value, view, long.MaxValue, cancellationToken).UntilTruncated()
             .ConfigureAwait(false))

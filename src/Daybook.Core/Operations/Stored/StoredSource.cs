@@ -28,7 +28,7 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
     /// <summary>The partition of a stream; null if it never had an owner.</summary>
     public async Task<StoredPartition?> ReplayAsync(StreamId stream, CancellationToken cancellationToken)
     {
-        var map = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false));
+        var map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
         return await ReplayAsync(map.Of(stream), cancellationToken).ConfigureAwait(false);
     }
 

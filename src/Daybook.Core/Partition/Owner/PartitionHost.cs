@@ -350,6 +350,7 @@ internal sealed partial class PartitionHost(
         new(book.Id, services.Map.Count, id)
         {
             PreviewNames = book.Naming.HasPreviewNames, Level = book.Level > BookLevels.V02 ? book.Level : null,
+            Placement = services.Map.Rule,
         };
 
     private PartitionRecovery NewRecovery(StoredBook book) =>

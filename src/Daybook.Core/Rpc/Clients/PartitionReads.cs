@@ -10,7 +10,7 @@ internal static class PartitionReads
     public static async IAsyncEnumerable<StreamSummary> StreamsAsync(
         this IPartitionClient partitions, string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        for (var partition = new PartitionId(0); partition.Value < partitions.Map.Count; partition = new PartitionId(partition.Value + 1))
+        foreach (var partition in partitions.Map.WithPrefix(prefix))
         {
             for (StreamPage? page = null; page is null || page.Next != default;)
             {

@@ -25,7 +25,7 @@ internal sealed class RemotePartitions(
 
     private readonly RpcSender _sender = new(book, options, call, scheduler, time);
 
-    public PartitionMap Map { get; } = new(options.Partitions);
+    public PartitionMap Map { get; } = PartitionMap.For(options);
 
     /// <summary>Folds the states that arrive in another shape.</summary>
     public ForeignFolds Folds => field ??= new(this, options.HandlerTimeout, scheduler, time);

@@ -21,7 +21,7 @@ internal sealed record HandBook(StoredBook Stored, HandJournal Coordinator, Hand
     {
         var empty = NewStores();
         var stored = await StoredBook.OpenAsync(
-            _ => new(empty.Ledgers), _ => new(empty.Coordinator), null, _ => { }, 2, null, new Random(1), default);
+            _ => new(empty.Ledgers), _ => new(empty.Coordinator), null, _ => { }, new(2), null, new Random(1), default);
         return new HandBook(stored, await TakeAsync(0), await TakeAsync(1));
 
         async Task<HandJournal> TakeAsync(int partition) =>

@@ -1,0 +1,44 @@
+using System.CommandLine;
+using System.Globalization;
+using Daybook.Coordination;
+using Daybook.Core.Log;
+
+namespace Daybook.Cli.Books;
+
+/// <summary>What decides the partition of each stream in a book.</summary>
+internal sealed record BookLayout(int Partitions, PlacementRule Placement)
+{
+    /// <returns>Null if there is no book.</returns>
+    public static async Task<BookLayout?> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
+        await StoredBook.ReadPartitionsAsync(coordinator, cancellationToken).ConfigureAwait(false) is { } partitions
+        && await StoredBook.ReadPlacementAsync(coordinator, cancellationToken).ConfigureAwait(false) is { } placement
+            ? new(partitions, placement)
+            : null;
+
+    /// <summary>Creates the option <c>--placement</c>.</summary>
+    /// <param name="fallback">Describes the rule that applies without it.</param>
+    public static Option<PlacementRule?> PlacementOption(string fallback) => new("--placement")
+    {
+        HelpName = "RULE",
+        Description = "The placement rule of a new book, such as 'spread', 'tenant' or 'prefix : of customer,wallet'. " +
+            $"Default: {fallback}.",
+        CustomParser = result =>
+        {
+            try
+            {
+                return PlacementRule.Parse(result.Tokens[0].Value);
+            }
+            catch (DaybookException e)
+            {
+                result.AddError(e.Message);
+                return null;
+            }
+        },
+    };
+
+    public DaybookBuilder ApplyTo(DaybookBuilder builder) =>
+        builder.Configure(options => options.Partitions = Partitions).UsePlacement(Placement);
+
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Partitions} partitions")
+        + (Placement.Equals(PlacementRule.Spread) ? "" : $" and the placement rule '{Placement}'");
+}

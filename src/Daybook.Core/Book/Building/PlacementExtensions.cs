@@ -1,0 +1,18 @@
+namespace Daybook;
+
+/// <summary>Chooses which streams are stored together.</summary>
+public static class PlacementExtensions
+{
+    /// <summary>
+    /// Stores each group of streams in one partition. A new book records the rule, and a process with another rule cannot open it. To
+    /// change the rule of an existing book, repartition it.
+    /// </summary>
+    /// <param name="builder">The builder.</param>
+    /// <param name="rule">Which streams form a group, such as <see cref="PlacementRule.ByTenant"/>.</param>
+    public static DaybookBuilder UsePlacement(this DaybookBuilder builder, PlacementRule rule)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(rule);
+        return builder.Configure(options => options.Placement = rule);
+    }
+}

@@ -1,0 +1,121 @@
+using System.Collections.Frozen;
+
+namespace Daybook;
+
+/// <summary>
+/// Decides which streams form a group. A group is stored in one partition, so a command within it is a single append instead of a
+/// two-phase commit. Pass the rule to <see cref="PlacementExtensions.UsePlacement"/>.
+/// </summary>
+/// <remarks>A book keeps the rule that it was created with, until it is repartitioned. Rules are equal if their texts are.</remarks>
+public sealed class PlacementRule : IEquatable<PlacementRule>
+{
+    private const string EngineCategories = "daybook.";
+
+    private readonly PlacementText _parts;
+    private readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> _spreadTenants;
+    private readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> _categories;
+    private readonly string _text;
+
+    private PlacementRule(PlacementText parts)
+    {
+        (_parts, _text) = (parts, parts.Format());
+        _spreadTenants = (parts.SpreadTenants ?? []).ToFrozenSet(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
+        _categories = parts.Categories.ToFrozenSet(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
+    }
+
+    /// <summary>No groups: each stream is placed by its whole name. This is the default.</summary>
+    public static PlacementRule Spread { get; } = new(new PlacementText(null, null, []));
+
+    internal bool IsSpread => _parts is { SpreadTenants: null, Separator: null };
+
+    /// <summary>The character that ends a group's name in a key; null if keys form no groups.</summary>
+    internal char? Separator => _parts.Separator;
+
+    /// <summary>The categories that the rule names.</summary>
+    internal IReadOnlyList<string> Categories => _parts.Categories;
+
+    /// <summary>Makes each tenant a group, with its tags and unique values. Streams without a tenant stay spread.</summary>
+    /// <param name="except">Tenants that are too large for one partition. They stay spread, or follow a key prefix.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a name is invalid, or there are too many.</exception>
+    public static PlacementRule ByTenant(params string[] except) => new(new PlacementText(PlacementText.Names(except), null, []));
+
+    /// <summary>Groups the streams whose keys are the same up to the first separator. With <c>':'</c>, the streams <c>customer/17</c> and
+    /// <c>wallet/17:eur</c> are in the group <c>17</c>. Each tenant has its own groups.</summary>
+    /// <param name="separator">One of <c>: / - _ . | # ~</c>.</param>
+    /// <param name="categories">The categories to group. With none, the rule covers all, including those that you add later.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the separator or a name is invalid.</exception>
+    public static PlacementRule ByKeyPrefix(char separator, params string[] categories) =>
+        new(new PlacementText(null, separator, PlacementText.Names(categories)));
+
+    /// <summary>Reads the text that <see cref="ToString"/> returns.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text is not a rule.</exception>
+    public static PlacementRule Parse(string text) => new(PlacementText.Parse(text));
+
+    /// <summary>Combines a rule for tenants with one for key prefixes. The prefix applies where the tenant is not a group.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: both rules are of the same kind.</exception>
+    public PlacementRule And(PlacementRule other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        return new(_parts.And(other._parts));
+    }
+
+    /// <inheritdoc/>
+    public bool Equals(PlacementRule? other) => _text == other?._text;
+
+    /// <inheritdoc/>
+    public override bool Equals(object? obj) => Equals(obj as PlacementRule);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => _text.GetHashCode(StringComparison.Ordinal);
+
+    /// <summary>The rule as the book stores it and the tool accepts it, such as <c>spread</c>, <c>tenant except acme,globex</c> or
+    /// <c>tenant; prefix : of customer,wallet</c>.</summary>
+    public override string ToString() => _text;
+
+    /// <summary>The text for a stored member that is absent in a spread book.</summary>
+    internal string? ToStored() => IsSpread ? null : _text;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
+    internal static PlacementRule FromStored(string? text)
+    {
+        try
+        {
+            return text is null ? Spread : Parse(text);
+        }
+        catch (DaybookException e)
+        {
+            throw new DaybookException(ErrorCode.Corrupted,
+                $"The stored placement rule '{text}' is damaged, or a later release wrote it. Use that release, or restore a backup.", e);
+        }
+    }
+
+    internal bool GroupsTenant(ReadOnlySpan<char> tenant) => _parts.SpreadTenants is not null && !_spreadTenants.Contains(tenant);
+
+    internal bool GroupsCategory(ReadOnlySpan<char> category) => Separator is not null
+        && !category.StartsWith(EngineCategories, StringComparison.Ordinal) && (Categories.Count == 0 || _categories.Contains(category));
+
+    /// <summary>The part of a stream's name that chooses its partition. Stored books depend on it.</summary>
+    internal ReadOnlySpan<char> HashedPartOf(ReadOnlySpan<char> stream)
+    {
+        if (IsSpread || stream.IndexOf('/') is not (>= 0 and var slash))
+            return stream;
+        var key = stream[(slash + 1)..];
+        if (IsMarked(key) && key.IndexOf('/') is > 0 and var end && GroupsTenant(key[StreamId.TenantMark.Length..end]))
+            return key[..(end + 1)];
+        return GroupsCategory(stream[..slash]) ? PrefixOf(key) : stream;
+    }
+
+    /// <summary>Whether a stream is in the group of a key prefix, which starts with the tenant's prefix if it has one.</summary>
+    internal bool IsInGroup(ReadOnlySpan<char> stream, string group) =>
+        stream.IndexOf('/') is >= 0 and var slash && GroupsCategory(stream[..slash])
+        && PrefixOf(stream[(slash + 1)..]).SequenceEqual(group);
+
+    private static bool IsMarked(ReadOnlySpan<char> key) => key.StartsWith(StreamId.TenantMark, StringComparison.Ordinal);
+
+    /// <summary>A tenant's prefix may contain the separator, so the search starts after it.</summary>
+    private ReadOnlySpan<char> PrefixOf(ReadOnlySpan<char> key)
+    {
+        var start = !IsMarked(key) ? 0 : key.IndexOf('/') is > 0 and var slash ? slash + 1 : key.Length;
+        return key[start..].IndexOf(Separator.GetValueOrDefault()) is >= 0 and var length ? key[..(start + length)] : key;
+    }
+}

@@ -1,0 +1,33 @@
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>The streams that <see cref="EventFilter.Group"/> selects.</summary>
+internal sealed class KeyGroup
+{
+    private readonly PlacementRule _rule;
+    private readonly string _stored;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no stream can be in that group.</exception>
+    public KeyGroup(PlacementRule rule, TenantScope scope, string name, string? category)
+    {
+        var problem = rule.Separator is not { } separator ? "The rule has no key prefix. To read one tenant's events, call ForTenant."
+            : name.Contains(separator, StringComparison.Ordinal) ? $"Pass only the part of the key before the first '{separator}'."
+            : name.Length > StreamId.MaxLength ? "The name is longer than any key."
+            : TenantScope.IsMarked(name) ? "To read a tenant's group, call ForTenant and pass the key without the tenant's prefix."
+            : category is not null && !rule.GroupsCategory(category) ? $"The rule does not group the category '{category}'."
+            : null;
+        if (problem is not null)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{nameof(EventFilter)}.{nameof(EventFilter.Group)} does not name a group under the placement rule '{rule}'. {problem}");
+        (_rule, Name, _stored) = (rule, name, scope.Prefix + name);
+    }
+
+    public string Name { get; }
+
+    public bool Contains(StreamId stream) => _rule.IsInGroup(stream.Value, _stored);
+
+    /// <summary>Whether another rule keeps all of these streams together under the same name.</summary>
+    public bool IsGroupUnder(PlacementRule other) => other.Separator == _rule.Separator
+        && (other.Categories.Count == 0 || (_rule.Categories.Count > 0 && _rule.Categories.All(other.Categories.Contains)));
+}

@@ -1,0 +1,42 @@
+using Daybook.Coordination;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Log;
+
+/// <summary>The partition maps before and after a re-partitioning. The <i>heirs</i> of an old partition are the new ones that may have
+/// streams of it.</summary>
+internal sealed class MapChange(PartitionMap before, PartitionMap after)
+{
+    private readonly PartitionId[]?[] _heirs = new PartitionId[before.Count][];
+
+    public PartitionMap Before => before;
+
+    public PartitionMap After => after;
+
+    private bool ChangesRule => !before.Rule.Equals(after.Rule);
+
+    /// <param name="level">The level of the book.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: nothing changes, or the level is too low.</exception>
+    public void Check(Version level)
+    {
+        if (before.Count == after.Count && !ChangesRule)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The book already has {before.Count} partitions and the placement rule '{before.Rule}'. Nothing was changed. Choose " +
+                "another number or rule.");
+        if (ChangesRule && level < BookLevels.V03)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Placement groups need level {BookLevels.V03}, but the book is at level {level}. Nothing was changed. Run " +
+                "'daybook upgrade finalize' first.");
+    }
+
+    public IReadOnlyList<PartitionId> HeirsOf(PartitionId partition) =>
+        _heirs[partition.Value] ??= [.. before.Overlapping(partition, after)];
+
+    /// <summary>The heirs that may have an aggregate of a command. Under a new rule that is every partition, unless the command is in
+    /// the scope of a tenant that becomes a group.</summary>
+    public IReadOnlyList<PartitionId> HeirsOf(PartitionId partition, in RecordedCommand command) =>
+        ChangesRule && command.Metadata().Headers?.GetValueOrDefault(TenantScope.Header) is { } tenant && TenantScope.IsName(tenant)
+        && after.OfGroup(TenantScope.Named(tenant)) is { } group
+            ? [group]
+            : HeirsOf(partition);
+}
