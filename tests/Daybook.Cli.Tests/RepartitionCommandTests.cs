@@ -45,6 +45,28 @@ public sealed class RepartitionCommandTests : IDisposable
         Assert.False(Directory.Exists(_folder["new"]));
     }
 
+    [Fact]
+    public async Task Rule_is_changed_by_repartitioning_and_kept_by_export_and_import()
+    {
+        const string Rule = "prefix : of counter";
+        var streams = Enumerable.Range(0, 20).Select(i => new StreamId($"counter/7:{i}")).ToList();
+        await using (var book = await Book("book", 2).OpenAsync())
+        {
+            foreach (var stream in streams)
+                await book.Streams.AppendAsync(stream, ExpectedVersion.Any, new EventData[] { new("t", default) }, new(Guid.NewGuid()));
+        }
+        string[] words = ["repartition", "--book", _folder["book"], "--to", _folder["new"]];
+
+        Assert.Contains("Specify --partitions, --placement or both", (await ToolAsync(words)).Output, StringComparison.Ordinal);
+        Assert.Contains("is not a placement rule", (await ToolAsync([.. words, "--placement", "x"])).Output, StringComparison.Ordinal);
+        Assert.Contains($"Parse(\"{Rule}\")", (await ToolAsync([.. words, "--placement", Rule])).Output, StringComparison.Ordinal);
+        await ToolAsync("export", "--book", _folder["new"], "--to", _folder["export"]);
+        Assert.Equal(0, (await ToolAsync("import", "jsonl", "--from", _folder["export"], "--book", _folder["imported"])).Code);
+
+        await using var imported = await Book("imported", 2).UsePlacement(PlacementRule.Parse(Rule)).OpenAsync();
+        Assert.Equal(streams.Count, await imported.Streams.ReadAllAsync(filter: new EventFilter { Group = "7" }).CountAsync());
+    }
+
     /// <summary>Runs the tool in a process that is killed after some lines.</summary>
     /// <returns>Whether it was faster.</returns>
     private async Task<bool> RunUntilKilledAsync(int lines)

@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Embedded.Tests.Truncation;
 using Daybook.Projections;
 using Daybook.Reactions;
@@ -28,7 +27,7 @@ public sealed class CarriedLetterTests : IDisposable
         await _books.Book("restored").RestoreAsync(_books.Under);
         await _books.Book("clone").RestoreAsync(_books.Under, new RestoreOptions { SharesLedgers = true });
         await using (var restored = await OpenAsync(_books.Book("restored")))
-            await restored.RepartitionAsync(_books.Book("narrower"), 3);
+            await restored.RepartitionAsync(Narrower("narrower"), 3);
         var later = Under.Folder(_books.Folder["later"]);
         await using (var narrower = await OpenAsync(Narrower("narrower")))
             await narrower.BackUpAsync(later);
@@ -39,7 +38,8 @@ public sealed class CarriedLetterTests : IDisposable
         await ExpectAsync(Narrower("narrower"));
         await ExpectAsync(Narrower("again"));
 
-        DaybookBuilder Narrower(string name) => _books.Book(name).Configure(o => o.Partitions = 3);
+        DaybookBuilder Narrower(string name) =>
+            _books.Book(name).Configure(o => o.Partitions = 3).UsePlacement(PlacementRule.ByKeyPrefix(':'));
     }
 
     [Fact, Soak]
@@ -104,7 +104,7 @@ public sealed class CarriedLetterTests : IDisposable
     private async Task ExpectAsync(DaybookBuilder builder)
     {
         await using var book = await OpenAsync(builder);
-        var map = new PartitionMap(book.Partitions.Count);
+        var map = book.Client.Partitions.Map;
         Assert.Equal(["jar/a", "jar/b", "jar/c"], await StreamsAsync(book));
         await Wait.UntilAsync(
             () => book.Projections.Status.Any(status => status.DeadLetters > 0 && status.Partition == map.Of(StreamId.For("jar", "a"))),
