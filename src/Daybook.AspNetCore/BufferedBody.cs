@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -44,6 +45,8 @@ internal sealed class BufferedBody : IDisposable
 
     private async ValueTask FillAsync(HttpContext context)
     {
+        if (TryTakeWhole(context.Request))
+            return;
         int read;
         do
         {
@@ -53,6 +56,18 @@ internal sealed class BufferedBody : IDisposable
         }
         while (read > 0);
         _leases?.Add(await BudgetOf(context).TurnAsync(_length, context.RequestAborted).ConfigureAwait(false));
+    }
+
+    /// <summary>A small body has usually arrived with its headers. Taking it from the pipe saves two reads through the stream.</summary>
+    private bool TryTakeWhole(HttpRequest request)
+    {
+        if (request.ContentLength is not <= BodyBudget.SmallBody || !request.BodyReader.TryRead(out var arrived))
+            return false;
+        var isWhole = arrived.IsCompleted && arrived.Buffer.Length == request.ContentLength;
+        if (isWhole)
+            (_buffer, _length) = (arrived.Buffer.ToArray(), (int)arrived.Buffer.Length);
+        request.BodyReader.AdvanceTo(isWhole ? arrived.Buffer.End : arrived.Buffer.Start);
+        return isWhole;
     }
 
     /// <summary>The buffer follows what has arrived, not what is announced. One spare byte lets the last read find the end.</summary>

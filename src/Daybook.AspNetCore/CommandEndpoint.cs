@@ -48,7 +48,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         try
         {
             var read = (TBody)(HasBody ? json.Parse(body, typeof(TBody)) : new NoBody());
-            sent.Id = await retries.IdAsync(id => commandOf(read, id, request)).ConfigureAwait(false);
+            sent.Id = key.Former is null ? key.Id : await retries.IdAsync(CommandOf(read, request)).ConfigureAwait(false);
             sent.Command = commandOf(read, sent.Id, request);
         }
         catch (HttpProblemException e) when (e.IsAboutJson)
@@ -64,7 +64,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
                 throw;
             return ResultOf(recorded, null, retries.MayBeOfOtherUser);
         }
-        if (!ServedBook.IsConnected(context))
+        if (key.Former is not null && !ServedBook.IsConnected(context))
             key.Announce(); // the book behind the application's own IDaybook looks up the former id
         try
         {
@@ -76,6 +76,8 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
             throw problem;
         }
     }
+
+    private Func<CommandId, TCommand> CommandOf(TBody body, HttpCommandContext request) => id => commandOf(body, id, request);
 
     private OutcomeResult ResultOf(Outcome outcome, string? created, bool isWithheld) => new(outcome, created)
     {

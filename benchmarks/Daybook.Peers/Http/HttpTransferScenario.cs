@@ -11,7 +11,7 @@ internal sealed class HttpTransferScenario : IScenario
     private const int Clients = 64;
 
     /// <summary>The JIT compiler shares the cores with the load, and takes this long to optimize a server.</summary>
-    private const double WarmUp = 20;
+    private const double WarmUp = 30;
 
     public async Task RunAsync(BenchmarkArguments arguments, string folder)
     {
