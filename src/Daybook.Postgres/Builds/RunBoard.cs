@@ -71,6 +71,12 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
     internal static string Rows(SchemaName schema) =>
         $"(select *, max(seen_at) over (partition by node) as heard_at from {schema}.runs)";
 
+    /// <summary>A node reports every second. After this many, it counts as silent.</summary>
+    internal const int SilentSeconds = 10;
+
+    /// <summary>The SQL condition for one of the <see cref="Rows"/> whose node is not silent.</summary>
+    internal static string IsLive(string row) => $"{row}.heard_at > now() - interval '{SilentSeconds} seconds'";
+
     private static string MarkQuery(SchemaName schema) => $"""
         select md5(concat(
             (select array_agg(b order by projection, version, build) from {schema}.builds b),

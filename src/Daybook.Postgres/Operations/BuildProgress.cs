@@ -46,7 +46,7 @@ internal sealed record BuildProgress(long Done, long Head, double Rate, double H
             left join heads h using (partition)
             left join {schema}.checkpoints c on c.projection = $1 and c.version = $2 and c.build = $3 and c.partition = p.partition
             left join {RunBoard.Rows(schema)} r on r.projection = $1 and r.version = $2 and r.build = $3 and r.partition = p.partition
-                and r.heard_at > now() - interval '10 seconds'
+                and {RunBoard.IsLive("r")}
             """,
             build.Projection.Name, build.Projection.Version, build.Number);
         await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);

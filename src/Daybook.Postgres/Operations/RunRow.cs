@@ -22,14 +22,12 @@ internal sealed record RunRow(
     long? ParkedAt, string? ParkedEvent,
     int Skipped, string? Node, double Age)
 {
-    private const double SilentSeconds = 10;
-
     internal bool IsParked => State == nameof(ProjectionState.Parked);
 
     internal bool IsRetrying => State == nameof(ProjectionState.Retrying);
 
     /// <summary>Whether its node, which reports every second, has been silent for a while.</summary>
-    internal bool IsSilent => State is null || Age > SilentSeconds;
+    internal bool IsSilent => State is null || Age > RunBoard.SilentSeconds;
 
     internal Position Position => new(Partition, new JournalOffset(ParkedAt ?? Checkpoint));
 
@@ -39,9 +37,9 @@ internal sealed record RunRow(
             $"""
             with heads as (
                 select partition, max(head) as head from {RunBoard.Rows(schema)} live
-                where heard_at > now() - interval '10 seconds' group by partition)
+                where {RunBoard.IsLive("live")} group by partition)
             select c.version, c.build, c.partition, c.next_offset,
-                greatest(r.head, c.next_offset, case when r.heard_at > now() - interval '10 seconds' then null else h.head end),
+                greatest(r.head, c.next_offset, case when {RunBoard.IsLive("r")} then null else h.head end),
                 r.state, r.error, r.parked_at, r.parked_event,
                 (select count(*) from {schema}.skips s
                     where s.projection = c.projection and s.version = c.version and s.build = c.build
