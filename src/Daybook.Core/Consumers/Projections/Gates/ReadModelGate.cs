@@ -16,10 +16,10 @@ internal sealed class ReadModelGate
     private readonly ProjectionHost _host;
     private readonly ReadModelSite _site;
     private readonly ReadModelJudge _judge;
+    private readonly Announcement _announcement;
     private readonly TimeSpan _patience;
     private readonly TimeProvider _time;
     private long _passedAt;
-    private long _announcedAt = long.MinValue;
     private volatile bool _isTrusted;
     private volatile bool _hasPassed;
     private volatile bool _hasTimedOut;
@@ -30,6 +30,7 @@ internal sealed class ReadModelGate
         Sampler = sink is IVersionedSink versioned ? new VersionSampler(versioned, projection, host.Context.Scheduler, _time) : null;
         IsShared = sink is IVersionedSink and ISupervisedSink;
         _judge = new ReadModelJudge(projection, site, IsShared);
+        _announcement = new Announcement(s_trusted, _time);
     }
 
     public ProjectionId Projection { get; }
@@ -51,18 +52,8 @@ internal sealed class ReadModelGate
     /// <summary>Why the version has not caught up as far as all processes can tell, whatever its readers see meanwhile.</summary>
     public VersionLag? LagIn(VersionSurvey survey)
     {
-        _ = MayBeUnnoticed(survey);
+        _announcement.Observe(survey);
         return _judge.LagOf([], survey, survey, isFirst: true) is { Kind: not LagKind.Trailing } lag ? lag : null;
-    }
-
-    /// <summary>Whether the readers of another version may still trust a verdict from before this one ran. They would miss what it
-    /// shows.</summary>
-    private bool MayBeUnnoticed(VersionSurvey survey)
-    {
-        if (survey.IsAnnounced)
-            Interlocked.CompareExchange(ref _announcedAt, _time.GetTimestamp(), long.MinValue);
-        var at = Interlocked.Read(ref _announcedAt);
-        return survey.HasRival && (at == long.MinValue || _time.GetElapsedTime(at) < s_trusted);
     }
 
     private async ValueTask WaitAsync(CancellationToken cancellationToken)
@@ -104,7 +95,8 @@ internal sealed class ReadModelGate
         if (await TrySurveyAsync(Sampler, cancellationToken).ConfigureAwait(false) is not { } now)
             return default;
         var lag = now.IsBorrowing ? _judge.BorrowedLagOf(now) : _judge.LagOf(runs, now, first ?? now, isFirst: !_hasPassed);
-        if (lag is null && !_hasPassed && !now.IsBorrowing && MayBeUnnoticed(now) && !isLate)
+        _announcement.Observe(now);
+        if (lag is null && !_hasPassed && now is { IsBorrowing: false, HasRival: true } && !_announcement.IsNoticed && !isLate)
             return (s_unnoticed, null);
         _isTrusted &= lag is null;
         return (lag ?? Pass(began, isLasting: !now.HasRival), first ?? now);
