@@ -52,5 +52,6 @@ internal static class Catalog
         OwnerQueries.Register(ParkedLettersQuery.Number, ParkedLettersQuery.Read);
         OwnerQueries.Register(ParkedLetterQuery.Number, ParkedLetterQuery.Read);
         OwnerQueries.Register(ParkedNotesQuery.Number, ParkedNotesQuery.Read);
+        OwnerQueries.Register(DropParkedQuery.Number, DropParkedQuery.Read);
     }
 }

@@ -75,7 +75,8 @@ public sealed class RequestFuzzTests
         await FuzzAsync(book, new DropLetterQuery(new(default, "mail", opened.Stream, opened.Version)), DropLetterQuery.Read);
         await book.LocalLetters.AddAsync("subscription-mail", opened, 1, new TimeoutException(), default);
         await FuzzAsync(book, new ParkedLettersQuery(default, "mail"), ParkedLettersQuery.Read);
-        await FuzzAsync(book, new ParkedLetterQuery(new(default, "mail", opened.Stream, opened.Version), false), ParkedLetterQuery.Read);
+        await FuzzAsync(book, new ParkedLetterQuery(new(default, "mail", opened.Stream, opened.Version)), ParkedLetterQuery.Read);
+        await FuzzAsync(book, new DropParkedQuery(new(default, "mail", opened.Stream, opened.Version)), DropParkedQuery.Read);
     }
 
     [Fact]

@@ -24,7 +24,8 @@ public sealed class OwnerQueryTests
         Assert.Equal("5101017201730200000000000000", BytesOf(new ReplayLetterQuery(letter)));
         Assert.Equal("5201017201730200000000000000", BytesOf(new DropLetterQuery(letter)));
         Assert.Equal("53010172", BytesOf(new ParkedLettersQuery(s_second, "r")));
-        Assert.Equal("540101720173020000000000000001", BytesOf(new ParkedLetterQuery(letter, drops: true)));
+        Assert.Equal("5401017201730200000000000000", BytesOf(new ParkedLetterQuery(letter)));
+        Assert.Equal("5601017201730200000000000000", BytesOf(new DropParkedQuery(letter)));
         Assert.Equal("55010172", BytesOf(new ParkedNotesQuery(s_second, "r")));
     }
 

@@ -24,13 +24,10 @@ internal sealed class LetterIntake(LetterContext context, LetterIndex index)
             var known = await FindAsync(letters, key, letter, cancellationToken).ConfigureAwait(false);
             if (known is { ReplayedAt: not null })
                 return; // the event has had its effect, and came again only because progress was lost
-            var used = letters.UsedBy(reaction) - (known?.Size ?? 0) + parts.Length;
-            if (used > Limit && known is null)
+            if (!await letters.TryCreateAsync(key, letter, parts, Limit, cancellationToken).ConfigureAwait(false))
                 throw new PoisonEventException(ProjectionId.ReactionPrefix + reaction, recorded, NoRoom(error));
-            await letters.EvictAsync(reaction, Limit - used, cancellationToken).ConfigureAwait(false);
-            await letters.CreateAsync(key, letter, parts, cancellationToken).ConfigureAwait(false);
             context.Logger.DeadLettered(reaction, recorded.Stream, recorded.Version, attempts, letter.Error);
-            if (used >= WarningShare * Limit)
+            if (letters.UsedBy(reaction) is var used && used >= WarningShare * Limit)
                 context.Logger.LettersNearLimit(reaction, used, Limit);
         }
     }

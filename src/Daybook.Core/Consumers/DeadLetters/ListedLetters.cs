@@ -31,10 +31,21 @@ internal sealed class ListedLetters
     /// <summary>How much of a reaction's limit its waiting letters use.</summary>
     public int UsedBy(string reaction) => UsageOf(reaction).Pending;
 
-    public async ValueTask CreateAsync(LetterKey key, LetterRecord letter, string[] parts, CancellationToken cancellationToken)
+    /// <summary>Stores a letter, and deletes the oldest replayed ones of its reaction to make room. A letter that replaces a waiting one
+    /// may exceed the limit.</summary>
+    /// <returns>False if the waiting letters leave no room for it.</returns>
+    public async ValueTask<bool> TryCreateAsync(
+        LetterKey key, LetterRecord letter, string[] parts, int limit, CancellationToken cancellationToken)
     {
+        var (known, usage) = (Find(key), UsageOf(key.Reaction));
+        var room = limit - usage.Pending + (known?.Size ?? 0) - parts.Length;
+        if (room < 0 && known is null)
+            return false;
+        while (usage.Replayed > Math.Max(0, room))
+            await DeleteAsync(usage.ByReplayTime.Min!, cancellationToken).ConfigureAwait(false);
         await Store.CreateAsync(key, letter, parts, cancellationToken).ConfigureAwait(false);
         Set(key, new LetterEntry(key, [key.Head, .. Enumerable.Range(1, parts.Length - 1).Select(key.Part)]));
+        return true;
     }
 
     public async ValueTask MarkReplayedAsync(LetterKey key, DateTimeOffset at)
@@ -47,13 +58,6 @@ internal sealed class ListedLetters
     {
         await Store.DeleteAsync(entry, cancellationToken).ConfigureAwait(false);
         Set(entry.Key, null);
-    }
-
-    /// <summary>Deletes the replayed letters of a reaction, oldest first, until the others fit into the room that is left.</summary>
-    public async ValueTask EvictAsync(string reaction, int room, CancellationToken cancellationToken)
-    {
-        for (var usage = UsageOf(reaction); usage.Replayed > Math.Max(0, room);)
-            await DeleteAsync(usage.ByReplayTime.Min!, cancellationToken).ConfigureAwait(false);
     }
 
     private void Set(LetterKey key, LetterEntry? entry)

@@ -101,13 +101,8 @@ internal sealed class ParkedLetters(LetterContext context, LetterIndex index) : 
         if (recorded is null)
             return false;
         var parts = LetterContent.Split(recorded);
-        var room = context.Options.MaxDeadLetters - letters.UsedBy(key.Reaction) - parts.Length;
-        if (room < 0)
-            return false;
-        await letters.EvictAsync(key.Reaction, room, cancellationToken).ConfigureAwait(false);
-        await letters.CreateAsync(key, LetterRecord.Of(key.Reaction, recorded, parts, failure), parts, cancellationToken)
-            .ConfigureAwait(false);
-        return true;
+        var letter = LetterRecord.Of(key.Reaction, recorded, parts, failure);
+        return await letters.TryCreateAsync(key, letter, parts, context.Options.MaxDeadLetters, cancellationToken).ConfigureAwait(false);
     }
 
     private static async ValueTask<RecordedEvent?> FindEventAsync(

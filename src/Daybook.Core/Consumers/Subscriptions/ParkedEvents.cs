@@ -41,12 +41,13 @@ internal sealed class ParkedEvents(SubscriptionRecord record, IPartitionClient p
         var state = await record.ChangeAsync(
             found => NoteOf(parked, found?.Parked) is { } note ? found!.Without(note) : found, cancellationToken).ConfigureAwait(false);
         if (state is { HasLetters: true })
-            await partitions.QueryAsync(Letter(parked.Stream, parked.Version, drops: true), cancellationToken).ConfigureAwait(false);
+            await partitions.QueryAsync(new DropParkedQuery(AddressOf(parked.Stream, parked.Version)), cancellationToken)
+                .ConfigureAwait(false);
     }
 
     /// <summary>The copy of an event in its letter; null if it has none.</summary>
     public ValueTask<ParkedCopy?> ReadCopyAsync(StreamId stream, StreamVersion version, CancellationToken cancellationToken) =>
-        partitions.QueryAsync(Letter(stream, version, drops: false), cancellationToken);
+        partitions.QueryAsync(new ParkedLetterQuery(AddressOf(stream, version)), cancellationToken);
 
     public ValueTask<bool> ApplyNotesAsync(PartitionId partition, CancellationToken cancellationToken) =>
         partitions.QueryAsync(new ParkedNotesQuery(partition, record.Name), cancellationToken);
@@ -78,6 +79,5 @@ internal sealed class ParkedEvents(SubscriptionRecord record, IPartitionClient p
         return hasRoom;
     }
 
-    private ParkedLetterQuery Letter(StreamId stream, StreamVersion version, bool drops) =>
-        new(new LetterAddress(partitions.Map.Of(stream), record.Name, stream, version), drops);
+    private LetterAddress AddressOf(StreamId stream, StreamVersion version) => new(partitions.Map.Of(stream), record.Name, stream, version);
 }

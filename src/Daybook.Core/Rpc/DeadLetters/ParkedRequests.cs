@@ -49,28 +49,19 @@ internal sealed class ParkedLettersQuery(PartitionId partition, string subscript
     }
 }
 
-/// <summary>Reads the copy of a parked event, or drops its letter. The response has the event, or nothing.</summary>
-internal sealed class ParkedLetterQuery(LetterAddress parked, bool drops) : RpcRequest<ParkedCopy?>(Number, parked.Partition)
+/// <summary>Reads the copy of a parked event. The response is empty if it has no letter.</summary>
+internal sealed class ParkedLetterQuery(LetterAddress parked) : RpcRequest<ParkedCopy?>(Number, parked.Partition)
 {
     public const RpcKind Number = (RpcKind)84;
 
     public override bool MayBeSlow => true;
 
-    public static ParkedLetterQuery Read(ref RecordDecoder decoder) => new(LetterAddress.Read(ref decoder), decoder.ReadByte() != 0);
+    public static ParkedLetterQuery Read(ref RecordDecoder decoder) => new(LetterAddress.Read(ref decoder));
 
-    public override void Write(RecordEncoder encoder)
-    {
-        parked.Write(encoder);
-        encoder.WriteByte(drops ? (byte)1 : (byte)0);
-    }
+    public override void Write(RecordEncoder encoder) => parked.Write(encoder);
 
-    public override async ValueTask<ParkedCopy?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
-    {
-        if (!drops)
-            return await owner.Parked.ReadAsync(parked, cancellationToken).ConfigureAwait(false);
-        await owner.Parked.DropAsync(parked, cancellationToken).ConfigureAwait(false);
-        return null;
-    }
+    public override ValueTask<ParkedCopy?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.Parked.ReadAsync(parked, cancellationToken);
 
     public override ParkedCopy? ReadResponse(ref RecordDecoder decoder) =>
         EventsRpc.ReadPage(ref decoder, Partition, parked.Stream) is [var copy] ? new(copy, decoder.ReadText(), decoder.ReadTime()) : null;
@@ -82,6 +73,30 @@ internal sealed class ParkedLetterQuery(LetterAddress parked, bool drops) : RpcR
             return;
         encoder.WriteText(response.Reason);
         encoder.WriteInt64(response.At.UtcTicks);
+    }
+}
+
+/// <summary>Drops the letter of a parked event.</summary>
+internal sealed class DropParkedQuery(LetterAddress parked) : RpcRequest<bool>(Number, parked.Partition)
+{
+    public const RpcKind Number = (RpcKind)86;
+
+    public override bool MayBeSlow => true;
+
+    public static DropParkedQuery Read(ref RecordDecoder decoder) => new(LetterAddress.Read(ref decoder));
+
+    public override void Write(RecordEncoder encoder) => parked.Write(encoder);
+
+    public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        await owner.Parked.DropAsync(parked, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    public override bool ReadResponse(ref RecordDecoder decoder) => true;
+
+    protected override void WriteResponse(RecordEncoder encoder, bool response)
+    {
     }
 }
 
