@@ -5,6 +5,9 @@ internal sealed record BenchmarkArguments
 {
     public required string Scenario { get; init; }
 
+    /// <summary>Whether the scenario's work is transfers.</summary>
+    public bool IsTransfer => Scenario.EndsWith("transfer", StringComparison.Ordinal);
+
     public double Seconds { get; init; } = 10;
 
     public bool Json { get; init; }
@@ -31,6 +34,12 @@ internal sealed record BenchmarkArguments
 
     /// <summary>The exponent of the Zipf distribution by which transfers choose their accounts; 0 for uniform.</summary>
     public double Zipf { get; init; }
+
+    /// <summary>Into how many placement groups the accounts are divided; 0 for none.</summary>
+    public int Groups { get; init; }
+
+    /// <summary>The share of transfers that go to another group; null if the option was not given.</summary>
+    public double? Crossing { get; init; }
 
     /// <summary>How many nodes a simulated cluster has.</summary>
     public int Nodes { get; init; } = 3;

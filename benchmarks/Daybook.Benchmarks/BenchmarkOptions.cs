@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Numerics;
 using Daybook.Benchmarks.Measuring;
@@ -26,10 +27,15 @@ internal sealed class BenchmarkOptions
     private readonly Option<int> _rounds = Positive("--rounds", "How often a comparison measures each system.", s_default.Rounds);
     private readonly Option<string[]> _peers = new("--peers") { HelpName = "NAME", AllowMultipleArgumentsPerToken = true,
         Description = "The peers that a comparison measures; all by default." };
-    private readonly Option<int> _accounts = Positive("--accounts", "How many aggregates there are.", s_default.Accounts);
+    private readonly Option<int> _accounts = Positive("--accounts", "How many aggregates there are; 100000 with --groups.",
+        s_default.Accounts);
     private readonly Option<bool> _fee = new("--fee") { Description = "Each transfer also credits one fee account." };
     private readonly Option<double> _zipf =
         Positive("--zipf", "Transfers choose accounts by a Zipf distribution with this exponent, such as 0.99.", s_default.Zipf);
+    private readonly Option<int> _groups =
+        Positive("--groups", "Divide the accounts into placement groups. A transfer stays within one.", s_default.Groups);
+    private readonly Option<double?> _crossing = new("--crossing") { HelpName = "SHARE", CustomParser = ParseShare,
+        Description = "The share of transfers that go to another group, such as 0.1." };
     private readonly Option<int> _nodes = Positive("--nodes", "How many nodes a simulated cluster has.", s_default.Nodes);
     private readonly Option<long> _events = Positive("--events", "How many events a book is filled with.", 0L);
     private readonly Option<long[]> _counts = new("--count") { HelpName = "N", AllowMultipleArgumentsPerToken = true,
@@ -74,7 +80,7 @@ internal sealed class BenchmarkOptions
         {
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
-            _counts, _heapLimit, _timeOrdered, _history, _delay,
+            _counts, _heapLimit, _timeOrdered, _history, _delay, _groups, _crossing,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
@@ -85,7 +91,6 @@ internal sealed class BenchmarkOptions
     {
         { Zipf: not <= MaxZipf } => $"--zipf can be at most {MaxZipf}.",
         { Scenario: "http-transfer" } and ({ Zipf: > 0 } or { Fee: true }) => "http-transfer has no --fee and no --zipf.",
-        { Scenario: "http-transfer", Accounts: < 2 } => "http-transfer needs at least 2 --accounts.",
         { Delay.Ticks: > 0, Scenario: not "http-transfer" } => "--delay applies only to http-transfer.",
         { Zipf: > 0 } or { Fee: true } when !arguments.Scenario.EndsWith("transfer", StringComparison.Ordinal) =>
             "--fee and --zipf apply only to the transfer scenarios.",
@@ -96,7 +101,8 @@ internal sealed class BenchmarkOptions
         { HeapLimit: not null, Scenario: not "payments" } => "--heap-limit applies only to payments.",
         { TimeOrdered: true, Scenario: not "payments" } => "--time-ordered applies only to payments.",
         _ when arguments.Counts.Any(count => count <= 0) => "--count needs numbers greater than 0.",
-        _ => null,
+        { IsTransfer: true } when arguments.Accounts < (arguments.Fee ? 3 : 2) => "Transfers need at least 2 --accounts, or 3 with --fee.",
+        _ => AccountGroups.MistakeIn(arguments),
     };
 
     private BenchmarkArguments Read(ParseResult words) => new()
@@ -109,7 +115,11 @@ internal sealed class BenchmarkOptions
         InFlight = words.GetValue(_inFlight) is var clients and > 0 ? clients : null,
         Rounds = words.GetValue(_rounds),
         Peers = words.GetValue(_peers) ?? [],
-        Accounts = words.GetValue(_accounts),
+        Accounts = words.GetValue(_groups) > 0 && words.GetResult(_accounts) is not { Implicit: false }
+            ? AccountGroups.DefaultAccounts
+            : words.GetValue(_accounts),
+        Groups = words.GetValue(_groups),
+        Crossing = words.GetValue(_crossing),
         Fee = words.GetValue(_fee),
         Zipf = words.GetValue(_zipf),
         Nodes = words.GetValue(_nodes),
@@ -131,6 +141,14 @@ internal sealed class BenchmarkOptions
         Entries = words.GetValue(_entries),
         Under = words.GetRequiredValue(_under),
     };
+
+    private static double? ParseShare(ArgumentResult words)
+    {
+        var text = words.Tokens[0].Value;
+        if (!double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var share))
+            words.AddError($"--crossing needs a share from 0 to 1, such as 0.1, not '{text}'.");
+        return share;
+    }
 
     private static Option<T> Positive<T>(string name, string description, T byDefault)
         where T : struct, INumber<T> => new(name)

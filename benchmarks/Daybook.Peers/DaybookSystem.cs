@@ -18,7 +18,7 @@ internal static class DaybookSystem
     public static SystemUnderTest SiloTransfer { get; } = new("daybook-silos", "disk", async (arguments, _) =>
     {
         var silos = await SiloBench.StartAsync(arguments);
-        await BenchmarkBook.OpenAccountsAsync(silos.Book, arguments.Accounts);
+        await BenchmarkBook.OpenAccountsAsync(silos.Book, arguments.Accounts, arguments.Groups);
         return new RunningSystem(TransferScenario.Operation(silos.Book, arguments), silos);
     });
 
@@ -27,7 +27,7 @@ internal static class DaybookSystem
         new("daybook", "disk", async (arguments, folder) =>
         {
             var book = await BenchmarkBook.OpenAsync(folder, arguments);
-            await BenchmarkBook.OpenAccountsAsync(book, accounts(arguments));
+            await BenchmarkBook.OpenAccountsAsync(book, accounts(arguments), arguments.Groups);
             return new RunningSystem(operation(book, arguments), book);
         });
 }

@@ -68,10 +68,10 @@ internal static class MartenSystem
     }) with { LacksFees = true };
 
     /// <summary>Opens a store on an empty server, and fills it with accounts.</summary>
-    public static async Task<DocumentStore> OpenAsync(string server, int accounts, int history = 1)
+    public static async Task<DocumentStore> OpenAsync(string server, int accounts, int groups, int history = 1)
     {
         var store = await OpenEmptyAsync(server);
-        await FillAsync(store, accounts, history);
+        await FillAsync(store, accounts, groups, history);
         return store;
     }
 
@@ -101,7 +101,7 @@ internal static class MartenSystem
         new("marten", "disk", async (arguments, _) =>
         {
             var server = await PostgresSystem.StartServerAsync();
-            var store = await OpenAsync(server.ConnectionString, arguments.Accounts, arguments.History ?? 1);
+            var store = await OpenAsync(server.ConnectionString, arguments.Accounts, arguments.Groups, arguments.History ?? 1);
             if (arguments.History is not null)
                 await ColdBook.SettleAsync(server.ConnectionString);
             return new RunningSystem(operation(store, arguments), server, store);
@@ -128,10 +128,10 @@ internal static class MartenSystem
 
     /// <summary>Writes each history in one piece. A command reads only the inline snapshot, so the place of the events does not matter,
     /// and the store caches no accounts, so it needs no restart.</summary>
-    private static async Task FillAsync(DocumentStore store, int accounts, int history)
+    private static async Task FillAsync(DocumentStore store, int accounts, int groups, int history)
     {
         object[] events = [new Opened(BenchmarkBook.OpeningBalance), .. Enumerable.Repeat(new Changed(1), history - 1)];
-        foreach (var names in BenchmarkBook.AccountNames(accounts).Chunk(Math.Max(1, EventsPerCommit / history)))
+        foreach (var names in BenchmarkBook.AccountNames(accounts, groups).Chunk(Math.Max(1, EventsPerCommit / history)))
         {
             await using var session = store.LightweightSession();
             foreach (var name in names)

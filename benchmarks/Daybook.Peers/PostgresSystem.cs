@@ -31,11 +31,11 @@ internal static class PostgresSystem
     public static SystemUnderTest SpreadTransfer { get; } = new($"{Name}-spread", "disk", async (arguments, _) =>
     {
         var server = await StartServerAsync();
-        var settings = new ReplicaSettings(server.ConnectionString, arguments.Partitions, Spreads: true);
+        var settings = new ReplicaSettings(server.ConnectionString, arguments.Partitions, Spreads: true, Groups: arguments.Groups);
         var local = await Replica.StartAsync(settings);
         var second = await Replica.StartProcessAsync(settings, isFirst: false);
         var third = await Replica.StartProcessAsync(settings, isFirst: false);
-        await BenchmarkBook.OpenAccountsAsync(local.Book, arguments.Accounts);
+        await BenchmarkBook.OpenAccountsAsync(local.Book, arguments.Accounts, arguments.Groups);
         return new RunningSystem(TransferScenario.Operation(local.Book, arguments), server, second, third, local);
     });
 
@@ -43,7 +43,7 @@ internal static class PostgresSystem
     public static SystemUnderTest SqlTransfer { get; } = new("postgres-transfer", "disk", async (arguments, _) =>
     {
         var server = await StartServerAsync();
-        var peer = await PostgresPeer.PrepareAsync(server.ConnectionString, arguments.Accounts);
+        var peer = await PostgresPeer.PrepareAsync(server.ConnectionString, arguments.Accounts, arguments.Groups);
         return new RunningSystem(peer.TransferOperation(arguments), server, peer);
     });
 
@@ -65,9 +65,9 @@ internal static class PostgresSystem
 
     private static async Task<Book> OpenCachedAsync(string database, BenchmarkArguments arguments)
     {
-        var book = await new DaybookBuilder().UsePostgres(database).UseAccounts()
+        var book = await new DaybookBuilder().UsePostgres(database).UseAccounts().UseGroups(arguments.Groups)
             .Configure(options => options.Partitions = arguments.Partitions).OpenAsync();
-        await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts);
+        await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts, arguments.Groups);
         return book;
     }
 

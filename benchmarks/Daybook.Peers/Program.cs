@@ -27,6 +27,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["http-transfer"] = new HttpTransferScenario(),
     ["orleans-transfer"] = new Comparison("orleans-transfer", DaybookSystem.SiloTransfer, OrleansSystem.Transfer,
         OrleansSystem.OrderedTransfer) { WarmUp = 30 },
+    ["silo-transfer"] = new Comparison("silo-transfer", DaybookSystem.SiloTransfer, PostgresSystem.SqlTransfer) { WarmUp = 30 },
     ["replica-command"] = new Comparison("replica-command", PostgresSystem.ForwardedCommand, PostgresSystem.OwnerCommand) { WarmUp = 15 },
     ["replica-transfer"] = new Comparison(
         "replica-transfer", PostgresSystem.ForwardedTransfer, PostgresSystem.OwnerTransfer) { WarmUp = 15 },

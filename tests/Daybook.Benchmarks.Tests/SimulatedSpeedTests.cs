@@ -31,6 +31,32 @@ public sealed class SimulatedSpeedTests
         Assert.InRange(PerNode(20) / PerNode(5), 0.8, double.MaxValue);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(200)]
+    public void Transfer_within_a_group_is_one_record_and_no_message(int clients)
+    {
+        var load = SimulatedLoad.Measure(s_small with { InFlight = clients, Accounts = 2000, Groups = 100 });
+
+        Assert.Equal((0, 0), (load.Traffic.Messages, load.Traffic.Packets));
+        Assert.InRange(load.PerTransfer(load.Traffic.Records), 0.98, 1.02); // some are in flight at both ends of the run
+    }
+
+    [Fact]
+    public void Throughput_grows_with_the_nodes_when_a_tenth_crosses_groups()
+    {
+        static SimulatedLoad On(int nodes) => SimulatedLoad.Measure(s_small with
+        {
+            Nodes = nodes, Partitions = 8 * nodes, Accounts = 200 * nodes, Groups = 20 * nodes, Crossing = 0.1, InFlight = 8 * nodes,
+        });
+
+        var (few, many) = (On(5), On(20));
+
+        Assert.InRange(many.PerSecond / few.PerSecond / 4, 0.9, double.MaxValue);
+        Assert.InRange(many.PerTransfer(many.Traffic.Messages), 0.3, 0.7);
+        Assert.InRange(many.PerTransfer(many.Traffic.Records), 1.15, 1.35);
+    }
+
     [Fact]
     public void The_same_options_give_the_same_result()
     {

@@ -45,9 +45,10 @@ internal sealed class Report(string scenario, bool json)
         .Add("allocated_bytes_per_op", (double)load.AllocatedBytes / load.Operations)
         .Add("gc_pause_share", load.PausedSeconds / load.Seconds);
 
-    /// <summary>Adds <c>--fee</c> and <c>--zipf</c>, if they were given.</summary>
+    /// <summary>Adds <c>--fee</c>, <c>--zipf</c>, <c>--groups</c> and <c>--crossing</c>, if they were given.</summary>
     public Report AddSkew(BenchmarkArguments arguments) =>
-        Add("fee_accounts", arguments.Fee ? 1 : double.NaN).Add("zipf", arguments.Zipf > 0 ? arguments.Zipf : double.NaN);
+        Add("fee_accounts", arguments.Fee ? 1 : double.NaN).Add("zipf", arguments.Zipf > 0 ? arguments.Zipf : double.NaN)
+            .Add("groups", arguments.Groups > 0 ? arguments.Groups : double.NaN).Add("crossing", arguments.Crossing ?? double.NaN);
 
     public void Print()
     {

@@ -52,16 +52,15 @@ internal sealed class PostgresPeer : IAsyncDisposable
 
     private PostgresPeer(NpgsqlDataSource source) => _source = source;
 
-    public static async Task<PostgresPeer> PrepareAsync(string connectionString, int accounts)
+    public static async Task<PostgresPeer> PrepareAsync(string connectionString, int accounts, int groups)
     {
         var builder = new NpgsqlConnectionStringBuilder(connectionString) { MaxPoolSize = Connections, MaxAutoPrepare = 10,
             AutoPrepareMinUsages = 1, Timeout = 60 };
         var peer = new PostgresPeer(NpgsqlDataSource.Create(builder.ConnectionString));
         await using var create = peer._source.CreateCommand(Schema);
         await create.ExecuteNonQueryAsync();
-        await using var open = peer._source.CreateCommand(
-            "insert into streams select 'account-' || lpad(n::text, 6, '0'), 1, 1000000000 from generate_series(0, $1) n");
-        open.Parameters.Add(new NpgsqlParameter { Value = accounts - 1 });
+        await using var open = peer._source.CreateCommand("insert into streams select unnest($1), 1, 1000000000");
+        open.Parameters.Add(new NpgsqlParameter { Value = BenchmarkBook.AccountNames(accounts, groups).ToArray() });
         await open.ExecuteNonQueryAsync();
         return peer;
     }

@@ -11,6 +11,7 @@ internal static class BenchmarkBook
         new DaybookBuilder()
             .UseEmbedded(folder)
             .UseAccounts()
+            .UseGroups(arguments.Groups)
             .Configure(options =>
             {
                 options.Partitions = arguments.Partitions;
@@ -25,20 +26,22 @@ internal static class BenchmarkBook
     public static CommandId NewId() => new(Ids.Next());
 
     /// <summary>Opens accounts with money in them.</summary>
-    public static async Task OpenAccountsAsync(IDaybook book, int accounts)
+    public static async Task OpenAccountsAsync(IDaybook book, int accounts, int groups = 0)
     {
         for (var first = 0; first < accounts; first += 500)
         {
             var opening = Enumerable.Range(first, Math.Min(500, accounts - first))
-                .Select(i => book.SendAsync(new OpenAccount(AccountName(i), OpeningBalance), NewId()).AsTask());
+                .Select(i => book.SendAsync(new OpenAccount(AccountName(i, groups), OpeningBalance), NewId()).AsTask());
             foreach (var outcome in await Task.WhenAll(opening))
                 Accepted(outcome);
         }
     }
 
-    public static string AccountName(int number) => $"account-{number:D6}";
+    public static string AccountName(int number, int groups = 0) =>
+        groups > 0 ? AccountGroups.NameOf(number, groups) : $"account-{number:D6}";
 
-    public static IEnumerable<string> AccountNames(int accounts) => Enumerable.Range(0, accounts).Select(AccountName);
+    public static IEnumerable<string> AccountNames(int accounts, int groups = 0) =>
+        Enumerable.Range(0, accounts).Select(number => AccountName(number, groups));
 
     /// <summary>A benchmark that measures refusals measures nothing.</summary>
     public static void Accepted(Outcome outcome)

@@ -11,10 +11,10 @@ internal sealed class PostgresPeerScenario(string name, bool transfers) : IScena
     public async Task RunAsync(BenchmarkArguments arguments, string folder)
     {
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
-        await using var peer = await PostgresPeer.PrepareAsync(server.ConnectionString, arguments.Accounts);
+        await using var peer = await PostgresPeer.PrepareAsync(server.ConnectionString, arguments.Accounts, arguments.Groups);
         await using var book = await BenchmarkBook.OpenAsync(Path.Combine(folder, "book"), arguments);
         if (transfers)
-            await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts);
+            await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts, arguments.Groups);
         foreach (var inFlight in arguments.InFlight is { } given ? [given] : new[] { 1, 1000 })
         {
             var fdatasync = DeviceProbe.FdatasyncP50(folder);

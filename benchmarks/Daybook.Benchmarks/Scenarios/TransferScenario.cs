@@ -3,20 +3,21 @@ using Daybook.Benchmarks.Measuring;
 
 namespace Daybook.Benchmarks.Scenarios;
 
-/// <summary>Transfers between two aggregates that lie in different partitions: two-phase commit each time.</summary>
+/// <summary>Transfers between the accounts that <see cref="TransferMix"/> chooses, on an embedded book.</summary>
 internal sealed class TransferScenario : IScenario
 {
     public async Task RunAsync(BenchmarkArguments arguments, string folder)
     {
         await using var book = await BenchmarkBook.OpenAsync(Path.Combine(folder, "book"), arguments);
-        await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts);
+        await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts, arguments.Groups);
         var transfer = Operation(book, arguments);
         foreach (var inFlight in arguments.InFlight is { } given ? [given] : new[] { 1, 1000 })
         {
             var fdatasync = DeviceProbe.FdatasyncP50(folder);
             var load = await ClosedLoop.RunAsync(inFlight, arguments.Seconds, transfer);
             new Report("transfer", arguments.Json).Add("in_flight", inFlight).Add("accounts", arguments.Accounts).AddSkew(arguments)
-                .Add(load).Add("fdatasync_p50_us", fdatasync).Add("p50_of_fdatasync", load.P50 / fdatasync).Print();
+                .Add("partitions", arguments.Partitions).Add(load)
+                .Add("fdatasync_p50_us", fdatasync).Add("p50_of_fdatasync", load.P50 / fdatasync).Print();
         }
     }
 
@@ -36,12 +37,12 @@ internal sealed class TransferScenario : IScenario
         }
     }
 
-    /// <summary>Random pairs of accounts in different partitions, made before the clock runs. With <c>--history</c>, no account is
+    /// <summary>Random pairs, made before the clock runs, and enough to use nearly all accounts. With <c>--history</c>, no account is
     /// in two pairs.</summary>
     public static InTurn<(string From, string To)> Pairs(BenchmarkArguments arguments)
     {
-        var mix = new TransferMix(arguments);
+        var (mix, count) = (new TransferMix(arguments), Math.Max(20_000, 2 * arguments.Accounts));
         return new InTurn<(string, string)>(
-            arguments.History is null ? Enumerable.Range(0, 20_000).Select(_ => mix.Next()) : mix.Disjoint());
+            arguments.History is null ? Enumerable.Range(0, count).Select(_ => mix.Next()) : mix.Disjoint());
     }
 }

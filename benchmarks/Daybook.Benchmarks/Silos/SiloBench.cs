@@ -16,12 +16,12 @@ internal sealed class SiloBench : IAsyncDisposable
     public const int Count = 3;
     private readonly BookieCluster _bookies;
     private readonly IHost _client;
-    private readonly int _partitions;
+    private readonly BenchmarkArguments _arguments;
     private readonly FreePorts _ports = new();
 
-    private SiloBench(BookieCluster bookies, int partitions)
+    private SiloBench(BookieCluster bookies, BenchmarkArguments arguments)
     {
-        (_bookies, _partitions) = (bookies, partitions);
+        (_bookies, _arguments) = (bookies, arguments);
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.UseOrleansClient(client => client.UseDaybookClustering(bookies.ConnectString).Configure<ClusterOptions>(SiloProgram.Name));
         builder.AddDaybookClient(book => book.UseAccounts().Configure(options => options.RequestTimeout = TimeSpan.FromMinutes(1)));
@@ -39,7 +39,7 @@ internal sealed class SiloBench : IAsyncDisposable
     {
         var bookies = await BookieCluster.StartAsync(3,
             new ZooKeeperServerOptions { TickTime = TimeSpan.FromSeconds(2), FullSpeed = true });
-        var bench = new SiloBench(bookies, arguments.Partitions);
+        var bench = new SiloBench(bookies, arguments);
         for (var i = 0; i < Count; i++)
             bench.AddSilo();
         await bench._client.StartAsync();
@@ -49,7 +49,7 @@ internal sealed class SiloBench : IAsyncDisposable
     /// <summary>Starts a silo more; it joins by itself.</summary>
     public ServerProcess AddSilo()
     {
-        Silos.Add(SiloProgram.Start(_bookies.ConnectString, _ports.Take(), _ports.Take(), _partitions));
+        Silos.Add(SiloProgram.Start(_bookies.ConnectString, _ports.Take(), _ports.Take(), _arguments.Partitions, _arguments.Groups));
         return Silos[^1];
     }
 

@@ -24,9 +24,10 @@ internal static class SiloProgram
     public static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Starts a silo with the settings of the runtime that docs/orleans.md recommends.</summary>
-    public static ServerProcess Start(string zooKeeper, int port, int gateway, int partitions) => ServerProcess.Start(
+    public static ServerProcess Start(string zooKeeper, int port, int gateway, int partitions, int groups) => ServerProcess.Start(
         "env", ["DOTNET_TieredPGO=0", "DOTNET_GCgen0size=4000000", "dotnet", "exec",
-            Path.Combine(AppContext.BaseDirectory, "Daybook.Benchmarks.dll"), Verb, zooKeeper, $"{port}", $"{gateway}", $"{partitions}"]);
+            Path.Combine(AppContext.BaseDirectory, "Daybook.Benchmarks.dll"), Verb, zooKeeper, $"{port}", $"{gateway}", $"{partitions}",
+            $"{groups}"]);
 
     /// <summary>The partitions that a silo owned when it wrote of them last.</summary>
     public static int[] PartitionsOf(ServerProcess silo)
@@ -38,7 +39,7 @@ internal static class SiloProgram
     public static async Task<int> RunAsync(string[] args)
     {
         ActivityLog.Start();
-        var (port, gateway, partitions) = (Number(args[1]), Number(args[2]), Number(args[3]));
+        var (port, gateway, partitions, groups) = (Number(args[1]), Number(args[2]), Number(args[3]), Number(args[4]));
         var zooKeeper = new ZooKeeperOptions(args[0]) { SessionTimeout = SessionTimeout };
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
@@ -46,7 +47,7 @@ internal static class SiloProgram
             silo.UseDaybookClustering(zooKeeper).Configure<ClusterOptions>(Name).Configure<EndpointOptions>(options =>
             (options.AdvertisedIPAddress, options.SiloPort, options.GatewayPort) = (IPAddress.Loopback, port, gateway)));
         builder.AddDaybook(book => book.UseBookKeeper(new BookKeeperOptions(zooKeeper), new BookKeeperStoreOptions())
-            .UseAccounts().Configure(options => options.Partitions = partitions).OnSilos());
+            .UseAccounts().UseGroups(groups).Configure(options => options.Partitions = partitions).OnSilos());
         using var host = builder.Build();
         await host.StartAsync();
         _ = PrintPartitionsAsync(host.Services.GetRequiredService<IBookStatus>());

@@ -19,7 +19,7 @@ internal sealed class SiloScenario(string name, Func<IDaybook, BenchmarkArgument
     {
         var clients = arguments.InFlight ?? Clients;
         await using var bench = await SiloBench.StartAsync(arguments);
-        await BenchmarkBook.OpenAccountsAsync(bench.Book, arguments.Accounts);
+        await BenchmarkBook.OpenAccountsAsync(bench.Book, arguments.Accounts, arguments.Groups);
         var send = operation(bench.Book, arguments);
         var fdatasync = DeviceProbe.FdatasyncP50(folder);
         await ClosedLoop.MeasureAsync(clients, WarmUpSeconds, send);

@@ -11,7 +11,7 @@ internal sealed class SimulatedBank(TimedCluster cluster, BenchmarkArguments arg
     private readonly string? _collector = TransferMix.CollectorOf(arguments);
     private readonly Random _random = cluster.Scheduler.NewRandom();
     private readonly Dictionary<string, long> _balances =
-        BenchmarkBook.AccountNames(arguments.Accounts).ToDictionary(name => name, _ => BenchmarkBook.OpeningBalance);
+        BenchmarkBook.AccountNames(arguments.Accounts, arguments.Groups).ToDictionary(name => name, _ => BenchmarkBook.OpeningBalance);
 
     public Task OpenAccountsAsync() => ForEachAccountAsync(name => SendAsync(new OpenAccount(name, BenchmarkBook.OpeningBalance)));
 

@@ -23,7 +23,7 @@ internal sealed record SimulatedLoad(IReadOnlyList<TimeSpan> Latencies, TimeSpan
             var load = await RunClientsAsync(cluster, bank, ClientsOf(arguments));
             await bank.AuditAsync();
             return load;
-        });
+        }, groups: arguments.Groups);
 
     /// <summary>The latency in microseconds that a share of the transfers did not exceed.</summary>
     public double Percentile(double share) => Latencies[(int)Math.Ceiling(Latencies.Count * share) - 1].TotalMicroseconds;

@@ -31,6 +31,9 @@ internal sealed class TimedCluster
 
     public TimeProvider Time => Scheduler.Time;
 
+    /// <inheritdoc cref="BenchmarkArguments.Groups"/>
+    public int Groups { get; private init; }
+
     public int Partitions { get; }
 
     public MemoryLedgerStore Ledgers { get; }
@@ -46,9 +49,9 @@ internal sealed class TimedCluster
     private IEnumerable<PartitionId> PartitionIds => Enumerable.Range(0, Partitions).Select(number => new PartitionId(number));
 
     /// <summary>Starts a cluster, waits until every partition has an owner, and runs a program on the simulation's thread.</summary>
-    public static T Run<T>(int nodes, int partitions, Func<TimedCluster, Task<T>> program)
+    public static T Run<T>(int nodes, int partitions, Func<TimedCluster, Task<T>> program, int groups = 0)
     {
-        var (cluster, result) = (new TimedCluster(partitions), default(T));
+        var (cluster, result) = (new TimedCluster(partitions) { Groups = groups }, default(T));
         cluster.Scheduler.Run(async () =>
         {
             await cluster.StartAsync(nodes).WaitAsync(s_limit, cluster.Time);

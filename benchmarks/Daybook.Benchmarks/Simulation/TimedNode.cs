@@ -15,7 +15,7 @@ internal sealed class TimedNode
     {
         Process = new TimedProcess(cluster.Scheduler);
         Coordinator = new TimedCoordinator(cluster.Records, Process, cluster.Counters);
-        var builder = new DaybookBuilder().UseAccounts().UseScheduler(Process)
+        var builder = new DaybookBuilder().UseAccounts().UseGroups(cluster.Groups).UseScheduler(Process)
             .UseLedgers(_ => new(new TimedLedgers(cluster.Ledgers, Process, cluster.Counters)))
             .UseCoordinator(_ => new(Coordinator))
             .Configure(options => (options.Partitions, options.RequestTimeout) = (cluster.Partitions, s_requestTimeout));

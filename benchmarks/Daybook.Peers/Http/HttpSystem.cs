@@ -19,9 +19,10 @@ internal static class HttpSystem
 /// <param name="System">One of <see cref="HttpSystem.All"/>.</param>
 /// <param name="Store">A connection string or a folder.</param>
 /// <param name="Accounts">How many accounts it opens.</param>
+/// <param name="Groups">Into how many placement groups they are divided; 0 for none.</param>
 /// <param name="Partitions">How many partitions a book has.</param>
 /// <param name="SamplesAllocations">Whether it finds out which types it allocates.</param>
-internal sealed record ServerSettings(string System, string Store, int Accounts, int Partitions, bool SamplesAllocations);
+internal sealed record ServerSettings(string System, string Store, int Accounts, int Groups, int Partitions, bool SamplesAllocations);
 
 /// <summary>What a server has measured of itself.</summary>
 /// <param name="AllocatedBytes">All that it has allocated.</param>

@@ -38,8 +38,7 @@ internal sealed class HttpTransferScenario : IScenario
         await LoadAsync(WarmUp);
         return new Round(await server.ReadAsync(), await LoadAsync(arguments.Seconds), await server.ReadAsync());
 
-        Task<WrkResult> LoadAsync(double seconds) =>
-            Wrk.RunAsync(server.Url, arguments.InFlight!.Value, seconds, arguments.Accounts, folder);
+        Task<WrkResult> LoadAsync(double seconds) => Wrk.RunAsync(server.Url, arguments, seconds, folder);
     }
 
     private static void Print(string system, Round round, BenchmarkArguments arguments, Func<string, double> ratioTo)
@@ -47,7 +46,8 @@ internal sealed class HttpTransferScenario : IScenario
         var (before, load, after) = round;
         var (server, database) = (after.Cpu - before.Cpu, after.DatabaseCpu - before.DatabaseCpu);
         new Report(arguments.Scenario, arguments.Json).Add("system", system).Add("in_flight", arguments.InFlight!.Value)
-            .Add("accounts", arguments.Accounts).Add("delay_ms", arguments.Delay.TotalMilliseconds)
+            .Add("accounts", arguments.Accounts).AddSkew(arguments).Add("partitions", arguments.Partitions)
+            .Add("delay_ms", arguments.Delay.TotalMilliseconds)
             .Add("ops_per_s", round.PerSecond).Add("p50_us", load.P50).Add("p99_us", load.P99)
             .Add("cpu_us_per_op", (server + database).TotalMicroseconds / load.Requests)
             .Add("database_cpu_us_per_op", database.TotalMicroseconds / load.Requests)

@@ -36,7 +36,7 @@ internal static class TransferServer
         await MapAsync(app, settings);
         await app.StartAsync();
         if (HasBook(settings))
-            await BenchmarkBook.OpenAccountsAsync(app.Services.GetRequiredService<IDaybook>(), settings.Accounts);
+            await BenchmarkBook.OpenAccountsAsync(app.Services.GetRequiredService<IDaybook>(), settings.Accounts, settings.Groups);
         var lag = app.Services.GetService<IReadModel<AccountTotal>>() is { } totals
             ? await LagProbe.StartAsync(app.Services.GetRequiredService<IDaybook>(), totals)
             : null;
@@ -52,7 +52,7 @@ internal static class TransferServer
     private static void Configure(DaybookBuilder book, ServerSettings settings)
     {
         (settings.System == HttpSystem.Folder ? book.UseEmbedded(settings.Store) : book.UsePostgres(settings.Store))
-            .UseAccounts().Configure(options => options.Partitions = settings.Partitions);
+            .UseAccounts().UseGroups(settings.Groups).Configure(options => options.Partitions = settings.Partitions);
         if (settings.System == HttpSystem.WithModel)
             book.AddProjection<AccountTotals, AccountTotal>();
     }
@@ -65,11 +65,11 @@ internal static class TransferServer
                 MapPeer(app, (_, _) => ValueTask.CompletedTask);
                 break;
             case HttpSystem.Sql:
-                var peer = await PostgresPeer.PrepareAsync(settings.Store, settings.Accounts);
+                var peer = await PostgresPeer.PrepareAsync(settings.Store, settings.Accounts, settings.Groups);
                 MapPeer(app, peer.TransferOnceAsync);
                 break;
             case HttpSystem.Marten:
-                var store = await MartenSystem.OpenAsync(settings.Store, settings.Accounts);
+                var store = await MartenSystem.OpenAsync(settings.Store, settings.Accounts, settings.Groups);
                 MapPeer(app, (transfer, key) => MartenSystem.TransferAsync(store, transfer, key));
                 break;
             default:

@@ -16,7 +16,8 @@ namespace Daybook.Peers.Replicas;
 /// <param name="Partitions">The number of partitions.</param>
 /// <param name="Projects">Whether the book has a projection.</param>
 /// <param name="Spreads">Whether each replica owns some of the partitions.</param>
-internal sealed record ReplicaSettings(string Database, int Partitions, bool Projects = false, bool Spreads = false);
+/// <param name="Groups">The number of placement groups; 0 for none.</param>
+internal sealed record ReplicaSettings(string Database, int Partitions, bool Projects = false, bool Spreads = false, int Groups = 0);
 
 /// <summary>A replica of a book on PostgreSQL with the default options, in this process or in a child.</summary>
 internal sealed class Replica(IHost host) : IAsyncDisposable
@@ -37,7 +38,8 @@ internal sealed class Replica(IHost host) : IAsyncDisposable
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.AddDaybook(book =>
         {
-            book.UsePostgres(settings.Database).UseAccounts().Configure(options => options.Partitions = settings.Partitions)
+            book.UsePostgres(settings.Database).UseAccounts().UseGroups(settings.Groups)
+                .Configure(options => options.Partitions = settings.Partitions)
                 .OnReplicas(replicas => (replicas.Address, replicas.SpreadPartitions) = (IPAddress.Loopback, settings.Spreads));
             if (settings.Projects)
                 book.AddProjection<AccountTotals, AccountTotal>();
@@ -51,7 +53,7 @@ internal sealed class Replica(IHost host) : IAsyncDisposable
     public static async Task<ServerProcess> StartProcessAsync(ReplicaSettings settings, bool isFirst)
     {
         var process = ServerProcess.Start("dotnet", ["exec", typeof(Replica).Assembly.Location,
-            Verb, settings.Database, $"{settings.Partitions}", $"{settings.Projects}", $"{settings.Spreads}"]);
+            Verb, settings.Database, $"{settings.Partitions}", $"{settings.Projects}", $"{settings.Spreads}", $"{settings.Groups}"]);
         await process.ReadLineAsync(isFirst ? Owns : Started);
         return process;
     }
@@ -60,7 +62,7 @@ internal sealed class Replica(IHost host) : IAsyncDisposable
     public static async Task<int> RunAsync(string[] args)
     {
         var settings = new ReplicaSettings(args[0], int.Parse(args[1], CultureInfo.InvariantCulture), bool.Parse(args[2]),
-            bool.Parse(args[3]));
+            bool.Parse(args[3]), int.Parse(args[4], CultureInfo.InvariantCulture));
         var replica = await StartAsync(settings);
         Console.WriteLine(Started);
         while (!replica.IsOwner)
