@@ -35,3 +35,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.daybook_projection }} is {{ $value }} records behind on partition {{ $labels.daybook_partition }}, and the lag grows"
+      - alert: DaybookPartitionSkew
+        # A partition with over 1,000 commands a second, and over three times the mean. Set the rate to half of what one partition can take.
+        expr: |
+          (sum by (daybook_book, daybook_partition) (rate(daybook_partition_commands_total[5m])) > 1000)
+            / on (daybook_book) group_left ()
+          avg by (daybook_book) (sum by (daybook_book, daybook_partition) (rate(daybook_partition_commands_total[5m]))) > 3
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Partition {{ $labels.daybook_partition }} gets {{ $value | humanize }} times the mean number of commands"

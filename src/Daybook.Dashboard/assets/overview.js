@@ -2,6 +2,7 @@ import { askToAccept, askToRebuild, askToResume, possibleActions } from './actio
 import { chart } from './chart.js';
 import { duration, each, el, fetchJson, number, plural, rate, row, tableOf, text } from './dom.js';
 import { withoutHealthyEngineRows } from './engine.js';
+import { distributionOf } from './load.js';
 import { partitionList } from './partitions.js';
 import { parts } from './parts.js';
 import { upgrade } from './upgrade.js';
@@ -71,7 +72,7 @@ export function overview(main) {
   const latencyChart = chart('Median and 99th percentile latency in the last three minutes', duration, ['main', 'second']);
   const projections = tableOf(columns), commands = tableOf(commandColumns), processes = tableOf(processColumns), partitions = partitionList(), others = parts(), level = upgrade();
   const none = el('p.empty', null, 'The book has no projections.');
-  const commandNote = el('p.soft'), partitionNote = el('p'), owners = section('Processes', null, processes.table);
+  const commandNote = el('p.soft'), partitionNote = el('p'), distribution = el('p.soft.distribution'), owners = section('Processes', null, processes.table);
   main.replaceChildren(
     title, lead, halts,
     el('section.charts', { 'aria-label': 'Commands' },
@@ -80,7 +81,7 @@ export function overview(main) {
     el('div.under', null, commands.table, commandNote),
     section('Projections and reactions', null, projections.table, none),
     owners,
-    section('Partitions', partitionNote, partitions.node),
+    section('Partitions', partitionNote, distribution, partitions.node),
     others.node, level.node);
 
   return refresh;
@@ -98,6 +99,7 @@ export function overview(main) {
     owners.hidden = now.processes.length < 2;
     each(processes.body, now.processes, p => p.name, p => row(processColumns, p));
     text(partitionNote, `${plural(now.partitions.count, 'partition')}, ${number(now.partitions.records)} records`);
+    text(distribution, now.distribution ? distributionOf(now.distribution) : '');
     await Promise.all([partitions.refresh(now.partitions.count), others.refresh(), level.refresh()]);
   }
 }

@@ -1,6 +1,7 @@
 import { askToMove, askToTruncate, possibleActions } from './actions.js';
 import { each, el, fetchJson, number, plural, row, tableOf, text } from './dom.js';
 import { withoutHealthyEngineRows } from './engine.js';
+import { loadOf } from './load.js';
 import { ensembleOf } from './parts.js';
 
 const runColumns = [
@@ -42,7 +43,7 @@ export function partition(main, [id]) {
     actions = await possibleActions();
     const now = await fetchJson(`api/partitions/${id}`);
     if (looks++ % 5 === 0) fragments = await fetchJson(`api/ledgers/${id}`);
-    text(lead, now.owner ? `Owned by ${now.owner} in epoch ${number(now.epoch)}, with ${plural(now.head, 'record')}.` : 'It has no owner.');
+    text(lead, now.owner ? `Owned by ${now.owner} in epoch ${number(now.epoch)}, with ${plural(now.head, 'record')}.${loadOf(now.load)}` : 'It has no owner.');
     text(trouble, now.trouble ?? '');
     others = now.otherProcesses;
     move.hidden = !may('move') || others.length === 0;

@@ -1,4 +1,5 @@
 import { el, fetchJson, headOf, number, rate, row } from './dom.js';
+import { share, times } from './load.js';
 
 const Height = 36;
 const columns = [
@@ -7,6 +8,8 @@ const columns = [
   { name: 'Epoch', class: 'n wide', show: p => number(p.epoch) },
   { name: 'Head', class: 'n', show: p => number(p.head) },
   { name: 'Records /s', class: 'n', show: p => rate(p.recorded) },
+  { name: 'Skew', class: 'n wide', show: p => times(p.load?.skew), title: p => p.load ? `${rate(p.load.commands)} commands per second` : '' },
+  { name: 'Crossing', class: 'n wide', show: p => share(p.load?.crossing) },
   { name: 'Lag', class: 'n', show: p => number(p.lag) },
   { name: 'Lock waits', class: 'n wide', show: p => number(p.lockWaits) },
 ];

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Daybook.Core.Common;
 using Daybook.Core.Operations;
+using Daybook.Core.Partition;
 using Daybook.Projections;
 
 namespace Daybook.Core.Tests.Partitions;
@@ -23,7 +24,10 @@ public sealed class SentStatusTests
             new EventMetadata { CommandId = new CommandId(Guid.NewGuid()), Time = DateTimeOffset.UnixEpoch.AddDays(20_000) });
         var status = new ProcessStatus("process 7",
             [
-                new PartitionStatus(new PartitionId(0), new Epoch(0), new JournalOffset(0), TimeSpan.Zero, null),
+                new PartitionStatus(new PartitionId(0), new Epoch(0), new JournalOffset(0), TimeSpan.Zero, null)
+                {
+                    Commands = new OwnerCounts(new Epoch(0), new CommandCounts(5_000_000_000, 7)),
+                },
                 new PartitionStatus(new PartitionId(300), null, null, TimeSpan.FromSeconds(3),
                     "away") { InDoubtFor = TimeSpan.FromSeconds(4) },
             ],
@@ -48,6 +52,24 @@ public sealed class SentStatusTests
         Assert.Equal((status.Process, JsonSerializer.Serialize(status.Projections)),
             (read.Process, JsonSerializer.Serialize(read.Projections)));
         Assert.Equal(status.Partitions, read.Partitions);
+    }
+
+    /// <summary>Release 0.2.0 takes the bytes after the projections for their dead letters, and ignores the rest.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void Counts_of_commands_follow_all_that_earlier_releases_read(byte deadLetters)
+    {
+        byte[] common = [1, .. "p"u8, 1, 0, 2, 1, 0, 0, 0, 0, 1, 2, 4, .. "sums"u8, 2, 1, 0, 0, 1, 90, 100, 0, 0];
+        var decoder = new RecordDecoder(deadLetters == 0 ? common : [.. common, deadLetters]);
+        var earlier = SentStatus.Read(ref decoder);
+        var counted = earlier.Partitions[0] with { Commands = new OwnerCounts(new Epoch(1), new CommandCounts(9, 4)) };
+        using var encoder = new RecordEncoder();
+
+        SentStatus.Write(encoder, earlier with { Partitions = [counted] });
+
+        Assert.Null(earlier.Partitions[0].Commands);
+        Assert.Equal([.. common, deadLetters, 9, 4], encoder.WrittenSpan.ToArray());
     }
 
     [Fact]

@@ -47,3 +47,22 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, daybook_projection: rows, daybook_partition: '0' }
             exp_annotations: { summary: 'rows is 5000 records behind on partition 0, and the lag grows' }
+  - interval: 30s
+    input_series:
+      - { series: 'daybook_partition_commands_total{daybook_partition="0"}', values: '0+210000x60' }
+      - { series: 'daybook_partition_commands_total{daybook_partition="1"}', values: '0+10000x60' }
+      - { series: 'daybook_partition_commands_total{daybook_partition="2"}', values: '0+10000x60' }
+      - { series: 'daybook_partition_commands_total{daybook_partition="3"}', values: '0+10000x60' }
+      - { series: 'daybook_partition_commands_total{daybook_book="quiet",daybook_partition="0"}', values: '0+300x60' }
+      - { series: 'daybook_partition_commands_total{daybook_book="quiet",daybook_partition="1"}', values: '0+0x60' }
+      - { series: 'daybook_partition_commands_total{daybook_book="quiet",daybook_partition="2"}', values: '0+0x60' }
+      - { series: 'daybook_partition_commands_total{daybook_book="quiet",daybook_partition="3"}', values: '0+0x60' }
+      - { series: 'daybook_partition_commands_total{daybook_book="even",daybook_partition="0"}', values: '0+90000x60' }
+      - { series: 'daybook_partition_commands_total{daybook_book="even",daybook_partition="1"}', values: '0+90000x60' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: DaybookPartitionSkew, exp_alerts: [] }
+      - eval_time: 25m
+        alertname: DaybookPartitionSkew
+        exp_alerts:
+          - exp_labels: { severity: warning, daybook_partition: '0' }
+            exp_annotations: { summary: 'Partition 0 gets 3.5 times the mean number of commands' }

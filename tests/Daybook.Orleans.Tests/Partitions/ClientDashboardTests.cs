@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Daybook.Dashboard;
 using Daybook.Orleans.Silo;
 using Daybook.Projections;
@@ -64,6 +65,33 @@ public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest
         await cluster.AddAsync(); // the places of all partitions are looked at again
         Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Fill(purse, 1), CommandId.From("moved", purse)));
         Assert.True(MemoryCluster.StatusOf(to)[partition.Value].IsOwned);
+        await app.StopAsync();
+    }
+
+    [Fact, Soak]
+    public async Task Dashboard_of_a_client_shows_the_skew_and_crossing_share_of_all_silos()
+    {
+        await using var cluster = await MemoryCluster.StartAsync(silos: 2);
+        await using var app = await StartFrontEndAsync(cluster);
+        using var client = new ApiClient(new Uri($"{app.Urls.Single()}/dashboard/"));
+        await Wait.UntilAsync(() => cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) == 4), "each silo has its share");
+        await Wait.UntilAsync(async () => (await client.GetAsync("api/partitions")).Body.GetProperty("rows").EnumerateArray()
+            .All(row => row.GetProperty("load").ValueKind == JsonValueKind.Object), "all owners were measured");
+        var (here, there) = (MemoryCluster.PursesOf(cluster.Silos[0]).First(), MemoryCluster.PursesOf(cluster.Silos[1]).First());
+        var book = app.Services.GetRequiredService<IDaybook>();
+
+        foreach (var (number, purse) in new[] { here, here, there }.Index())
+            await book.SendAsync(new Fill(purse, 1), CommandId.From("skew", $"{number}"));
+        await book.SendAsync(new Pay(here, there, 1), CommandId.From("skew", "pay"));
+
+        var load = default(JsonElement);
+        await Wait.UntilAsync(async () =>
+        {
+            load = (await client.GetAsync("api/overview")).Body.GetProperty("distribution").GetProperty("load");
+            return load.GetProperty("crossing") is { ValueKind: JsonValueKind.Number } share && share.GetDouble() > 0;
+        }, "the payment was counted");
+        Assert.Equal(0.25, load.GetProperty("crossing").GetDouble(), 3);
+        Assert.Equal(0.75 * MemoryCluster.Map.Count, load.GetProperty("skew").GetDouble(), 3);
         await app.StopAsync();
     }
 

@@ -17,6 +17,7 @@ internal sealed class BookGauges : IDisposable
     private readonly Func<IReadOnlyList<PartitionStatus>> _partitions;
     private readonly Func<IReadOnlyList<ProjectionStatus>> _projections;
     private readonly PartitionRouter _router;
+    private readonly CommandTotals _commands;
     private readonly KeyValuePair<string, object?>[] _name;
 
     static BookGauges()
@@ -37,6 +38,8 @@ internal sealed class BookGauges : IDisposable
             Projections(each => each.State is ProjectionState.Parked or ProjectionState.Stopped ? 1 : 0));
         Observe("daybook.reaction.dead_letters", null, "How many dead letters of a reaction wait to be replayed or dropped.",
             Projections(each => each.DeadLetters, ProjectionId.ReactionPrefix));
+        Count("daybook.partition.commands", "The commands whose outcome a partition has recorded.", total => total.All);
+        Count("daybook.partition.crossing_commands", "Those that also locked a stream of another partition.", total => total.Crossing);
     }
 
     /// <param name="name">Distinguishes the book from others of the process; empty for the only one.</param>
@@ -47,7 +50,7 @@ internal sealed class BookGauges : IDisposable
         string name, Func<IReadOnlyList<PartitionStatus>> partitions, Func<IReadOnlyList<ProjectionStatus>> projections,
         PartitionRouter router)
     {
-        _router = router;
+        (_router, _commands) = (router, new CommandTotals(router.Status));
         (_partitions, _projections, _name) = (partitions, projections, name.Length > 0 ? [new("daybook.book", name)] : []);
         s_books[this] = true;
     }
@@ -56,6 +59,13 @@ internal sealed class BookGauges : IDisposable
 
     private static void Observe(string name, string? unit, string description, Func<BookGauges, IEnumerable<Measurement<double>>> read) =>
         s_meter.CreateObservableGauge(name, () => s_books.Keys.SelectMany(read), unit, description);
+
+    private static void Count(string name, string description, Func<CommandCounts, long> value) => s_meter.CreateObservableCounter(
+        name,
+        () => from book in s_books.Keys
+              from each in book._commands.Read()
+              select new Measurement<long>(value(each.Total), [new("daybook.partition", each.Partition.Value), .. book._name]),
+        unit: null, description);
 
     private static Func<BookGauges, IEnumerable<Measurement<double>>> Partitions(Func<PartitionStatus, double> value) =>
         book => book._partitions()

@@ -25,7 +25,8 @@ internal static class Overview
         [.. look.Report.Projections.Where(status => IsHalted(look, status)).Take(MostTroubles).Select(HaltOf)],
         Array.ConvertAll(seconds, second => new[] { second.Accepted, second.Refused, second.Failed, second.Median, second.P99 }),
         [.. commands.Select(command => RateOf(command.Key, command.Value)).Where(command => command.Rate > 0)
-            .OrderByDescending(command => command.Rate)]);
+            .OrderByDescending(command => command.Rate)],
+        new DistributionReport(look.Placement.ToString(), look.Load.Total, look.Load.Busiest, look.Load.Length.TotalSeconds));
 
     private static ProcessReport[] ProcessesOf(BookLook look) =>
     [

@@ -15,11 +15,19 @@ namespace Daybook.Core.Operations;
 /// <param name="Seconds">The commands of this process in each of the last seconds: accepted, refused, failed,
 /// median and 99th percentile in milliseconds.</param>
 /// <param name="Commands">The commands of this process in the last ten seconds.</param>
+/// <param name="Distribution">How the commands of all processes are distributed; null from earlier releases.</param>
 internal sealed record OverviewReport(
     DateTimeOffset Time, string Process, IReadOnlyList<Trouble> Troubles, int TroubleCount, IReadOnlyList<ProcessReport> Processes,
     PartitionTotals Partitions,
     IReadOnlyList<ProjectionReport> Projections, IReadOnlyList<HaltReport> Halted, double[][] Seconds,
-    IReadOnlyList<CommandReport> Commands);
+    IReadOnlyList<CommandReport> Commands, DistributionReport? Distribution = null);
+
+/// <summary>How well the placement rule suits the recent commands.</summary>
+/// <param name="Placement">The rule.</param>
+/// <param name="Load">The commands of all partitions; null until they are known.</param>
+/// <param name="Busiest">The partition with the most commands; null if there were none.</param>
+/// <param name="Seconds">How far back the figures go.</param>
+internal sealed record DistributionReport(string Placement, RecentLoad? Load, int? Busiest, double Seconds);
 
 /// <summary>Something that makes no progress.</summary>
 /// <param name="What">What it is, such as <c>partition 3</c>.</param>

@@ -19,7 +19,8 @@ internal static class PartitionQueries
         var lags = look.Report.Projections.ToLookup(projection => projection.Partition, projection => projection.Lag);
         var rows = look.Report.Partitions.Skip(from).Take(count).Select(status => new PartitionRow(
             status.Partition.Value, status.OwnedBy, status.Epoch?.Value, status.Head?.Value, look.Recorded([status]),
-            lags[status.Partition].DefaultIfEmpty().Max(), status.LockWaits, look.TroubleOf(status)));
+            lags[status.Partition].DefaultIfEmpty().Max(), status.LockWaits, look.TroubleOf(status),
+            look.Load.Partitions[status.Partition.Value]));
         var map = (await book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Partitions.Map;
         return new PartitionPage(look.Report.Partitions.Count, from, [.. rows], map.Rule.ToStored());
     }
@@ -39,7 +40,7 @@ internal static class PartitionQueries
         return new PartitionReport(
             status.OwnedBy, status.Epoch?.Value, status.Head?.Value, look.TroubleOf(status), [.. others.Order(StringComparer.Ordinal)],
             [.. projections], [.. waits.Select(wait => new LockWaitRow(wait.Stream.Value, wait.Holder, wait.Waiting))],
-            await JournalAsync(book, status.Partition, cancellationToken).ConfigureAwait(false));
+            await JournalAsync(book, status.Partition, cancellationToken).ConfigureAwait(false), look.Load.Partitions[number]);
     }
 
     private static async Task<JournalReport?> JournalAsync(RunningBook book, PartitionId partition, CancellationToken cancellationToken) =>

@@ -20,8 +20,9 @@ internal sealed record PartitionPage(int Count, int From, IReadOnlyList<Partitio
 /// <param name="Lag">How far the slowest projection is behind.</param>
 /// <param name="LockWaits">How many requests wait for an aggregate that another one holds.</param>
 /// <param name="Trouble">What is wrong with it; null for nothing.</param>
+/// <param name="Load">Its recent commands; null until they are known.</param>
 internal sealed record PartitionRow(int Partition, string? Owner, long? Epoch, long? Head, double? Recorded, long Lag, int LockWaits,
-    string? Trouble);
+    string? Trouble, RecentLoad? Load = null);
 
 /// <summary>A partition.</summary>
 /// <param name="Owner">The process that owns it.</param>
@@ -32,9 +33,10 @@ internal sealed record PartitionRow(int Partition, string? Owner, long? Epoch, l
 /// <param name="Projections">The projections and reactions that run on it.</param>
 /// <param name="LockWaits">The aggregates that most requests wait for.</param>
 /// <param name="Journal">Its journal; null where only the owner's machine reaches the store.</param>
+/// <param name="Load">Its recent commands; null until they are known.</param>
 internal sealed record PartitionReport(
     string? Owner, long? Epoch, long? Head, string? Trouble, IReadOnlyList<string> OtherProcesses, IReadOnlyList<ProjectionRow> Projections,
-    IReadOnlyList<LockWaitRow> LockWaits, JournalReport? Journal);
+    IReadOnlyList<LockWaitRow> LockWaits, JournalReport? Journal, RecentLoad? Load = null);
 
 /// <summary>An aggregate that requests wait for.</summary>
 /// <param name="Stream">Its stream.</param>

@@ -24,6 +24,9 @@ internal sealed class BookSurvey(IPartitionClient partitions, TimeProvider time)
     /// <summary>A partition of each process that answered the last time.</summary>
     private volatile PartitionId[] _known = [new(0)];
 
+    /// <summary>The book's placement rule.</summary>
+    public PlacementRule Placement => partitions.Map.Rule;
+
     /// <summary>Asks them, in about a second at most.</summary>
     public async Task<BookReport> LookAsync(CancellationToken cancellationToken)
     {

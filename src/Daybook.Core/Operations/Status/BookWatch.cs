@@ -10,6 +10,10 @@ namespace Daybook.Core.Operations;
 internal sealed record BookLook(
     DateTimeOffset At, BookReport Report, IReadOnlyDictionary<string, object> Troubles, BookLook? Before)
 {
+    public required PlacementRule Placement { get; init; }
+
+    public required BookLoad Load { get; init; }
+
     /// <summary>What a number has grown by in a second; null when it is not known what it was.</summary>
     public double? PerSecond(Func<BookLook, long> grownSince) =>
         Before is { } before && At > before.At ? grownSince(before) / (At - before.At).TotalSeconds : null;
@@ -36,6 +40,7 @@ internal sealed class BookWatch(RunningBook book)
 
     private readonly AsyncLock _turn = new(Scheduler.ThreadPool);
     private readonly ProgressWatch _progress = new(book.Time);
+    private readonly LoadWindow _load = new();
     private BookSurvey? _survey;
     private BookLook? _last;
 
@@ -69,6 +74,10 @@ internal sealed class BookWatch(RunningBook book)
         if (book.Local is { } own)
             troubles = troubles.Concat(ProgressWatch.Look(own)).ToDictionary();
         var now = book.Time.GetUtcNow();
-        return new BookLook(now, report, troubles, _last is { } last && now - last.At < s_old ? last with { Before = null } : null);
+        return new BookLook(now, report, troubles, _last is { } last && now - last.At < s_old ? last with { Before = null } : null)
+        {
+            Placement = _survey.Placement,
+            Load = _load.Look(now, report.Partitions),
+        };
     }
 }

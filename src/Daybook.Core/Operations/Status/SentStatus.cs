@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 
@@ -42,9 +43,15 @@ internal static class SentStatus
             before = projection;
         }
 
-        // Last, where earlier releases do not look.
-        foreach (var projection in status.Projections.Any(each => each.DeadLetters > 0) ? status.Projections : [])
+        // Each release stops reading after the last part that it knows. A part can be left out only if no other follows.
+        var hasCounts = status.Partitions.Any(each => each.Commands is not null);
+        foreach (var projection in hasCounts || status.Projections.Any(each => each.DeadLetters > 0) ? status.Projections : [])
             encoder.WriteVarint(projection.DeadLetters);
+        foreach (var partition in hasCounts ? status.Partitions : [])
+        {
+            encoder.WriteVarint(partition.Commands?.Counts.All ?? 0);
+            encoder.WriteVarint(partition.Commands?.Counts.Crossing ?? 0);
+        }
     }
 
     public static ProcessStatus Read(ref RecordDecoder decoder)
@@ -57,6 +64,11 @@ internal static class SentStatus
             projections[i] = ReadProjection(ref decoder, i == 0 ? null : projections[i - 1]);
         for (var i = 0; i < projections.Length && !decoder.AtEnd; i++)
             projections[i] = projections[i] with { DeadLetters = decoder.ReadCount() };
+        for (var i = 0; i < partitions.Length && !decoder.AtEnd; i++)
+        {
+            var counts = new CommandCounts(decoder.ReadVarint(), decoder.ReadVarint());
+            partitions[i] = partitions[i] with { Commands = partitions[i].Epoch is { } epoch ? new OwnerCounts(epoch, counts) : null };
+        }
         return new ProcessStatus(process, partitions, projections);
     }
 

@@ -11,6 +11,13 @@ namespace Daybook.Core.Partition;
 internal sealed class Decider(PartitionContext context, Recorder recorder)
 {
     private readonly DecisionPlan _plan = new(context.Model.ChecksFolds, context.Naming);
+    private long _recorded;
+    private long _crossing;
+
+    public CommandCounts Counts => new(_recorded, _crossing);
+
+    /// <summary>Notes that the command just recorded has crossed partitions.</summary>
+    public void CountCrossing() => _crossing++;
 
     /// <summary>Forgets the last decision, which may be the last thing that keeps a plugin in memory.</summary>
     public void Forget() => _plan.Clear();
@@ -210,6 +217,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
 
     private void Conclude(WriteRequest request, Location at, Outcome outcome)
     {
+        _recorded++;
         context.State.Commands.Add(request.Id, at);
         context.Outbox.ReplyWhenDurable(request, outcome);
     }

@@ -5,6 +5,8 @@ internal sealed class OwnerGauges(TimeProvider time)
 {
     private long _turnStarted;
     private long _inDoubtSince;
+    private long _commands;
+    private long _crossing;
     private volatile int _lockWaits;
     private volatile bool _waitsForPeers;
 
@@ -26,6 +28,9 @@ internal sealed class OwnerGauges(TimeProvider time)
     /// <summary>How many requests waited for a stream at the end of the last turn.</summary>
     public int LockWaits => _lockWaits;
 
+    /// <summary>The commands that were recorded until the end of the last turn.</summary>
+    public CommandCounts Commands => new(Volatile.Read(ref _commands), Volatile.Read(ref _crossing));
+
     /// <summary>Whether a transaction was in flight at the end of the last turn.</summary>
     public bool WaitsForPeers => _waitsForPeers;
 
@@ -37,5 +42,7 @@ internal sealed class OwnerGauges(TimeProvider time)
     {
         (_waitsForPeers, _lockWaits) = (machine.NeedsTicks, machine.LockWaits);
         Volatile.Write(ref _inDoubtSince, machine.InDoubtSince);
+        Volatile.Write(ref _commands, machine.Commands.All);
+        Volatile.Write(ref _crossing, machine.Commands.Crossing);
     }
 }

@@ -43,6 +43,9 @@ internal sealed class PartitionMachine
     /// <summary>How many wait for a stream, at its lock or behind a batch.</summary>
     public int LockWaits => _context.Locks.Waiting + _coordinator.Queued;
 
+    /// <summary>The commands that it has recorded.</summary>
+    public CommandCounts Commands => _decider.Counts;
+
     /// <summary>True while another partition owes an answer: the machine then needs a turn at least every
     /// <see cref="PartitionLimits.ResendAfter"/>.</summary>
     public bool NeedsTicks => _coordinator.IsWaiting || _participant.IsWaiting;

@@ -103,6 +103,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
 
     public PartitionStatus Status() => new(Id, Journal.Epoch, Feed.Head, new[] { _gauges.InTurnFor, _entries.Waiting }.Max(), null)
     {
+        Commands = new OwnerCounts(Journal.Epoch, _gauges.Commands),
         InDoubtFor = _gauges.InDoubtFor,
         LockWaits = _gauges.LockWaits,
         CommandsWaitingFor = _sender.Progress.WaitingFor,

@@ -1,3 +1,5 @@
+using Daybook.Core.Partition;
+
 namespace Daybook;
 
 /// <summary>What one partition is doing.</summary>
@@ -23,4 +25,7 @@ public sealed record PartitionStatus(PartitionId Partition, Epoch? Epoch, Journa
 
     /// <summary>How long commands have been waiting here without any of them completing; zero when none waits.</summary>
     internal TimeSpan CommandsWaitingFor { get; init; }
+
+    /// <summary>The commands that its owner has recorded; null without an owner, or if that runs a release that does not count.</summary>
+    internal OwnerCounts? Commands { get; init; }
 }

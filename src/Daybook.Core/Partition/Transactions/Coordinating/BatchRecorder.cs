@@ -59,6 +59,8 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
             if (context.History.AnswerFromWindow(member.Request))
                 return false;
             Record(member, batch.Locked(member.OwnWrites), batch.DecidedAt);
+            if (batch.Parts.Length > 1 && Crosses(member))
+                decider.CountCrossing();
             return true;
         }
         catch (DaybookException e)
@@ -66,6 +68,19 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
             Fail(member, e);
             return false;
         }
+    }
+
+    /// <summary>A batch can have members that need only this partition, and others that only read elsewhere.</summary>
+    private bool Crosses(BatchMember member)
+    {
+        if (member is { Status: MemberStatus.Accepted, Participants: not [] })
+            return true;
+        foreach (var target in member.Wanted)
+        {
+            if (context.Map.Of(target.Stream) != context.Id)
+                return true;
+        }
+        return false;
     }
 
     private void Record(BatchMember member, LockedWrites own, long time)
