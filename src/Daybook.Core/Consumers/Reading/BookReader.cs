@@ -78,9 +78,12 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
     }
 
     /// <summary>Checks a position from which somebody will read, or finds the first event that is kept.</summary>
+    /// <param name="from">The position. Only its places in the selected partitions count: a group's reader never moves the others.</param>
+    /// <param name="selection">What will be read.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException">It is no position of this book, or cannot be read from.</exception>
-    public async ValueTask<BookPosition> BeginAsync(BookPosition? from, CancellationToken cancellationToken) =>
-        (await BeginAsync(from, SelectionOf(null), cancellationToken).ConfigureAwait(false)).Position;
+    public async ValueTask<BookPosition> StartOfAsync(BookPosition? from, EventSelection selection, CancellationToken cancellationToken) =>
+        (await BeginAsync(from, from is null ? SelectionOf(null) : selection, cancellationToken).ConfigureAwait(false)).Position;
 
     private async ValueTask<(BookPosition Position, MeasuredFeed[] Opened)> BeginAsync(BookPosition? from, EventSelection selection,
         CancellationToken cancellationToken)

@@ -52,17 +52,19 @@ internal sealed class EventSelection
         ? map.OfGroup(_scope, _group?.Name)
         : map.OfGroup(_scope);
 
-    /// <summary>The events of a batch that a position counts: all but copies, and the copies in the filter's category.</summary>
-    public IReadOnlyList<RecordedEvent> CountedIn(FeedBatch batch) => _prefix is not null && batch.WithCopies is { } all
-        ? [.. all.Where(recorded => !recorded.IsCopy || IsInCategory(recorded))]
-        : batch.Events;
+    /// <summary>The events of a batch that a position counts: all but copies, and the copies that the filter's category or group
+    /// needs.</summary>
+    public IReadOnlyList<RecordedEvent> CountedIn(FeedBatch batch) =>
+        (_prefix is not null || _group is not null) && batch.WithCopies is { } all
+            ? [.. all.Where(recorded => !recorded.IsCopy || (_prefix is null ? _group!.Needs(recorded) : IsInCategory(recorded)))]
+            : batch.Events;
 
     /// <summary>Whether the reader gets one of the events that are counted.</summary>
     public bool Has(RecordedEvent recorded)
     {
         if ((_prefix is not null && !IsInCategory(recorded)) || !(_scope.Contains(recorded.Stream) || LocalNotice(recorded) is not null))
             return false;
-        if (_group?.Contains(recorded.Stream) == false)
+        if (_group?.Contains(recorded.Stream) == false && !IsNoticeOfScope(recorded))
             return false;
         if (_types is not null)
             return Expanded(_types).Contains(recorded.Type);
@@ -112,6 +114,10 @@ internal sealed class EventSelection
     /// <summary>The body of an event that the engine has recorded about one of the tenant's names; null for any other event.</summary>
     private object? LocalNotice(RecordedEvent recorded) =>
         NoticeIn(recorded) is { } about && _scope.Contains(about.Name()) ? about.About(_scope.Local(about.Name())) : null;
+
+    /// <summary>A group's events may have personal data of any subject in its scope, so its reader gets all of those notices.</summary>
+    private bool IsNoticeOfScope(RecordedEvent recorded) =>
+        NoticeIn(recorded) is { } about && _models.Now.Codec.Reserved.ScopeOf(about.Name()) == _scope;
 
     private IAboutName? NoticeIn(RecordedEvent recorded) =>
         EngineEvents.IsPartitionStream(recorded.Stream) && !EngineEvents.Has(recorded.Type) && _models.Now.Codec.IsKnown(recorded.Type)

@@ -27,6 +27,9 @@ internal sealed class KeyGroup
 
     public bool Contains(StreamId stream) => _rule.IsInGroup(stream.Value, _stored);
 
+    /// <summary>Whether a copy of a tagged event stands for it here, because the event belongs to no earlier stream of the group.</summary>
+    public bool Needs(RecordedEvent copy) => copy.Tags?.FirstOrDefault(tag => _rule.IsInGroup(tag, _stored)) == copy.Stream.Value;
+
     /// <summary>Whether another rule keeps all of these streams together under the same name.</summary>
     public bool IsGroupUnder(PlacementRule other) => other.Separator == _rule.Separator
         && (other.Categories.Count == 0 || (_rule.Categories.Count > 0 && _rule.Categories.All(other.Categories.Contains)));

@@ -21,7 +21,7 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         var record = new SubscriptionRecord(partitions, name);
         var position = await record.ReadAsync(cancellationToken).ConfigureAwait(false) is { } found
             ? found.Position
-            : (await reader.BeginAsync(from, cancellationToken).ConfigureAwait(false)).ToString();
+            : (await reader.StartOfAsync(from, selection, cancellationToken).ConfigureAwait(false)).ToString();
         var handover = new Handover(scheduler, time);
         var context = new SubscriptionContext(scheduler.NewId().ToString("N"), record, reader, filter ?? new EventFilter(), handover,
             scheduler, time) { IsObserved = IsObserved, Parked = new ParkedEvents(record, partitions) };

@@ -52,9 +52,17 @@ internal static class ProgressCopies
     public static IEnumerable<CoordinationRecord> Move(IEnumerable<CoordinationRecord> records, int partitions, MovedConsumers consumers)
     {
         var (progress, others) = Split(records, partitions);
-        return others.Concat(progress.GroupBy(each => each.Reaction)
-            .Where(consumer => !ProgressRecords.IsSubscription(consumer.Key) || consumer.Count() == partitions) // else it claims too much
-            .SelectMany(consumer => Move([.. consumer], consumers)));
+        var groups = others.Where(record => CoordinationKey.IsChild(BookKeys.Subscriptions, record.Key)).ToDictionary(
+            record => ProgressRecords.OfSubscription(record.Key[(BookKeys.Subscriptions.Length + 1)..]),
+            record => SubscriptionState.Parse(record).GroupPartition);
+        return others.Concat(progress.GroupBy(each => each.Reaction).Select(Needed).Where(entries => entries.Count > 0)
+            .SelectMany(entries => Move(entries, consumers)));
+
+        // A group's subscription never moves in other partitions. A history that lacks a partition would claim too much.
+        List<Entry> Needed(IGrouping<string, Entry> consumer) =>
+            groups.GetValueOrDefault(consumer.Key) is { } only ? [.. consumer.Where(each => each.Partition.Value == only)]
+            : !ProgressRecords.IsSubscription(consumer.Key) || consumer.Count() == partitions ? [.. consumer]
+            : [];
     }
 
     private static IEnumerable<CoordinationRecord> Move(List<Entry> reaction, MovedConsumers consumers)

@@ -11,6 +11,8 @@ internal static class SubscriptionCheck
         if (state is not { Filter: not null, Position: not null, Members: not null, Parked: not null })
             throw new JsonException("A member is missing.");
         var partitions = PartitionsOf(state.Position);
+        if (state.GroupPartition < 0 || state.GroupPartition >= partitions)
+            throw new JsonException("The partition of its group does not exist.");
         return state.Members.All(member => member is { Id: not null, Partitions: not null, Attempt: null or { Event: not null } })
             && state.Parked.Concat(state.Replayed ?? []).All(parked => parked is { Stream: not null, Reason: not null, Partition: >= 0 }
                 && parked.Partition < partitions)
