@@ -211,7 +211,8 @@ public sealed class SimulatedCluster
         {
             return new ClusterFailure(seed, settings, e)
             {
-                World = $"{world.Partitions} partitions, {(world.IsOrdered ? "an ordered" : "an unordered")} store",
+                World = $"{world.Partitions} partitions, {(world.IsOrdered ? "an ordered" : "an unordered")} store" +
+                    (book.Options.Placement is { IsSpread: false } rule ? $", the placement rule '{rule}'" : ""),
                 Log = cluster._nemesis.Log,
                 Faults = cluster._nemesis.Faults,
                 Clients = [.. cluster._clients],

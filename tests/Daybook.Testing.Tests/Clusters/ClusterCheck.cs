@@ -12,9 +12,11 @@ internal static class ClusterCheck
     /// <summary>Each command whose end nobody knows doubles the search, so some histories are too long to decide.</summary>
     private static readonly CheckBudget s_budget = new() { MaxSteps = 50_000 };
 
-    public static async Task RunAsync(SimulatedCluster cluster, int clients, int times, TimeSpan pause)
+    public static Task RunAsync(SimulatedCluster cluster, int clients, int times, TimeSpan pause) =>
+        RunAsync(cluster, new ClusterWorkload(cluster), clients, times, pause);
+
+    public static async Task RunAsync(SimulatedCluster cluster, ClusterWorkload workload, int clients, int times, TimeSpan pause)
     {
-        var workload = new ClusterWorkload(cluster);
         await workload.FillAsync().ConfigureAwait(false);
         var truncating = TruncateAsync(cluster, times / 4, pause * 4);
         await cluster.RunClientsAsync(clients, _ => workload.UseAsync(times, pause)).ConfigureAwait(false);
@@ -38,10 +40,10 @@ internal static class ClusterCheck
     private static async Task CheckAsync(SimulatedCluster cluster, ClusterWorkload workload)
     {
         var lists = new Dictionary<string, Listing?>();
-        foreach (var list in ClusterWorkload.Lists)
+        foreach (var list in workload.ListKeys)
             lists.Add(list, (await cluster.ReadAsync<Listing>(list).ConfigureAwait(false)).State);
         var tills = new Dictionary<string, Till?>();
-        foreach (var till in ClusterWorkload.Tills)
+        foreach (var till in workload.TillKeys)
             tills.Add(till, (await cluster.ReadAsync<Till>(till).ConfigureAwait(false)).State);
         workload.Conclude(lists.Values.SelectMany(list => list?.Looks ?? []).Concat(tills.Values.SelectMany(till => till?.Looks ?? [])));
         CheckHistories(workload);

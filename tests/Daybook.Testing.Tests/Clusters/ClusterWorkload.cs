@@ -17,6 +17,10 @@ internal sealed class ClusterWorkload(SimulatedCluster cluster)
     private ILookup<CommandId, object?[]>? _recorded;
     private long _lastValue;
 
+    public string[] ListKeys { get; init; } = Lists;
+
+    public string[] TillKeys { get; init; } = Tills;
+
     public Looks Looks { get; } = Looks.Begin();
 
     public LateHistory<ListTransaction, ListTransaction> ListCalls { get; } = new();
@@ -29,7 +33,7 @@ internal sealed class ClusterWorkload(SimulatedCluster cluster)
     private Random Random => cluster.Random;
 
     /// <summary>Puts the money in.</summary>
-    public Task FillAsync() => Task.WhenAll(Tills.Select(till => ShiftAsync([till], [Money / Tills.Length], persists: true)));
+    public Task FillAsync() => Task.WhenAll(TillKeys.Select(till => ShiftAsync([till], [Money / TillKeys.Length], persists: true)));
 
     /// <summary>One client, one thing after the other.</summary>
     public async Task UseAsync(int times, TimeSpan pause)
@@ -44,8 +48,8 @@ internal sealed class ClusterWorkload(SimulatedCluster cluster)
     /// <summary>Looks at all lists and tills, each in one transaction.</summary>
     public async Task LookAsync()
     {
-        await TouchAsync(Lists, new long?[Lists.Length], persists: true).ConfigureAwait(false);
-        await ShiftAsync(Tills, new int[Tills.Length], persists: true).ConfigureAwait(false);
+        await TouchAsync(ListKeys, new long?[ListKeys.Length], persists: true).ConfigureAwait(false);
+        await ShiftAsync(TillKeys, new int[TillKeys.Length], persists: true).ConfigureAwait(false);
     }
 
     /// <summary>Says which looks were recorded; the histories are complete then.</summary>
@@ -59,14 +63,14 @@ internal sealed class ClusterWorkload(SimulatedCluster cluster)
         switch (Random.Next(8))
         {
             case 0:
-                return ReadAsync(Some(Lists, 1)[0]);
+                return ReadAsync(Some(ListKeys, 1)[0]);
             case 1:
-                return ShiftAsync(Tills, new int[Tills.Length], persists: false);
+                return ShiftAsync(TillKeys, new int[TillKeys.Length], persists: false);
             case 2 or 3:
                 var amount = Random.Next(1, 10);
-                return ShiftAsync(Some(Tills, 2), [-amount, amount], persists: false);
+                return ShiftAsync(Some(TillKeys, 2), [-amount, amount], persists: false);
             default:
-                var keys = Some(Lists, Random.Next(1, 5));
+                var keys = Some(ListKeys, Random.Next(1, 5));
                 var isLook = Random.Next(4) == 0;
                 return TouchAsync(keys, Array.ConvertAll(keys, _ => isLook || Random.Next(3) == 0 ? (long?)null : ++_lastValue),
                     persists: false);
@@ -100,7 +104,7 @@ internal sealed class ClusterWorkload(SimulatedCluster cluster)
         if (outcome is Outcome.InDoubt)
             return;
         var amounts = outcome is Outcome.Rejected ? Array.ConvertAll(SeenBy(outcome), AmountOf) : null;
-        if (amounts is not null && by.All(one => one == 0) && keys.Length == Tills.Length)
+        if (amounts is not null && by.All(one => one == 0) && keys.Length == TillKeys.Length)
             Totals.Add(amounts.Sum());
         for (var i = 0; i < keys.Length; i++)
             TillCalls.End(calls[i], Seen(outcome, amounts, by[i], i));

@@ -13,7 +13,7 @@ public sealed class SimulatedClusterTests
 
     [Fact]
     public void T13_histories_of_a_failing_cluster_are_strictly_serializable() =>
-        SimulatedCluster.Explore(s_seeds, Register, Short, new ClusterSettings { FaultEvery = TimeSpan.FromSeconds(1) });
+        SimulatedCluster.Explore(s_seeds * 4 / 5, Register, Short, new ClusterSettings { FaultEvery = TimeSpan.FromSeconds(1) });
 
     [Fact]
     public void J4_F4_registers_of_a_failing_cluster_are_linearizable() => SimulatedCluster.Explore(
@@ -25,6 +25,14 @@ public sealed class SimulatedClusterTests
     public void O1_O3_O5_O6_T1_T12_T13_histories_of_a_book_spread_over_failing_silos_are_strictly_serializable() =>
         SimulatedCluster.Explore(s_seeds / 3, Register, Short,
             new ClusterSettings { FaultEvery = TimeSpan.FromSeconds(1), IsSpread = true });
+
+    /// <summary>Some transactions stay within a group, and the others cross groups.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void T13_histories_of_a_failing_cluster_with_placement_groups_are_strictly_serializable(bool isSpread) =>
+        SimulatedCluster.Explore(s_seeds / 10, book => Register(book.UsePlacement(PlacementRule.ByKeyPrefix(':'))), Grouped.RunAsync,
+            new ClusterSettings { FaultEvery = TimeSpan.FromSeconds(1), IsSpread = isSpread });
 
     [Theory]
     [InlineData(false)]

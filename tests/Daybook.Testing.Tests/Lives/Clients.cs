@@ -41,18 +41,13 @@ internal sealed class Clients(Life life)
         return SendAsync([.. Enumerable.Range(0, Math.Min(sent.Count, 8)).Select(_ => sent[random.Next(sent.Count)])]);
     }
 
-    /// <summary>Runs the named subscription for a moment, which is enough to reach the end of the book.</summary>
+    /// <summary>Runs the named subscriptions for a moment, which is enough to reach the end of the book.</summary>
     public async Task SubscribeAsync()
     {
         using var stop = new CancellationTokenSource(s_reading, Deployment.Scheduler.Time);
-        var outside = Deployment.Outside;
         try
         {
-            await foreach (var e in Deployment.Book.Streams.SubscribeAsync("statements", s_accounts, cancellationToken: stop.Token))
-            {
-                var movement = Accounts.NameOf(e.Recorded, (Moved)e.Deserialize());
-                outside.Effects = outside.Effects with { Received = outside.Effects.Received.Add(movement) };
-            }
+            await Task.WhenAll(SubscribeToAccountsAsync(stop.Token), life.Followers.SubscribeAsync(stop.Token));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -86,6 +81,16 @@ internal sealed class Clients(Life life)
         }
         life.Expected.Sent = life.Expected.Sent.AddRange(commands);
         return commands;
+    }
+
+    private async Task SubscribeToAccountsAsync(CancellationToken stop)
+    {
+        var outside = Deployment.Outside;
+        await foreach (var e in Deployment.Book.Streams.SubscribeAsync("statements", s_accounts, cancellationToken: stop))
+        {
+            var movement = Accounts.NameOf(e.Recorded, (Moved)e.Deserialize());
+            outside.Effects = outside.Effects with { Received = outside.Effects.Received.Add(movement) };
+        }
     }
 
     private ValueTask<Outcome> SendOnceAsync(Book book, SentCommand sent) =>

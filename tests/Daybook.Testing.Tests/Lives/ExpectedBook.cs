@@ -17,6 +17,9 @@ internal sealed record ExpectedBook
     /// <summary>Whether the book has the newest level. A copy has the level of its source.</summary>
     public bool IsFinalized { get; set; }
 
+    /// <summary>How often a re-partitioning has changed what key prefixes mean. Their followers then take new names.</summary>
+    public int PrefixChanges { get; set; }
+
     /// <summary>The commands that the book has to remember.</summary>
     public ImmutableList<SentCommand> Sent { get; set; } = [];
 

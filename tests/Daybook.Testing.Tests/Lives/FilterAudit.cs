@@ -20,28 +20,24 @@ internal static class FilterAudit
         new() { Category = "product", Types = ["life.stocked"] }, new() { Tenant = "northeast", Types = ["life.registered"] },
     ];
 
-    public static async Task CompareAsync(Inspection inspection, int step)
+    public static async Task CompareAsync(Inspection inspection, IReadOnlyList<FeedBatch> kept, int step)
     {
         var book = inspection.Book;
-        var ends = book.Partitions.Select(each => book.OwnerOf(each.Partition).Feed.Head).ToList();
-        var all = new List<FeedBatch>();
-        foreach (var owner in book.Partitions.Select(each => book.OwnerOf(each.Partition)))
-        {
-            for (var next = owner.Journal.Manifest.Start; next < ends[owner.Id.Value]; next = all[^1].Next)
-                all.Add(await owner.Feed.ReadPastCutCommitsAsync(next, 1000, filter: null, default));
-        }
+        var ends = kept.SelectMany(batch => batch.WithCopies ?? batch.Events).GroupBy(each => each.Position.Partition)
+            .ToDictionary(events => events.Key, events => events.Last().Position.Offset.Plus(1));
         foreach (var filter in Enumerable.Range(step * FiltersInStep, FiltersInStep).Select(i => s_filters[i % s_filters.Length]))
         {
             var selection = new EventSelection(filter, book.Client.Partitions.Map, book.Client.Models);
-            var expected = all.SelectMany(selection.CountedIn).Where(selection.Has).Select(selection.Present);
+            var expected = kept.SelectMany(selection.CountedIn).Where(selection.Has).Select(selection.Present)
+                .Where(each => each.Type != DataSubjectForgotten.Type || selection.Partitions.Contains(each.Position.Partition));
             var found = await book.Streams.ReadAllAsync(filter: filter).Select(each => each.Recorded).ToListAsync();
             inspection.Expect(Subject, $"of {selection}", Describe(expected), Describe(found));
         }
         await CompareTransactionsAsync(inspection, step % 2 == 0 ? "life.moved" : "life.measured");
 
         string Describe(IEnumerable<RecordedEvent> events) => string.Join(' ', events
-            .Where(each => each.Position.Offset < ends[each.Position.Partition.Value]).OrderBy(each => each.Position.Partition.Value)
-            .Select(each => $"{each.Stream}@{each.Version}"));
+            .Where(each => each.Position.Offset < ends.GetValueOrDefault(each.Position.Partition))
+            .OrderBy(each => each.Position.Partition.Value).Select(each => $"{each.Stream}@{each.Version}"));
     }
 
     /// <summary>Timers may add events between the two reads, so the filtered one comes last.</summary>

@@ -78,7 +78,10 @@ internal sealed class Inspection(Life life)
             foreach (var feature in life.Expected.Features)
                 await feature.CompareAsync(inspection);
             await life.Transactions.CompareAsync(inspection);
-            await FilterAudit.CompareAsync(inspection, life.Begun);
+            var kept = await inspection.ReadKeptAsync();
+            await FilterAudit.CompareAsync(inspection, kept, life.Begun);
+            GroupAudit.Compare(inspection, life.Deployment.Site.Layout.Groups, kept);
+            await life.Followers.CompareAsync(inspection, kept);
             await new Levels(life).CompareAsync(inspection);
         }
         catch (DaybookException e)
@@ -91,6 +94,18 @@ internal sealed class Inspection(Life life)
                 $"{status.State} at {status.Checkpoint} of {status.Head}: {status.Error}");
         }
         return inspection;
+    }
+
+    /// <summary>Reads every record that the journals have, without the book's readers.</summary>
+    private async Task<List<FeedBatch>> ReadKeptAsync()
+    {
+        var kept = new List<FeedBatch>();
+        foreach (var owner in Book.Partitions.Select(each => Book.OwnerOf(each.Partition)))
+        {
+            for (var (next, end) = (owner.Journal.Manifest.Start, owner.Feed.Head); next < end; next = kept[^1].Next)
+                kept.Add(await owner.Feed.ReadPastCutCommitsAsync(next, 1000, filter: null, default));
+        }
+        return kept;
     }
 
     private IReadModel<TDocument> ReadModel<TDocument>()

@@ -9,7 +9,7 @@ internal sealed class Life
     private static readonly TimeSpan s_longestStep = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_quiet = TimeSpan.FromMilliseconds(2);
 
-    /// <param name="seed">Decides the sizes of the book and the order of its work.</param>
+    /// <param name="seed">Decides the sizes of the book, its placement rule and the order of its work.</param>
     /// <param name="application">The releases.</param>
     /// <param name="trace">Receives a line for everything that happens; may be null.</param>
     public Life(int seed, Application application, Action<string>? trace)
@@ -18,8 +18,10 @@ internal sealed class Life
         var random = scheduler.NewRandom();
         application.Keys.Clear();
         Log = new LifeLog(() => Deployment!.Calendar.GetUtcNow(), trace);
-        Deployment = new Deployment(scheduler, application, random, Log);
-        Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease), IsFinalized = seed % 2 == 0 };
+        var isFinalized = seed % 2 == 0; // groups need the newest level
+        var groups = isFinalized ? Grouping.All[seed / 2 % Grouping.All.Count] : Grouping.Spread;
+        Deployment = new Deployment(scheduler, application, groups, random, Log);
+        Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease), IsFinalized = isFinalized };
         (Application, Clients, Rush) = (application, new Clients(this), new Rush(this));
     }
 
@@ -32,6 +34,8 @@ internal sealed class Life
     public Rush Rush { get; }
 
     public TransactionAudit Transactions => field ??= new(this);
+
+    public Followers Followers => field ??= new(this);
 
     public LifeLog Log { get; }
 
@@ -58,7 +62,7 @@ internal sealed class Life
     public void Run(IEnumerable<Step> steps, Func<Task>? afterwards = null) => Deployment.Scheduler.Run(async () =>
     {
         var (@operator, site) = (new Operator(this), Deployment.Site);
-        Log.Note($"release {Expected.Release} on {site.Partitions} partitions");
+        Log.Note($"release {Expected.Release} on {site.Layout}");
         await new Levels(this).PrepareAsync();
         await CheckedAsync(() => Deployment.StartAsync(Expected.Release));
         foreach (var step in steps)
@@ -95,7 +99,7 @@ internal sealed class Life
     /// <summary>Continues the life with another book, which gets a new topic and new read models.</summary>
     public Task OpenAsNewBookAsync(Site site)
     {
-        Log.Note($"  a new book with {site.Partitions} partitions");
+        Log.Note($"  a new book with {site.Layout}");
         (Deployment.Site, Deployment.Outside.Topic) = (site, new Topic(Deployment.Outside));
         ReplaceSink();
         Expected.AcceptedGaps = [];

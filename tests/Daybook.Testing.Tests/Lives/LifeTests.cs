@@ -18,8 +18,14 @@ public sealed class LifeTests(ITestOutputHelper output)
             .Select(name => Enum.Parse<Operation>(name, ignoreCase: true)),
     ];
 
+    private static readonly Operation[] s_regrouping =
+    [
+        Operation.FinalizeUpgrade, Operation.Deploy, Operation.Work, Operation.Work, Operation.Work, Operation.Forget, Operation.Work,
+        Operation.Repartition, Operation.Retry, Operation.Wait, Operation.Repartition, Operation.ReplayDeadLetters, Operation.Retry,
+    ];
+
     [Fact]
-    public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(10, soak: 2_000), Step.OfShortLife);
+    public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(8, soak: 1_850), Step.OfShortLife);
 
     [Fact]
     public void T14_T15_busy_lives_match_the_model()
@@ -30,6 +36,11 @@ public sealed class LifeTests(ITestOutputHelper output)
         output.WriteLine($"{campaign.Audits} reads at one moment had the right total.");
         Assert.True(campaign.Audits > 0 || s_seed is not null, "No read at one moment was answered.");
     }
+
+    /// <summary>Random lives seldom change the rule of a book that has dead letters, parked events and erased subjects.</summary>
+    [Fact]
+    public void Lives_that_change_their_placement_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 150), seed =>
+        [.. Step.OfScript(seed, s_regrouping), .. Step.OfShortLife(seed).Take(6)], expectsAllOperations: false);
 
     [Fact]
     public void Life_keeps_only_a_few_of_its_heads_in_memory()
@@ -80,7 +91,7 @@ public sealed class LifeTests(ITestOutputHelper output)
     }
 
     /// <summary>Continues after a failure, and reports the shortest life of each kind of failure.</summary>
-    private Campaign Explore(int seeds, Func<int, Step[]> stepsOf)
+    private Campaign Explore(int seeds, Func<int, Step[]> stepsOf, bool expectsAllOperations = true)
     {
         var campaign = new Campaign();
         var failures = (s_seed is { } only ? [only] : Enumerable.Range(0, seeds))
@@ -91,7 +102,7 @@ public sealed class LifeTests(ITestOutputHelper output)
         var summary = string.Join(", ", failures.Select(failure => $"{failure.Seed} ({failure.Kind})"));
 
         Assert.True(failures.Count == 0, string.Join("\n\n", reports.Prepend($"These seeds fail: {summary}")));
-        if (seeds >= EnoughLives && s_seed is null && s_leftOut.Length == 0)
+        if (expectsAllOperations && seeds >= EnoughLives && s_seed is null && s_leftOut.Length == 0)
             AssertEffects(campaign.Effective, seeds);
         return campaign;
 

@@ -1,5 +1,3 @@
-using Daybook.Core.Log;
-
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>
@@ -47,7 +45,7 @@ internal sealed class Rush(Life life)
     /// <summary>Two fees that another partition decided at the same instant were not separated by a round of two-phase commit.</summary>
     private async Task CountBatchedAsync(List<SentCommand> purchases)
     {
-        var map = new PartitionMap(Deployment.Site.Partitions);
+        var map = Deployment.Site.Layout.Map;
         var coordinators = purchases.Where(sent => sent.Outcome == "accepted")
             .ToDictionary(sent => sent.Id, sent => map.Of(StreamId.For("account", ((Purchase)sent.Command).From)));
         var remote = await Deployment.Book.Streams.ReadAsync(StreamId.For("account", Accounts.Fees), direction: ReadDirection.Backwards)

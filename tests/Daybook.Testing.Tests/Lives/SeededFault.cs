@@ -32,6 +32,10 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         },
         ["a restore abandons a saga"] = Erasing(Operation.Restore, "order", BookKeys.Reactions, "billing"),
         ["a re-partitioning abandons a saga"] = Erasing(Operation.Repartition, "order", BookKeys.Reactions, "billing"),
+        ["a subscription starts again"] = Erasing(Operation.Repartition, Followers.Subject, BookKeys.Subscriptions, "tenant-") with
+        {
+            Script = [.. Enumerable.Repeat(Operation.Work, 6), Operation.Repartition],
+        },
         ["an incomplete read model looks healthy"] = new(Operation.Expire, "read model", life => Erase(life, BookKeys.Incomplete, "")),
         ["a new member makes snapshots unreadable"] = Erasing(Operation.Deploy, "read", BookKeys.Shapes, ""),
         ["truncation without handlers destroys states"] = Erasing(Operation.TruncateWithoutHandlers, "read", BookKeys.Shapes, ""),

@@ -59,7 +59,10 @@ internal sealed class Accounts : Feature
 {
     public const string Fees = "fees";
 
-    private static readonly string[] s_names = ["ann", "bob", "cy", "dan"], s_buyers = ["eve", "flo", "gus"];
+    /// <summary>A key prefix that has accounts, a shelf and an alarm.</summary>
+    public const string Group = "hill";
+
+    private static readonly string[] s_names = [$"{Group}:ann", $"{Group}:bob", "dale:cy", "dale"], s_buyers = ["eve", "flo", "gus"];
 
     private ImmutableDictionary<string, int> _balances = s_names.ToImmutableDictionary(name => name, _ => 0);
     private ImmutableList<string> _movements = [];

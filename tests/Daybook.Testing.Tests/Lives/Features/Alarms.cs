@@ -42,7 +42,7 @@ public static class AlarmHandlers
 /// <summary>Timers that are set, replaced and cancelled, and recur up to a year later.</summary>
 internal sealed class Alarms : Feature
 {
-    private static readonly string[] s_names = ["rent", "tax", "audit", "stocktaking"];
+    private static readonly string[] s_names = [$"{Accounts.Group}:rent", "tax", "audit", "stocktaking"];
     private static readonly int[] s_delays = [1, 5, 30, 300];
 
     private ImmutableDictionary<string, Setting> _alarms = s_names.ToImmutableDictionary(name => name, _ => default(Setting));

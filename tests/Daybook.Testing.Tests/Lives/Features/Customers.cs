@@ -41,15 +41,17 @@ internal sealed class Customers(Scope scope) : Feature
 {
     private const int Active = 3;
 
-    private static readonly string[] s_keys =
-    [
-        .. Enumerable.Range(0, int.MaxValue).Select(number => $"c{number}").Where(IsInPartition).Take(500),
-    ];
+    private static readonly string s_group = KeysInPartition("g", PlacementRule.ByKeyPrefix(Grouping.Separator)).First();
+    private static readonly string[] s_keys = [.. KeysInPartition($"{s_group}{Grouping.Separator}c", PlacementRule.Spread).Take(500)];
 
     private ImmutableSortedDictionary<int, string> _emails = ImmutableSortedDictionary<int, string>.Empty;
 
-    /// <summary>A partition with personal data cannot be truncated, so all customers are in the first one.</summary>
+    /// <summary>A partition with personal data cannot be truncated, so all customers are in the first one, unless their tenant is a
+    /// group.</summary>
     public static PartitionId Partition => default;
+
+    /// <summary>The key prefix of all customers.</summary>
+    public static string Group => s_group;
 
     public static StreamId StreamOf(int customer) => StreamId.For("customer", s_keys[customer]);
 
@@ -81,6 +83,10 @@ internal sealed class Customers(Scope scope) : Feature
         }
     }
 
-    private static bool IsInPartition(string key) =>
-        Scope.All.All(each => new PartitionMap(Site.MostPartitions).Of(StreamId.For("customer", each.Stored(key))) == Partition);
+    private static IEnumerable<string> KeysInPartition(string start, PlacementRule rule)
+    {
+        var map = new PartitionMap(Layout.MostPartitions, rule);
+        return Enumerable.Range(0, int.MaxValue).Select(number => $"{start}{number}")
+            .Where(key => Scope.All.All(each => map.Of(StreamId.For("customer", each.Stored(key))) == Partition));
+    }
 }

@@ -34,7 +34,7 @@ public static class ShelfHandlers
 /// <summary>Tags: each event belongs to a product and a shelf, and each of them has a rule.</summary>
 internal sealed class Shelves : Feature
 {
-    private static readonly string[] s_products = ["tea", "jam"], s_shelves = ["top", "bottom"];
+    private static readonly string[] s_products = ["tea", $"{Accounts.Group}:jam"], s_shelves = ["top", $"{Accounts.Group}:bottom"];
 
     private ImmutableDictionary<string, int> _counts = s_products.Concat(s_shelves).ToImmutableDictionary(name => name, _ => 0);
 

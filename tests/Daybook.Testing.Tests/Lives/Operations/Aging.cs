@@ -1,5 +1,4 @@
 using System.Globalization;
-using Daybook.Core.Log;
 using Daybook.Core.Partition;
 
 namespace Daybook.Testing.Tests.Lives;
@@ -40,7 +39,7 @@ internal sealed class Aging(Life life)
     /// <summary>Sends readings of a sensor that the model does not compare.</summary>
     private async Task FillAsync(PartitionId partition)
     {
-        var (owner, map) = (Deployment.Book.OwnerOf(partition), new PartitionMap(Deployment.Site.Partitions));
+        var (owner, map) = (Deployment.Book.OwnerOf(partition), Deployment.Site.Layout.Map);
         var sensor = Enumerable.Range(0, int.MaxValue).Select(number => $"spare{number}")
             .First(key => map.Of(StreamId.For("sensor", key)) == partition);
         var head = owner.Feed.Head;

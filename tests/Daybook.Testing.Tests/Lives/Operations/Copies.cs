@@ -5,8 +5,6 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>The operations that copy a book. The life continues with the copy.</summary>
 internal sealed class Copies(Life life)
 {
-    /// <summary>Each re-partitioning multiplies the records of remembered commands.</summary>
-    private int _repartitionsLeft = 2;
     private Saved? _latest;
 
     private Deployment Deployment => life.Deployment;
@@ -17,7 +15,7 @@ internal sealed class Copies(Life life)
     public async Task RestoreAsync(Random random, bool asClone)
     {
         var saved = _latest ??= await SaveAsync();
-        var site = Deployment.NewSite(random, saved.Partitions);
+        var site = Deployment.NewSite(random, saved.Layout);
         await site.AsTarget().RestoreAsync(Deployment.Under, new RestoreOptions { Backup = saved.Name, SharesLedgers = asClone });
         Deployment.Server!.Crash();
         (life.Expected, Deployment.Outside.Effects) = (saved.Expected.Copy(), saved.Effects);
@@ -30,7 +28,7 @@ internal sealed class Copies(Life life)
         if (life.Expected.Moments is not { Count: > 0 } moments)
             return false;
         var (moment, saved) = (moments[^random.Next(1, Math.Min(moments.Count, 8) + 1)], await SaveAsync());
-        var site = Deployment.NewSite(random, saved.Partitions);
+        var site = Deployment.NewSite(random, saved.Layout);
         try
         {
             await site.AsTarget().RestoreAsync(Deployment.Under, new RestoreOptions { Backup = saved.Name, Time = moment.Time });
@@ -52,7 +50,7 @@ internal sealed class Copies(Life life)
     /// <summary>It stays the same book, so it keeps its topic, and may keep its sink.</summary>
     public Task PromoteAsync(Random random) => life.DuringWorkAsync(random, async () =>
     {
-        var site = Deployment.NewSite(random, Deployment.Site.Partitions);
+        var site = Deployment.NewSite(random, Deployment.Site.Layout);
         await Deployment.Book.PromoteAsync(site.AsTarget());
         await Deployment.StopAsync();
         Deployment.Site = site;
@@ -61,29 +59,11 @@ internal sealed class Copies(Life life)
         await Deployment.StartAsync(life.Expected.Release);
     });
 
-    public async Task<bool> RepartitionAsync(Random random)
-    {
-        if (_repartitionsLeft-- <= 0)
-            return false;
-        var partitions = random.Next(Site.FewestPartitions, Site.MostPartitions);
-        var site = Deployment.NewSite(random, partitions < Deployment.Site.Partitions ? partitions : partitions + 1);
-        await life.DuringWorkAsync(random, async () =>
-        {
-            await Deployment.Book.RepartitionAsync(site.AsTarget(), site.Partitions);
-            await Deployment.StopAsync();
-            await life.OpenAsNewBookAsync(site);
-        });
-        life.Expected.Moments = [];
-        if (life.Expected.Release > 1)
-            life.Expected.Orders.ForEach(orders => orders.Repartitioned());
-        return true;
-    }
-
     private async Task<Saved> SaveAsync()
     {
         var backup = await Deployment.Book.BackUpAsync(Deployment.Under);
-        return new Saved(backup.Name, Deployment.Site.Partitions, life.Expected.Copy(), Deployment.Outside.Effects);
+        return new Saved(backup.Name, Deployment.Site.Layout, life.Expected.Copy(), Deployment.Outside.Effects);
     }
 
-    private sealed record Saved(string Name, int Partitions, ExpectedBook Expected, Effects Effects);
+    private sealed record Saved(string Name, Layout Layout, ExpectedBook Expected, Effects Effects);
 }

@@ -5,6 +5,7 @@ internal sealed class Operator(Life life)
 {
     private readonly Processes _processes = new(life);
     private readonly Copies _copies = new(life);
+    private readonly Repartitions _repartitions = new(life);
     private readonly Cleanup _cleanup = new(life);
     private readonly Imports _imports = new(life);
 
@@ -37,7 +38,7 @@ internal sealed class Operator(Life life)
             Operation.RestoreAtTime => _copies.RestoreAtTimeAsync(random),
             Operation.Clone => Always(_copies.RestoreAsync(random, asClone: true)),
             Operation.Promote => Always(_copies.PromoteAsync(random)),
-            Operation.Repartition => _copies.RepartitionAsync(random),
+            Operation.Repartition => _repartitions.RunAsync(random),
             Operation.Truncate => _cleanup.TruncateAsync(random, life.Expected.Release),
             Operation.TruncateWithoutHandlers => _cleanup.TruncateAsync(random, Application.NoRelease),
             Operation.Expire => _cleanup.ExpireAsync(random),
@@ -115,6 +116,6 @@ internal sealed class Operator(Life life)
             await Deployment.Book.DeadLetters.ReplayAsync(letter.Reaction, letter.Stream, letter.Version);
         Deployment.Outside.DeliversAllMail = false;
         life.Expected.Orders.ForEach(orders => orders.Replayed());
-        return letters.Count > 0;
+        return await life.Followers.ReplayParkedAsync() || letters.Count > 0;
     }
 }

@@ -70,7 +70,7 @@ internal sealed class Incidents : IAsyncDisposable
         (life.Expected, deployment.Outside.Effects) = (expected, effects);
         await life.OpenAsNewBookAsync(Reopen());
 
-        Site Reopen() => Sites.Open(deployment.Scheduler, site.Partitions, Sites.OptionsOf(site));
+        Site Reopen() => Sites.Open(deployment.Scheduler, site.Layout, Sites.OptionsOf(site));
     }
 
     private static async Task RequireStopAsync(Func<Task> use, string who)
@@ -95,7 +95,7 @@ internal sealed class Incidents : IAsyncDisposable
 
         (life.Expected, outside.Effects) = copied;
         var options = Sites.OptionsOf(site) with { ConnectionString = Sites.ConnectionStringTo(copy) };
-        await life.OpenAsNewBookAsync(Sites.Open(deployment.Scheduler, site.Partitions, options));
+        await life.OpenAsNewBookAsync(Sites.Open(deployment.Scheduler, site.Layout, options));
         await OffloadAndBackUpAsync(life, random);
         await deployment.StopAsync();
 

@@ -17,14 +17,14 @@ internal sealed class PostgresSites(int port) : IAsyncDisposable
 
     public string ConnectionStringTo(string database) => $"Host=127.0.0.1;Port={port};Database={database};Username=postgres";
 
-    public Site New(Scheduler scheduler, int partitions) => Open(scheduler, partitions, new PostgresOptions
+    public Site New(Scheduler scheduler, Layout layout) => Open(scheduler, layout, new PostgresOptions
     {
         ConnectionString = ConnectionStringTo("postgres"), Schema = $"s{Guid.NewGuid():N}", RequiresFsync = false, Timeout = Wait.Limit,
     });
 
-    public Site Open(Scheduler scheduler, int partitions, PostgresOptions options)
+    public Site Open(Scheduler scheduler, Layout layout, PostgresOptions options)
     {
-        var site = new Site(scheduler, partitions, ordersAcrossLedgers: true)
+        var site = new Site(scheduler, layout, ordersAcrossLedgers: true)
         {
             Ledgers = new BlockingLedgers(Open(async () => await PostgresLedgerStore.OpenAsync(options)), scheduler),
             Records = new BlockingCoordinator(Open(async () => await PostgresCoordinator.OpenAsync(options)), scheduler),

@@ -15,8 +15,8 @@ internal sealed class Application
 
     public KeyStore Keys { get; } = new();
 
-    /// <summary>Makes the stores for a book with a number of partitions; null to keep them in memory.</summary>
-    public Func<Scheduler, int, Site>? NewSite { get; init; }
+    /// <summary>Makes the stores for a book with a layout; null to keep them in memory.</summary>
+    public Func<Scheduler, Layout, Site>? NewSite { get; init; }
 
     /// <summary>Carries out the steps that have an incident; null if the stores are in memory.</summary>
     public Func<Life, Incident, Random, Task>? Incidents { get; init; }

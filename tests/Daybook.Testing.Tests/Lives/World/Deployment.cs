@@ -17,10 +17,10 @@ internal sealed class Deployment
     private readonly Func<PartitionLimits, PartitionLimits> _limits;
     private int _launched;
 
-    public Deployment(SimulatedScheduler scheduler, Application application, Random random, ILoggerFactory log)
+    public Deployment(SimulatedScheduler scheduler, Application application, Grouping groups, Random random, ILoggerFactory log)
     {
         (Scheduler, Calendar, _application, _log) = (scheduler, new Calendar(scheduler.Time), application, log);
-        Site = NewSite(random, random.Next(Site.FewestPartitions, Site.MostPartitions + 1));
+        Site = NewSite(random, new Layout(random.Next(Layout.FewestPartitions, Layout.MostPartitions + 1), groups));
         var (snapshots, points, ledger, cached) = (random.Next(2, 12), random.Next(8, 30), random.Next(1_000, 6_000), random.Next(3, 100));
         _limits = limits => limits with
         {
@@ -67,8 +67,8 @@ internal sealed class Deployment
     /// <summary>Runs just before a process starts.</summary>
     public Action? Launching { get; set; }
 
-    public Site NewSite(Random random, int partitions) =>
-        _application.NewSite?.Invoke(Scheduler, partitions) ?? new(Scheduler, partitions, ordersAcrossLedgers: random.Next(2) == 0);
+    public Site NewSite(Random random, Layout layout) =>
+        _application.NewSite?.Invoke(Scheduler, layout) ?? new(Scheduler, layout, ordersAcrossLedgers: random.Next(2) == 0);
 
     public Task PauseAsync(TimeSpan pause) => Scheduler.DelayAsync(pause, Scheduler.Time);
 

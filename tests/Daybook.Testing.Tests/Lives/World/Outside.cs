@@ -13,7 +13,7 @@ internal sealed record Effects
     /// <summary>The movements that any topic has accepted.</summary>
     public ImmutableHashSet<string> Published { get; init; } = [];
 
-    /// <summary>The movements that the subscriber has handled.</summary>
+    /// <summary>The events that the subscribers have handled.</summary>
     public ImmutableHashSet<string> Received { get; init; } = [];
 }
 

@@ -19,7 +19,7 @@ internal sealed class Server
         _process = new SimulatedProcess(scheduler, TimeSpan.Zero, calendar);
         _session = new SimulatedSession(_process, scheduler);
         Book = book.UseScheduler(_process)
-            .Configure(options => options.Partitions = site.Partitions)
+            .Configure(options => options.Partitions = site.Layout.Partitions).UsePlacement(site.Layout.Groups.Rule)
             .UseLedgers(_ => new(site.Ledgers))
             .UseCoordinator(_ => new(new ProcessCoordinator(site.Records, site.Leases, _session, static (_, value) => value)))
             .Start(outside, _process.Time, log);

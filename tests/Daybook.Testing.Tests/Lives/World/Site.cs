@@ -7,11 +7,9 @@ using Daybook.Testing.Clusters;
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>The stores of one book. A restore, promotion or re-partitioning moves the life to another site.</summary>
-internal sealed class Site(Scheduler scheduler, int partitions, bool ordersAcrossLedgers)
+internal sealed class Site(Scheduler scheduler, Layout layout, bool ordersAcrossLedgers)
 {
-    public const int FewestPartitions = 2, MostPartitions = 4;
-
-    public int Partitions => partitions;
+    public Layout Layout => layout;
 
     public ILedgerStore Ledgers { get; init; } = new MemoryLedgerStore(ordersAcrossLedgers) { Scheduler = scheduler };
 

@@ -1,0 +1,72 @@
+using Daybook.Tiering;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>Changes the partition count of a book, its placement rule, or both. The life continues with the new book.</summary>
+internal sealed class Repartitions(Life life)
+{
+    /// <summary>Each re-partitioning multiplies the records of remembered commands.</summary>
+    private int _left = 2;
+
+    private Deployment Deployment => life.Deployment;
+
+    public async Task<bool> RunAsync(Random random)
+    {
+        if (_left-- <= 0)
+            return false;
+        var before = Deployment.Site.Layout;
+        var site = Deployment.NewSite(random, await ChooseAsync(before, random));
+        await life.DuringWorkAsync(random, async () =>
+        {
+            if (random.Next(3) > 0 || !await TryOrCrashAsync(site, TimeSpan.FromMicroseconds(random.Next(1, 3_000))))
+                await RepartitionAsync(site, default);
+            await Deployment.StopAsync();
+            await life.OpenAsNewBookAsync(site);
+        });
+        life.Followers.Repartitioned();
+        life.Expected.PrefixChanges += before.Groups.HasPrefixesOf(site.Layout.Groups) ? 0 : 1;
+        life.Expected.Moments = [];
+        if (life.Expected.Release > 1)
+            life.Expected.Orders.ForEach(orders => orders.Repartitioned());
+        return true;
+    }
+
+    /// <summary>A book at the previous level must refuse a new rule, and gets a new count instead.</summary>
+    private async Task<Layout> ChooseAsync(Layout before, Random random)
+    {
+        var layout = before.Changed(random);
+        for (; !life.Expected.IsFinalized && layout.Groups != before.Groups; layout = before.Changed(random))
+        {
+            var error = await Record.ExceptionAsync(() => RepartitionAsync(Deployment.NewSite(random, layout), default));
+            if (error is not DaybookException { Code: ErrorCode.InvalidArgument })
+                throw new DifferenceException([new Difference("level", $"for {layout}", "a refusal", error?.Message ?? "none")]);
+        }
+        return layout;
+    }
+
+    /// <returns>False if it was interrupted. The process has then crashed, and another one has opened the old book.</returns>
+    private async Task<bool> TryOrCrashAsync(Site site, TimeSpan limit)
+    {
+        using var interruption = new CancellationTokenSource(limit, Deployment.Scheduler.Time);
+        try
+        {
+            await RepartitionAsync(site, interruption.Token);
+            return true;
+        }
+        catch (OperationCanceledException)
+        {
+            life.Log.Note("  interrupted");
+            await Deployment.CrashAsync();
+            await Deployment.StartAsync(life.Expected.Release);
+            return false;
+        }
+    }
+
+    /// <summary>A target that names no rule keeps that of the book.</summary>
+    private Task RepartitionAsync(Site site, CancellationToken cancellationToken)
+    {
+        var (partitions, groups) = site.Layout;
+        var target = groups == Deployment.Site.Layout.Groups ? site.AsTarget() : site.AsTarget().UsePlacement(groups.Rule);
+        return Deployment.Book.RepartitionAsync(target, partitions, cancellationToken: cancellationToken).AsTask();
+    }
+}
