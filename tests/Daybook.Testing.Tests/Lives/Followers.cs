@@ -35,7 +35,7 @@ internal sealed class Followers(Life life)
         return Task.WhenAll(All.Select(follower => SubscribeAsync(follower, stop)));
     }
 
-    /// <summary>Notes the last mark that all subscriptions had passed in the former book. The very last one is beyond every reader.</summary>
+    /// <summary>Notes the last mark that all subscriptions had passed in the former book. No reader passes the very last.</summary>
     public void Repartitioned()
     {
         var former = Deployment.Book.Storage.Value!.Former!;

@@ -21,7 +21,7 @@ internal sealed class Operator(Life life)
         {
             Operation.Work => Always(life.Clients.WorkAsync(random)),
             Operation.Wait => Always(WaitAsync(step.Days)),
-            Operation.Retry => Always(life.Clients.RetryAsync(random)),
+            Operation.Retry => Always(RetryAsync(random)),
             Operation.Outage => Always(SwitchOutageAsync(random)),
             Operation.ReplayDeadLetters => ReplayDeadLettersAsync(),
             Operation.Forget => Always(ForgetAsync(Scope.Any(random))),
@@ -60,6 +60,14 @@ internal sealed class Operator(Life life)
     {
         Deployment.Calendar.Skip(days);
         return Task.CompletedTask;
+    }
+
+    /// <summary>Sends old commands again, and repeats the latest erasure of each scope.</summary>
+    private async Task RetryAsync(Random random)
+    {
+        await life.Clients.RetryAsync(random);
+        foreach (var scope in Scope.All.Where(scope => life.Forgotten[scope] > 0))
+            await scope.PersonalDataIn(Deployment.Book).ForgetAsync(Customers.StreamOf(life.Forgotten[scope] - 1));
     }
 
     /// <summary>The other scopes keep their customer with the same key.</summary>

@@ -61,11 +61,25 @@ internal sealed class BookPersonalData(CheckedBook book, IEventStore streams, IR
 
     private async Task<Position> RecordAsync(PartitionId partition, SubjectKey forgotten, CancellationToken cancellationToken)
     {
-        var at = forgotten.ForgottenAt!.Value;
-        var id = CommandId.From("daybook.forgotten",
-            string.Create(CultureInfo.InvariantCulture, $"{partition.Value}/{at.UtcTicks}/{forgotten.Subject}"));
-        var outcome = await recorder.RecordAsync(partition, new DataSubjectForgotten(forgotten.Subject, at), id,
-            cancellationToken).ConfigureAwait(false);
+        var notice = new DataSubjectForgotten(forgotten.Subject, forgotten.ForgottenAt!.Value);
+        var name = string.Create(CultureInfo.InvariantCulture, $"{partition.Value}/{notice.At.UtcTicks}/{notice.Subject}");
+        try
+        {
+            return await RecordAsync(partition, notice, name, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused)
+        {
+            // The book was re-partitioned since the first call, and the partition with this number had another stream.
+            return await RecordAsync(partition, notice, $"{recorder.OwnStreamIn(partition)}/{name}", cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private async Task<Position> RecordAsync(
+        PartitionId partition, DataSubjectForgotten notice, string name, CancellationToken cancellationToken)
+    {
+        var outcome = await recorder.RecordAsync(partition, notice, CommandId.From("daybook.forgotten", name), cancellationToken)
+            .ConfigureAwait(false);
         return outcome is Outcome.Accepted accepted
             ? accepted.Position
             : throw new DaybookException(ErrorCode.Unavailable, $"Partition {partition} answers: {outcome}.");
