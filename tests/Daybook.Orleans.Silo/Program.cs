@@ -20,12 +20,12 @@ if (args is ["replica", var postgres, var kind])
 
 // A silo for tests to stop and kill. Its arguments: ZooKeeper, the cluster, the ports where silos and clients reach it, and those where it
 // listens. Before a port there may be an address: "10.0.0.1:11111". If the silo is to own partitions of a book, a PostgreSQL follows, or ""
-// for a book without read models, and then its folder of plugins, if it has one (see PluginConsole). It prints "port status" of every silo
-// whenever the members change, and "owns 1 2 5" whenever its partitions do. Orleans' own ways to notice a change would take more than an
-// hour: probes, gossip and reading the table at intervals.
-if (args is [StormReplica.Mode, var database, var spreads, var port])
+// for a book without read models, then its folder of plugins (see PluginConsole) or "", and then its placement rule. It prints "port
+// status" of every silo whenever the members change, and "owns 1 2 5" whenever its partitions do. Orleans' own ways to notice a change
+// would take more than an hour: probes, gossip and reading the table at intervals.
+if (args is [StormReplica.Mode, var database, var spreads, var rule, var port])
 {
-    await StormReplica.RunAsync(database, bool.Parse(spreads), port);
+    await StormReplica.RunAsync(database, bool.Parse(spreads), PlacementRule.Parse(rule), port);
     return;
 }
 var (zooKeeper, cluster) = (args[0], args[1]);
@@ -51,9 +51,11 @@ if (args.Length > 6)
     {
         book.UsePurses(zooKeeper, cluster).OnSilos();
         if (args[6] is not "")
-            book.UsePurseTotals(args[6]).AddOrders().AddTableProjection<PurseSums, PurseSum>();
-        if (args.Length > 7)
+            book.UsePurseConsumers(args[6]);
+        if (args.Length > 7 && args[7] is not "")
             book.AddPlugins(args[7]);
+        if (args.Length > 8)
+            book.UsePlacement(PlacementRule.Parse(args[8]));
         if (Environment.GetEnvironmentVariable(HaltingCoordinator.Setting) is not null)
             book.HaltMoves(zooKeeper, cluster);
     });

@@ -58,6 +58,10 @@ public static class PurseBook
     public static DaybookBuilder UsePurseTotals(this DaybookBuilder book, string postgres) =>
         book.UsePostgresProjections(postgres).AddProjection<PurseTotals, PurseTotal>();
 
+    /// <summary>Adds all read models, timers and reactions, with their progress in PostgreSQL.</summary>
+    public static DaybookBuilder UsePurseConsumers(this DaybookBuilder book, string postgres) =>
+        book.UsePurseTotals(postgres).AddOrders().AddTableProjection<PurseSums, PurseSum>();
+
     /// <summary>Adds the timers, the reaction and the read model of orders.</summary>
     public static DaybookBuilder AddOrders(this DaybookBuilder book) => book.AddTimers().AddReaction<Invoicing>()
         .AddProjection<EventCounts, EventCount>().ConfigureProjections(options => options with { MaxRetryDelay = TimeSpan.FromSeconds(2) });

@@ -16,19 +16,19 @@ public static class StormReplica
 {
     public const string Mode = "storm";
 
-    /// <summary>Every feature of these tests, on replicas.</summary>
-    public static DaybookBuilder UseStormReplicas(this DaybookBuilder book, string postgres, bool spreads, TimeSpan leaseTime) => book
-        .UsePostgres(postgres, options => options with { LeaseTime = leaseTime })
-        .OnReplicas(replicas => replicas.SpreadPartitions = spreads)
+    /// <summary>Every feature of these tests, on one PostgreSQL.</summary>
+    public static DaybookBuilder UseStormBook(this DaybookBuilder book, string postgres, PlacementRule rule, TimeSpan leaseTime) => book
+        .UsePostgres(postgres, options => options with { LeaseTime = leaseTime }).UsePlacement(rule)
         .AddHandlersFrom<Purse>().AddProjection<PurseTotals, PurseTotal>().AddOrders().AddTableProjection<PurseSums, PurseSum>()
         .Configure(options => options.Partitions = PurseBook.Partitions);
 
-    public static async Task RunAsync(string postgres, bool spreads, string port)
+    public static async Task RunAsync(string postgres, bool spreads, PlacementRule rule, string port)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls($"http://127.0.0.1:{port}");
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        builder.AddDaybook(book => book.UseStormReplicas(postgres, spreads, leaseTime: TimeSpan.FromSeconds(3)));
+        builder.AddDaybook(book => book.UseStormBook(postgres, rule, leaseTime: TimeSpan.FromSeconds(3))
+            .OnReplicas(replicas => replicas.SpreadPartitions = spreads));
         await using var app = builder.Build();
         var book = app.Services.GetRequiredService<IDaybook>();
         app.MapPost("/{name}/{id:guid}", (string name, Guid id, JsonElement body) =>

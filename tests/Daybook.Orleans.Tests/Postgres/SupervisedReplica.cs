@@ -15,12 +15,13 @@ internal sealed class SupervisedReplica : IAsyncDisposable
     private readonly string[] _arguments;
     private readonly Task _supervising;
 
-    public SupervisedReplica(PostgresServer postgres, bool spreads)
+    public SupervisedReplica(PostgresServer postgres, string database, bool spreads, PlacementRule rule)
     {
         (Port, Database) = (_ports.Take(), FaultProxy.Start(postgres.Port));
-        var connection = postgres.ConnectionString.Replace($"Port={postgres.Port}", $"Port={Database.Port}", StringComparison.Ordinal);
+        var connection = postgres.ConnectionStringTo(database)
+            .Replace($"Port={postgres.Port}", $"Port={Database.Port}", StringComparison.Ordinal);
         var program = Path.Combine(AppContext.BaseDirectory, "Daybook.Orleans.Silo.dll");
-        _arguments = [program, StormReplica.Mode, connection, $"{spreads}", $"{Port}"];
+        _arguments = [program, StormReplica.Mode, connection, $"{spreads}", $"{rule}", $"{Port}"];
         _supervising = SuperviseAsync();
     }
 

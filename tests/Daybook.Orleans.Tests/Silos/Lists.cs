@@ -49,7 +49,7 @@ internal sealed class Lists(IDaybook book)
     private static Appended BodyOf(RecordedEvent recorded) =>
         JsonSerializer.Deserialize<Appended>(recorded.Data.Span, JsonSerializerOptions.Web)!;
 
-    private static string NameOf(int number) => $"l{number}";
+    private static string NameOf(int number) => $"l{number / 3}:{number}";
 
     private async Task UseAsync(Random random, CancellationToken over)
     {

@@ -6,14 +6,15 @@ namespace Daybook.Orleans.Tests.Silos;
 /// <summary>Clients that pour among a few pots, and read all of them at one moment after each time.</summary>
 internal sealed class Pots(IDaybook book)
 {
-    private static readonly string[] s_keys = [.. Enumerable.Range(0, 6).Select(i => $"t{i}")];
+    private static readonly string[] s_keys = [.. Enumerable.Range(0, 6).Select(i => $"t{i / 3}:{i}")];
 
     private readonly ConcurrentQueue<long[]> _reads = [];
+    private int _begun;
     private int _poured;
 
     /// <summary>Works until there is no more time. It fails at the first read whose total is not zero.</summary>
     public Task UseAsync(int clients, CancellationToken over) =>
-        Task.WhenAll(Enumerable.Range(0, clients).Select(client => UseAsync(client, new Random(client), over)));
+        Task.WhenAll(Enumerable.Range(0, clients).Select(client => UseAsync(new Random(client), over)));
 
     /// <summary>The reads fit into one order, and both events of each transaction have the same time.</summary>
     /// <returns>A line for the output of the test.</returns>
@@ -32,13 +33,13 @@ internal sealed class Pots(IDaybook book)
         return $"{_reads.Count:N0} reads of {s_keys.Length} pots at one moment, each with the total 0";
     }
 
-    private async Task UseAsync(int client, Random random, CancellationToken over)
+    private async Task UseAsync(Random random, CancellationToken over)
     {
         var keys = s_keys.ToArray();
-        for (var number = 0; !over.IsCancellationRequested; number++)
+        while (!over.IsCancellationRequested)
         {
             random.Shuffle(keys);
-            var id = CommandId.From($"pourer {client}", $"{number}");
+            var id = CommandId.From("pour", $"{Interlocked.Increment(ref _begun)}");
             Assert.IsType<Outcome.Accepted>(await book.SettleAsync(new Pour(keys[0], keys[1], random.Next(1, 100)), id));
             var known = Interlocked.Increment(ref _poured);
             random.Shuffle(keys);

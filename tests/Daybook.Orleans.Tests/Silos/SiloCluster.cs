@@ -14,12 +14,23 @@ namespace Daybook.Orleans.Tests.Silos;
 internal sealed class SiloCluster : IAsyncDisposable
 {
     private const int Size = 3;
-    private readonly IHost _client;
 
-    private SiloCluster(ZooKeeperEnsemble zooKeeper, PostgresServer postgres) =>
-        (ZooKeeper, Postgres, _client) = (zooKeeper, postgres, Connect(zooKeeper.ConnectString, postgres.ConnectionString));
+    private IHost _client;
+    private PlacementRule _rule;
+
+    /// <summary>The id of the cluster of silos, which is also the root of their book and the database of their read models.</summary>
+    private string _name = "purses";
+
+    private SiloCluster(ZooKeeperEnsemble zooKeeper, PostgresServer postgres, PlacementRule rule)
+    {
+        (ZooKeeper, Postgres, _rule) = (zooKeeper, postgres, rule);
+        _client = Connect(zooKeeper.ConnectString, ReadModels, _name);
+    }
 
     public PostgresServer Postgres { get; }
+
+    /// <summary>The connection string of the read models.</summary>
+    public string ReadModels => Postgres.ConnectionStringTo(_name);
 
     public ZooKeeperEnsemble ZooKeeper { get; }
 
@@ -36,16 +47,28 @@ internal sealed class SiloCluster : IAsyncDisposable
     /// <summary>The read model of orders as the client has it.</summary>
     public IReadModel<EventCount> Counts => _client.Services.GetRequiredService<IReadModel<EventCount>>();
 
-    public static async Task<SiloCluster> StartAsync()
+    public static async Task<SiloCluster> StartAsync(PlacementRule rule)
     {
         var cluster = new SiloCluster(await ZooKeeperEnsemble.StartAsync(size: Size),
-            await PostgresServer.StartAsync(new() { Settings = new Dictionary<string, string> { ["max_connections"] = "400" } }));
+            await PostgresServer.StartAsync(new() { Settings = new Dictionary<string, string> { ["max_connections"] = "400" } }), rule);
         var zooKeeper = cluster.ZooKeeper.ConnectString;
         cluster.Bookies = [await BookieProcess.StartAsync(zooKeeper),
             .. await Task.WhenAll(Enumerable.Range(1, Size - 1).Select(_ => BookieProcess.StartAsync(zooKeeper)))];
-        cluster.Silos = await Task.WhenAll(Enumerable.Range(0, Size).Select(_ => cluster.StartSiloAsync()));
-        await cluster._client.StartAsync();
+        await cluster.Postgres.QueryAsync($"create database {cluster._name}");
+        await cluster.StartSilosAsync();
         return cluster;
+    }
+
+    /// <summary>Kills the silos, re-partitions their book on the same bookies, and starts new silos and a new client.</summary>
+    public async Task RepartitionAsync(StormPhase next)
+    {
+        await EndSilosAsync();
+        var from = new DaybookBuilder().UsePurses(ZooKeeper.ConnectString, _name).UsePlacement(_rule).UsePurseConsumers(ReadModels);
+        (_name, _rule) = ($"{_name}_moved", next.Rule);
+        _client = Connect(ZooKeeper.ConnectString, ReadModels, _name);
+        await next.RepartitionAsync(from, new DaybookBuilder().UsePurses(ZooKeeper.ConnectString, _name));
+        await Postgres.QueryAsync($"create database {_name}");
+        await StartSilosAsync();
     }
 
     /// <summary>Starts silos in the place of those that have ended.</summary>
@@ -63,33 +86,47 @@ internal sealed class SiloCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _client.StopAsync();
-        _client.Dispose();
-        await Task.WhenAll(Silos.Select(silo => silo.DisposeAsync().AsTask()));
+        await EndSilosAsync();
         await Task.WhenAll(Bookies.Select(bookie => bookie.DisposeAsync().AsTask()));
         await ZooKeeper.DisposeAsync();
         await Postgres.DisposeAsync();
     }
 
-    private Task<SiloProcess> StartSiloAsync() => SiloProcess.StartAsync(ZooKeeper.ConnectString, "purses", Postgres.ConnectionString);
+    private async Task StartSilosAsync()
+    {
+        Silos = await Task.WhenAll(Enumerable.Range(0, Size).Select(_ => StartSiloAsync()));
+        await _client.StartAsync();
+    }
+
+    private async Task EndSilosAsync()
+    {
+        if (Silos.Length > 0)
+            await _client.StopAsync();
+        _client.Dispose();
+        await Task.WhenAll(Silos.Select(silo => silo.DisposeAsync().AsTask()));
+        Silos = [];
+    }
+
+    private Task<SiloProcess> StartSiloAsync() => SiloProcess.StartAsync(ZooKeeper.ConnectString, _name, ReadModels, "", $"{_rule}");
 
     /// <summary>A client of silos.</summary>
     /// <param name="zooKeeper">Where they are.</param>
     /// <param name="postgres">Where their read models are; null if they have none.</param>
-    public static IHost Connect(string zooKeeper, string? postgres = null)
+    /// <param name="cluster">The id of their cluster.</param>
+    public static IHost Connect(string zooKeeper, string? postgres = null, string cluster = "purses")
     {
         var builder = Host.CreateApplicationBuilder();
-        AddClient(builder, zooKeeper, postgres);
+        AddClient(builder, zooKeeper, postgres, cluster);
         return builder.Build();
     }
 
     /// <summary>Makes an application a client of silos.</summary>
-    public static void AddClient(IHostApplicationBuilder builder, string zooKeeper, string? postgres = null)
+    public static void AddClient(IHostApplicationBuilder builder, string zooKeeper, string? postgres = null, string cluster = "purses")
     {
         builder.Logging.ClearProviders();
         builder.UseOrleansClient(client => client
             .UseDaybookClustering(zooKeeper)
-            .Configure<ClusterOptions>(options => options.ClusterId = options.ServiceId = "purses"));
+            .Configure<ClusterOptions>(options => options.ClusterId = options.ServiceId = cluster));
         builder.AddDaybookClient(book =>
         {
             book.AddHandlersFrom<Purse>().Configure(options => options.RequestTimeout = TimeSpan.FromSeconds(30));
