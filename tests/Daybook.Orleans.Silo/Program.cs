@@ -5,7 +5,6 @@ using Daybook.Hosting;
 using Daybook.Orleans;
 using Daybook.Orleans.Silo;
 using Daybook.Plugins;
-using Daybook.Postgres;
 using Daybook.ZooKeeper;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -145,7 +145,7 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
         Assert.True(code == 0, output + error);
         Assert.DoesNotContain("30,000 events were copied", output, StringComparison.Ordinal);
         Assert.Contains("All 300 streams have the same events on both sides", output, StringComparison.Ordinal);
-        await using var book = await TargetBook.OpenAsync(new BookAddress.InFolder(_folder["book"]), 2);
+        await using var book = await TargetBook.OpenAsync(new BookAddress.InFolder(_folder["book"]), new(2, PlacementRule.Spread));
         var copied = await book.ReadAsync().ToListAsync();
         Assert.Equal(Streams * Events, copied.Count);
         await using var query = marten.QuerySession();
