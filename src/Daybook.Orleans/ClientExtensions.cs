@@ -1,8 +1,9 @@
 using Daybook.Hosting;
 using Daybook.Orleans.Grains;
 using Daybook.Orleans.Journals;
-using Daybook.Orleans.Partitions;
+using Daybook.Orleans.Routing;
 using Daybook.Projections;
+using Daybook.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -40,30 +41,26 @@ public static class ClientExtensions
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "A client must read projections from the database that the silos write to. Call UsePostgresProjections(…) with the same " +
                 "settings as the silos.");
-        services.AddSingleton<SendLog>();
-        services.AddSingleton(provider => new GrainNetwork(
-            provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<SendLog>()));
+        services.AddSingleton(provider => NewNetwork(provider, book.Scheduler));
+        services.AddSingleton<ClusterNetwork>(provider => provider.GetRequiredService<SpreadNetwork>());
+        services.AddGrainService<RouteService>(); // only a silo starts it
         OtherErrorsCodec.AddTo(services);
         services.AddHostedService(provider => new HostedBook(provider.GetServices<BookHost>().First())); // AddDaybook may add another
         if (services.Any(service => service.ServiceType == typeof(ILocalSiloDetails)))
             SiloExtensions.StartBookFirst(services);
         GrainRegistration.Of(book)?.AddTo(services);
-        book.Setup.RegisterClient(services, NetworkOf, DescribeAsync);
+        book.Setup.RegisterClient(services, provider => provider.GetRequiredService<ClusterNetwork>(), DescribeAsync);
         return builder;
     }
 
-    private static IPartitionNetwork NetworkOf(IServiceProvider services) => services.GetService<ILocalSiloDetails>() is null
-        ? services.GetRequiredService<GrainNetwork>()
-        : new BookSiloNetwork(
-            ActivatorUtilities.CreateInstance<BookSilos>(services), new RemoteSilos(services), services.GetRequiredService<TimeProvider>());
+    private static SpreadNetwork NewNetwork(IServiceProvider services, Scheduler scheduler) =>
+        services.GetService<ILocalSiloDetails>() is null
+            ? ActivatorUtilities.CreateInstance<ClientNetwork>(services, scheduler)
+            : ActivatorUtilities.CreateInstance<SiloNetwork>(services, scheduler);
 
     private static async Task<(Guid Book, int Partitions)> DescribeAsync(IServiceProvider services)
     {
-        var describing = NetworkOf(services) is BookSiloNetwork silo
-            ? silo.DescribeAsync()
-            : services.GetRequiredService<IGrainFactory>().GetGrain<IRelayGrain>(0).DescribeAsync();
-        var described = await describing.ConfigureAwait(false);
+        var described = await services.GetRequiredService<SpreadNetwork>().DescribeAsync().ConfigureAwait(false);
         return (described.Book, described.Partitions);
     }
 }

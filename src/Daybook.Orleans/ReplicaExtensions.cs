@@ -1,7 +1,7 @@
 using Daybook.Orleans.Forwarding;
-using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Relay;
 using Daybook.Orleans.Replicas;
+using Daybook.Orleans.Routing;
 using Daybook.Orleans.Security;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -97,18 +97,16 @@ public static class ReplicaExtensions
 
     private static void ForwardToOwner(DaybookBuilder book)
     {
-        book.Setup.JoinCluster(SiloExtensions.ServiceOf<OwnerNetwork>);
+        book.Setup.JoinCluster(SiloExtensions.ServiceOf<ClusterNetwork>);
         book.Setup.AddServices((services, _) =>
         {
-            services.AddSingleton<SendLog>();
-            services.AddSingleton<GrainServices<IOwnerService>>();
-            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OwnerLocator>(provider, book.Setup.Options.RequestTimeout));
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DatabaseRelay>(provider, book.Scheduler));
-            services.AddSingleton<OwnerRoute>();
-            services.AddHealthChecks().Add(
-                new HealthCheckRegistration("daybook.replicas", provider => provider.GetRequiredService<OwnerRoute>(), null, ["progress"]));
-            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OwnerNetwork>(provider, book.Scheduler));
-            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ForwardedRequests>(provider, book.Scheduler));
+            services.AddSingleton(provider =>
+                ActivatorUtilities.CreateInstance<ReplicaNetwork>(provider, book.Setup.Options.RequestTimeout, book.Scheduler));
+            services.AddSingleton<ClusterNetwork>(provider => provider.GetRequiredService<ReplicaNetwork>());
+            services.AddHealthChecks().Add(new HealthCheckRegistration(
+                "daybook.replicas", provider => provider.GetRequiredService<ReplicaNetwork>(), null, ["progress"]));
+            services.AddGrainService<RouteService>();
             services.AddGrainService<OwnerService>();
             services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, OwnerCandidacy>();
         });

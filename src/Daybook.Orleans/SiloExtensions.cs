@@ -1,6 +1,7 @@
 using Daybook.Orleans.Caching;
 using Daybook.Orleans.Grains;
 using Daybook.Orleans.Partitions;
+using Daybook.Orleans.Routing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -39,19 +40,15 @@ public static class SiloExtensions
     /// <summary>Makes the partitions of a book grains.</summary>
     internal static void Spread(DaybookBuilder book)
     {
-        book.Setup.JoinCluster(ServiceOf<SiloNetwork>, ServiceOf<SiloCache>);
+        book.Setup.JoinCluster(ServiceOf<ClusterNetwork>, ServiceOf<SiloCache>);
         book.Setup.AddServices((services, _) => AddTo(services, book));
     }
 
     private static void AddTo(IServiceCollection services, DaybookBuilder book)
     {
         services.AddSingleton(provider => Create<SiloPartitions>(provider, book.Setup.Options.Partitions, book.Scheduler));
-        services.AddSingleton<SendLog>();
-        services.AddSingleton(provider => new GrainNetwork(
-            provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<SendLog>(),
-            () => provider.GetRequiredService<RemoteSilos>().Of(provider.GetRequiredService<BookSilos>().Self)));
-        services.AddSingleton<Askers>();
+        services.AddSingleton<ClusterNetwork>(provider => Create<SiloNetwork>(provider, book.Scheduler));
+        services.AddGrainService<RouteService>();
         services.AddSingleton<BookSilos>();
         services.AddSingleton<OlderSilos>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<OlderSilos>());
@@ -60,8 +57,6 @@ public static class SiloExtensions
         services.AddSingleton<SiloCache>();
         services.AddGrainService<CacheService>();
         services.AddSingleton<RemoteSilos>();
-        services.AddSingleton(provider => Create<SiloNetwork>(provider, book.Scheduler));
-        services.AddSingleton(provider => Create<MoveRehearsal>(provider, book.Scheduler));
         services.AddGrainService<PartitionService>();
         services.AddPlacementDirector<PartitionPlacement, PartitionDirector>();
         AddDirectory(services);

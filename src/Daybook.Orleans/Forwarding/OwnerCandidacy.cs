@@ -8,7 +8,7 @@ namespace Daybook.Orleans.Forwarding;
 /// the book over first, and keeps forwarding until its silo has stopped.
 /// </summary>
 internal sealed class OwnerCandidacy(
-    IBookHost host, OwnerNetwork network, DatabaseRelay relay, IClusterMembershipService members, ILocalSiloDetails self,
+    IBookHost host, ReplicaNetwork network, DatabaseRelay relay, IClusterMembershipService members, ILocalSiloDetails self,
     GrainBook? grainStreams = null)
     : ILifecycleParticipant<ISiloLifecycle>
 {

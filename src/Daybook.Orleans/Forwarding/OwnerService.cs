@@ -1,11 +1,13 @@
-using Daybook.Orleans.Partitions;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using Orleans.Services;
 
 namespace Daybook.Orleans.Forwarding;
 
-/// <summary>A replica of a book with one owner. It is addressed by its silo, so a failover does not wait for a grain directory.</summary>
+/// <summary>
+/// What replicas of 0.2.0 call and offer. Replicas with one owner send this way below level 0.3.0. The interface's full name, the aliases
+/// and the signatures must stay as that release has them.
+/// </summary>
 [Alias("daybook.owner")]
 internal interface IOwnerService : IGrainService
 {
@@ -14,34 +16,38 @@ internal interface IOwnerService : IGrainService
     [ResponseTimeout("00:00:01")]
     Task<bool> OwnsAsync();
 
-    /// <summary>Takes the requests of a replica, for any partitions. They may be lost.</summary>
     [Alias("ask")]
     [OneWay]
-    Task AskAsync(SiloAddress sender, [Immutable] Letter[] requests);
+    Task AskAsync(SiloAddress sender, [Immutable] UnframedLetter[] requests);
 
-    /// <inheritdoc cref="IAnswers.AnswerAsync"/>
     [Alias("answer")]
     [OneWay]
-    Task AnswerAsync([Immutable] Letter[] answers);
+    Task AnswerAsync([Immutable] UnframedLetter[] answers);
 }
+
+/// <summary>A request or a response, as 0.2.0 sends it.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("daybook.letter")]
+internal readonly record struct UnframedLetter([property: Id(0)] long Number, [property: Id(1)] byte[] Bytes);
 
 /// <inheritdoc cref="IOwnerService"/>
 internal sealed class OwnerService(
-    GrainId id, global::Orleans.Runtime.Silo silo, ILoggerFactory logging, IBookHost host, ForwardedRequests forwarded,
-    OwnerNetwork network)
+    GrainId id, global::Orleans.Runtime.Silo silo, ILoggerFactory logging, IBookHost host, ClusterNetwork network)
     : GrainService(id, silo, logging), IOwnerService
 {
     public Task<bool> OwnsAsync() => Task.FromResult(host.Node.OwnsBook);
 
-    public Task AskAsync(SiloAddress sender, Letter[] requests)
+    public Task AskAsync(SiloAddress sender, UnframedLetter[] requests)
     {
-        forwarded.Take(sender, requests);
+        network.ReceiveRequests(sender, requests.Select(letter => (letter.Number, letter.Bytes)));
         return Task.CompletedTask;
     }
 
-    public Task AnswerAsync(Letter[] answers)
+    public Task AnswerAsync(UnframedLetter[] answers)
     {
-        network.Take(answers);
+        foreach (var (number, bytes) in answers)
+            network.ReceiveResponse(number, bytes);
         return Task.CompletedTask;
     }
 }

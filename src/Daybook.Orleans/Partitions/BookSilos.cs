@@ -36,6 +36,10 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
         ? found
         : throw new OrleansException("No active silo hosts the book. Call OnSilos in at least one silo.");
 
+    /// <summary>This silo if it has the book, and otherwise any that has.</summary>
+    /// <exception cref="OrleansException">There is none.</exception>
+    public SiloAddress Nearest() => Among(AllActive()) is var silos && silos.Contains(Self) ? Self : silos[0];
+
     /// <summary>Waits until this silo has learned of all active ones whether they can have partitions. Before, it would place some
     /// partitions as if a silo were not there, and move them again a moment later.</summary>
     public async Task KnownAsync(CancellationToken cancellationToken)

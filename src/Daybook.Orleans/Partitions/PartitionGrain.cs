@@ -13,7 +13,7 @@ namespace Daybook.Orleans.Partitions;
 [Reentrant]
 [CollectionAgeLimit(AlwaysActive = true)]
 [Immovable(ImmovableKind.Any)]
-internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos, Askers askers) : Grain, IPartitionGrain
+internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos) : Grain, IPartitionGrain
 {
     /// <summary>The grain directory of partitions.</summary>
     public const string Directory = "daybook.partitions";
@@ -33,27 +33,8 @@ internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos, Asker
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
         silo.ReleaseAsync(Partition, this);
 
-    public Task LocateAsync() => Task.CompletedTask;
-
-    public Task<BookDescription> DescribeAsync() => Task.FromResult(silo.Describe());
+    public Task ActivateAsync() => Task.CompletedTask;
 
     public Task BringAsync(int partition) => silo.Node.RecordMoveAsync(
         new PartitionId(partition), PartitionPlaces.AddressOf(silos.Self), silos.Active().Select(PartitionPlaces.AddressOf)).AsTask();
-
-    public Task AskAsync(IAnswers asker, Letter[] questions)
-    {
-        var known = askers.Of(asker);
-        foreach (var question in questions)
-            known.Take(question);
-        return Task.CompletedTask;
-    }
-
-    public Task ReceiveAsync(byte[][] messages)
-    {
-        Array.ForEach(messages, Receive);
-        return Task.CompletedTask;
-    }
-
-    /// <summary>Takes a message from any thread.</summary>
-    public void Receive(byte[] message) => silo.Node.Receive(message);
 }

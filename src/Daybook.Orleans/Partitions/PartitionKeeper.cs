@@ -12,9 +12,7 @@ namespace Daybook.Orleans.Partitions;
 /// </summary>
 internal sealed partial class PartitionKeeper(
     SiloPartitions partitions, IGrainFactory grains, IClusterMembershipService members, BookSilos book, RemoteSilos remote,
-    MoveRehearsal rehearsal, OlderSilos older,
-    Scheduler scheduler, TimeProvider time,
-    ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
+    OlderSilos older, Scheduler scheduler, TimeProvider time, ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private const int MostTogether = 16;
@@ -94,10 +92,9 @@ internal sealed partial class PartitionKeeper(
         var silos = book.Active();
         if (!await older.SettleAsync().ConfigureAwait(false) || !silos.Contains(book.Self))
             return;
-        await rehearsal.RunAsync(silos).ConfigureAwait(false);
         if (await partitions.Node.RefreshMovedAsync(stopping).ConfigureAwait(false) is { } damage && _damage.Observe(out _))
             LogDamaged(damage.Message);
-        var places = partitions.Places = PartitionPlaces.Of(partitions.Count, silos, partitions.Node.Moved);
+        var places = PartitionPlaces.Of(partitions.Count, silos, partitions.Node.Moved);
         var (missing, moving) = (new List<PartitionId>(), new List<Task>());
         for (var i = 0; i < places.Length; i++)
         {
@@ -115,7 +112,9 @@ internal sealed partial class PartitionKeeper(
         }
         await Task.WhenAll(moving).ConfigureAwait(false);
         foreach (var some in missing.Chunk(MostTogether))
-            await Task.WhenAll(some.Select(partition => GrainOf(partition).DescribeAsync())).WaitAsync(stopping).ConfigureAwait(false);
+            await Task.WhenAll(some.Select(partition => GrainOf(partition).ActivateAsync())).WaitAsync(stopping).ConfigureAwait(false);
+        if (silos.Count > 1)
+            partitions.Node.WarmUp();
     }
 
     /// <summary>Moves all partitions away as soon as the members know that this silo leaves: before, they would move back.</summary>
@@ -136,8 +135,7 @@ internal sealed partial class PartitionKeeper(
         await Task.WhenAll([stopping, .. moving]).ConfigureAwait(false);
     }
 
-    /// <summary>Orleans activates the grain where <see cref="PartitionPlaces"/> has it,
-    /// and questions wait there until the partition has arrived too.</summary>
+    /// <summary>Requests go to the next silo as soon as this one has released the partition. They do not wait for the grain.</summary>
     private async Task MoveAsync(PartitionId partition, PartitionGrain grain, SiloAddress? next, bool isLeaving = false)
     {
         if (next is null || !await remote.PrepareAsync(next, partition).ConfigureAwait(false))

@@ -29,17 +29,8 @@ internal sealed class SiloPartitions(IBookHost host, int count, Scheduler schedu
     /// <summary>Whether the partition of a stream is active here.</summary>
     public bool Has(StreamId stream) => _active.ContainsKey(Of(stream));
 
-    public bool IsActive(PartitionId partition) => _active.ContainsKey(partition);
-
     /// <summary>The active grains.</summary>
     public IReadOnlyDictionary<PartitionId, PartitionGrain> Active => _active;
-
-    /// <summary>The silo that should have each partition, as this one saw the members last; empty before it has.</summary>
-    public SiloAddress[] Places { get; set; } = [];
-
-    /// <summary>The silo that should have a partition.</summary>
-    /// <returns>Null while that is not known.</returns>
-    public SiloAddress? PlaceOf(PartitionId partition) => Places is { Length: > 0 } places ? places[partition.Value] : null;
 
     /// <summary>Whether partitions stay owned after their grains are deactivated, until the book is closed.</summary>
     public bool OutlivesGrains { get; set; }

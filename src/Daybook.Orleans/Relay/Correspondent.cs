@@ -1,31 +1,32 @@
-using Daybook.Orleans.Partitions;
-
 namespace Daybook.Orleans.Relay;
 
-/// <summary>Sends letters of one kind to another replica. One parcel is written at a time, and the next has all that came meanwhile.
-/// </summary>
+/// <summary>Sends frames to another replica. One parcel is written at a time, and the next has all that came meanwhile.</summary>
 /// <param name="mailbox">This replica's.</param>
 /// <param name="publicKey">The other replica's.</param>
 /// <param name="kind">What this replica sends to it.</param>
 /// <param name="failed">Gets the error of a lost parcel. Whoever misses a response sends its request again.</param>
 internal sealed class Correspondent(Mailbox mailbox, byte[] publicKey, ParcelKind kind, Action<Exception> failed)
 {
+    private const int MostBytes = 16 * 1024 * 1024;
+
     private readonly byte[] _key = mailbox.KeyWith(publicKey);
     private readonly Lock _lock = new();
-    private readonly Queue<Letter> _waiting = new();
+    private readonly Queue<byte[]> _waiting = new();
     private bool _isSending;
 
     public string Address { get; } = Mailbox.AddressOf(publicKey);
 
-    /// <inheritdoc cref="Parcel.Open"/>
-    public Letter[] Open(Parcel parcel) => parcel.Open(_key);
+    public ParcelKind Kind => kind;
 
-    /// <summary>Returns before the letters are written.</summary>
-    public Task SendAsync(Letter[] letters)
+    /// <inheritdoc cref="Parcel.Open"/>
+    public List<byte[]> Open(Parcel parcel) => parcel.Open(_key);
+
+    /// <summary>Returns before the frame is written.</summary>
+    public Task SendAsync(byte[] frame)
     {
         lock (_lock)
         {
-            Array.ForEach(letters, _waiting.Enqueue);
+            _waiting.Enqueue(frame);
             if (_isSending)
                 return Task.CompletedTask;
             _isSending = true;
@@ -36,11 +37,11 @@ internal sealed class Correspondent(Mailbox mailbox, byte[] publicKey, ParcelKin
 
     private async Task SendAllAsync()
     {
-        while (TakeWaiting() is { Count: > 0 } letters)
+        while (TakeWaiting() is { Count: > 0 } frames)
         {
             try
             {
-                await mailbox.PostAsync(Address, Parcel.Seal(kind, mailbox.PublicKey, letters, _key)).ConfigureAwait(false);
+                await mailbox.PostAsync(Address, Parcel.Seal(kind, mailbox.PublicKey, frames, _key)).ConfigureAwait(false);
             }
             catch (Exception e) // a coordinator may throw anything
             {
@@ -49,15 +50,15 @@ internal sealed class Correspondent(Mailbox mailbox, byte[] publicKey, ParcelKin
         }
     }
 
-    private List<Letter> TakeWaiting()
+    private List<byte[]> TakeWaiting()
     {
-        var letters = new List<Letter>();
+        var frames = new List<byte[]>();
         lock (_lock)
         {
-            for (var bytes = 0L; bytes < Outbox<Letter>.MostBytes && _waiting.TryDequeue(out var letter); bytes += letter.Bytes.Length)
-                letters.Add(letter);
-            _isSending = letters.Count > 0;
+            for (var bytes = 0L; bytes < MostBytes && _waiting.TryDequeue(out var frame); bytes += frame.Length)
+                frames.Add(frame);
+            _isSending = frames.Count > 0;
         }
-        return letters;
+        return frames;
     }
 }

@@ -1,14 +1,13 @@
 using Daybook.Coordination;
 using Daybook.Diagnostics;
-using Daybook.Orleans.Partitions;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Orleans.Relay;
 
 /// <summary>
-/// Forwards requests through the coordinator when no connection leads to the owner, and serves such requests while this replica is the
-/// owner. A replica finds the owner by posting hellos, which only the owner collects. Below level 0.3.0 nothing is posted.
+/// Carries frames through the coordinator between the owner and the replicas that have no connection to it.
+/// A replica finds the owner by posting hellos, which only the owner collects. Below level 0.3.0 nothing is posted.
 /// </summary>
 internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider time, ILogger<DatabaseRelay> log) : IDisposable
 {
@@ -17,19 +16,17 @@ internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider ti
     private static readonly TimeSpan s_idleHellos = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_urgentHellos = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_forgottenAfter = TimeSpan.FromMinutes(10);
 
     private readonly LastTime _polled = new(time), _greeted = new(time), _wasGreeted = new(time), _served = new(time), _found = new(time);
     private readonly ConditionLog _failures = new(time);
+    private readonly Dictionary<string, (Correspondent Correspondent, LastTime Heard)> _senders = [];
     private volatile BookNode? _book;
     private volatile Correspondent? _owner;
     private Mailbox? _mailbox;
-    private RelayedRequests? _requests;
     private int _isPolling;
 
-    /// <summary>Raised when <see cref="Owner"/> has become another replica.</summary>
-    public event Action? Changed;
-
-    public event Action<Letter[]>? Responded;
+    public event Action<Correspondent, byte[]>? Received;
 
     /// <summary>The replica that last claimed the book through the coordinator.</summary>
     public Correspondent? Owner => _owner;
@@ -43,7 +40,6 @@ internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider ti
     public void Start(BookNode book)
     {
         _mailbox = new Mailbox(book.Stores!.Coordinator, time);
-        _requests = new RelayedRequests(_mailbox, book, Fail, scheduler, time);
         _book = book;
     }
 
@@ -120,19 +116,32 @@ internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider ti
                 break;
             case ParcelKind.Welcome:
                 _found.Mark();
-                if (_owner?.Address == sender)
-                    break;
-                _owner = new Correspondent(mailbox, parcel.Sender, ParcelKind.Requests, Fail);
-                Changed?.Invoke();
+                if (_owner?.Address != sender)
+                    _owner = new Correspondent(mailbox, parcel.Sender, ParcelKind.Requests, Fail);
                 break;
             case ParcelKind.Requests:
                 _served.Mark();
-                _requests!.Take(parcel);
+                Deliver(SenderOf(mailbox, sender, parcel), parcel);
                 break;
             case ParcelKind.Responses when _owner is { } owner && owner.Address == sender:
-                Responded?.Invoke(owner.Open(parcel));
+                Deliver(owner, parcel);
                 break;
         }
+    }
+
+    private void Deliver(Correspondent from, Parcel parcel) => from.Open(parcel).ForEach(frame => Received?.Invoke(from, frame));
+
+    /// <summary>A new replica usually replaces an old one, so this is when the silent are forgotten.</summary>
+    private Correspondent SenderOf(Mailbox mailbox, string address, Parcel parcel)
+    {
+        if (!_senders.TryGetValue(address, out var sender))
+        {
+            foreach (var silent in _senders.Where(known => !known.Value.Heard.IsWithin(s_forgottenAfter)).ToList())
+                _senders.Remove(silent.Key);
+            _senders[address] = sender = (new Correspondent(mailbox, parcel.Sender, ParcelKind.Responses, Fail), new LastTime(time));
+        }
+        sender.Heard.Mark();
+        return sender.Correspondent;
     }
 
     /// <summary>The book uses the same coordinator, and logs its outages.</summary>

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Daybook.Orleans.Partitions;
 
 namespace Daybook.Orleans.Relay;
 
@@ -18,14 +17,13 @@ internal enum ParcelKind : byte
 /// <summary>What one replica sends to another through the coordinator. The layout is in docs/journal-format.md.</summary>
 /// <param name="Kind">What it is.</param>
 /// <param name="Sender">The public key of its sender.</param>
-/// <param name="Sealed">Its encrypted letters; empty for a hello or a welcome.</param>
+/// <param name="Sealed">Its encrypted frames; empty for a hello or a welcome.</param>
 internal readonly record struct Parcel(ParcelKind Kind, byte[] Sender, ReadOnlyMemory<byte> Sealed)
 {
     private const byte Format = 1;
     private const int Header = 3;
     private const int Nonce = 12;
     private const int Tag = 16;
-    private const int LetterHeader = sizeof(long) + sizeof(int);
 
     /// <exception cref="DaybookException">It is damaged, or of a later format.</exception>
     public static Parcel Parse(byte[] bytes) => bytes switch
@@ -36,17 +34,16 @@ internal readonly record struct Parcel(ParcelKind Kind, byte[] Sender, ReadOnlyM
         _ => throw Damaged(),
     };
 
-    public static Parcel Seal(ParcelKind kind, byte[] sender, IReadOnlyList<Letter> letters, byte[] key)
+    public static Parcel Seal(ParcelKind kind, byte[] sender, IReadOnlyList<byte[]> frames, byte[] key)
     {
-        var bytes = new byte[Nonce + Tag + letters.Sum(letter => LetterHeader + letter.Bytes.Length)];
+        var bytes = new byte[Nonce + Tag + frames.Sum(frame => sizeof(int) + frame.Length)];
         var body = bytes.AsSpan(Nonce + Tag);
         var rest = body;
-        foreach (var (number, content) in letters)
+        foreach (var frame in frames)
         {
-            BinaryPrimitives.WriteInt64LittleEndian(rest, number);
-            BinaryPrimitives.WriteInt32LittleEndian(rest[sizeof(long)..], content.Length);
-            content.CopyTo(rest[LetterHeader..]);
-            rest = rest[(LetterHeader + content.Length)..];
+            BinaryPrimitives.WriteInt32LittleEndian(rest, frame.Length);
+            frame.CopyTo(rest[sizeof(int)..]);
+            rest = rest[(sizeof(int) + frame.Length)..];
         }
         RandomNumberGenerator.Fill(bytes.AsSpan(0, Nonce));
         using var cipher = new AesGcm(key, Tag);
@@ -57,19 +54,19 @@ internal readonly record struct Parcel(ParcelKind Kind, byte[] Sender, ReadOnlyM
     public byte[] ToBytes() => [Format, (byte)Kind, (byte)Sender.Length, .. Sender, .. Sealed.Span];
 
     /// <exception cref="DaybookException">It is damaged, or was sealed with another key.</exception>
-    public Letter[] Open(byte[] key)
+    public List<byte[]> Open(byte[] key)
     {
         var body = Decrypt(key).AsSpan();
-        var letters = new List<Letter>();
+        var frames = new List<byte[]>();
         while (!body.IsEmpty)
         {
-            var length = body.Length < LetterHeader ? -1 : BinaryPrimitives.ReadInt32LittleEndian(body[sizeof(long)..]);
-            if (length < 0 || length > body.Length - LetterHeader)
+            var length = body.Length < sizeof(int) ? -1 : BinaryPrimitives.ReadInt32LittleEndian(body);
+            if (length < 0 || length > body.Length - sizeof(int))
                 throw Damaged();
-            letters.Add(new Letter(BinaryPrimitives.ReadInt64LittleEndian(body), body.Slice(LetterHeader, length).ToArray()));
-            body = body[(LetterHeader + length)..];
+            frames.Add(body.Slice(sizeof(int), length).ToArray());
+            body = body[(sizeof(int) + length)..];
         }
-        return [.. letters];
+        return frames;
     }
 
     private static DaybookException Damaged(Exception? inner = null) => new(ErrorCode.Corrupted, "It is damaged.", inner);

@@ -85,4 +85,10 @@ internal enum ClusterBug
 
     /// <summary>A rejection stands although the transactions whose state it saw are aborted.</summary>
     KeptRejection,
+
+    /// <summary>A process never inquires about a late request, so a lost request or response is not sent again.</summary>
+    NoInquiry,
+
+    /// <summary>A restarted process is taken for the one before it, and gets the responses that were kept for that one.</summary>
+    ReusedAddress,
 }

@@ -32,7 +32,7 @@ public sealed record ClusterSettings
     /// for all.</summary>
     public IReadOnlyCollection<int>? Clients { get; init; }
 
-    /// <summary>Whether messages between partitions are lost, doubled and reordered. Default true.</summary>
+    /// <summary>Whether messages between partitions and processes are lost, doubled and reordered. Default true.</summary>
     public bool LosesMessages { get; init; } = true;
 
     /// <summary>The simulated time after which a test that has not ended has failed. Default 10 minutes.</summary>
@@ -48,6 +48,9 @@ public sealed record ClusterSettings
 
     /// <summary>Changes what is written to a coordination record, given its key, for a seeded bug.</summary>
     internal Func<string, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Tamper { get; init; } = static (_, value) => value;
+
+    /// <summary>Changes a frame between processes, for a seeded bug.</summary>
+    internal Func<byte[], byte[]> TamperWithFrame { get; init; } = static frame => frame;
 
     /// <summary>Selects the entries that the store acknowledges before they are durable, for a seeded bug.</summary>
     internal Predicate<ReadOnlyMemory<byte>> SkipsFlush { get; init; } = static _ => false;

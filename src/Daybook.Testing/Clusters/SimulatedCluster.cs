@@ -31,7 +31,7 @@ public sealed class SimulatedCluster
     private SimulatedCluster(SimulatedWorld world)
     {
         _world = world;
-        world.Nodes = _nodes = [.. Enumerable.Range(0, world.Settings.Nodes).Select(_ => new SimulatedNode(world))];
+        world.Nodes = _nodes = [.. Enumerable.Range(0, world.Settings.Nodes).Select(number => new SimulatedNode(world, number))];
         _nemesis = new Nemesis(world, _nodes);
     }
 

@@ -1,67 +1,37 @@
-using Daybook.Scheduling;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Testing.Clusters;
 
+/// <summary>Identifies one process of a simulation.</summary>
+/// <param name="Node">The number of its node.</param>
+/// <param name="Run">Counts the processes of that node.</param>
+internal readonly record struct SimulatedAddress(int Node, int Run);
+
 /// <summary>
-/// Carries questions and messages between the processes of a simulation: loses some, doubles some, delays some. Most go to the process that
-/// owns the partition, some to one that had it or never did, as with a directory of grains that is late.
+/// Carries the frames of the real route between the processes of a simulation, and loses, doubles and delays some. Nobody is told that a
+/// process has died or that a partition has moved.
 /// </summary>
+/// <param name="self">The sender's address.</param>
 /// <param name="process">The process that sends.</param>
 /// <param name="world">Knows the others.</param>
-internal sealed class SimulatedNetwork(SimulatedProcess process, SimulatedWorld world) : IPartitionNetwork
+internal sealed class SimulatedNetwork(SimulatedAddress self, SimulatedProcess process, SimulatedWorld world)
+    : ClusterNetwork(process, process.Time, NullLoggerFactory.Instance)
 {
-    private const int OneInSoManyGoesAstray = 20;
+    public override IEnumerable<object> Candidates() => world.Nodes.Select(node => (object)node.Address);
 
-    /// <summary>A question without an answer counts as lost from then on; some are only late.</summary>
-    private static readonly TimeSpan s_lost = TimeSpan.FromSeconds(1);
-
-    public async ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
+    protected override Task SendAsync(object peer, byte[] frame)
     {
-        var answer = new Promise<byte[]>(process);
-        Carry(NodeOf(partition), node => _ = AnswerAsync(node, request, answer));
-        try
-        {
-            return await answer.Task.WaitAsync(timeout < s_lost ? timeout : s_lost, process.Time).ConfigureAwait(false);
-        }
-        catch (TimeoutException e)
-        {
-            throw new InDoubtException(ErrorCode.Unavailable, $"The owner of partition {partition} did not respond.", e);
-        }
+        var (to, faults, sent) = ((SimulatedAddress)peer, world.Faults, world.Settings.TamperWithFrame(frame));
+        for (var copies = faults.Happens(faults.Lost) ? 0 : faults.Happens(faults.Doubled) ? 2 : 1; copies > 0; copies--)
+            _ = CarryAsync(to, sent);
+        return Task.CompletedTask;
     }
 
-    public void Send(PartitionId to, byte[] message) => Carry(NodeOf(to), node => node.Node?.Receive(message));
-
-    private async Task AnswerAsync(SimulatedNode node, byte[] question, Promise<byte[]> answer)
+    private async Task CarryAsync(SimulatedAddress to, byte[] frame)
     {
-        if (node.Node is not { } book)
-            return;
-        var bytes = await book.AnswerAsync(question).ConfigureAwait(false);
-        if (!world.Faults.Happens(world.Faults.Lost))
-            process.Queue(() => answer.TrySetResult(bytes));
-    }
-
-    private SimulatedNode NodeOf(PartitionId partition) =>
-        world.Random.Next(OneInSoManyGoesAstray) > 0
-            && world.Nodes.FirstOrDefault(node => node.Node?.Owns(partition) == true) is { } owner
-            ? owner
-            : world.Nodes[world.Random.Next(world.Nodes.Count)];
-
-    private void Carry(SimulatedNode to, Action<SimulatedNode> arrive)
-    {
-        if (world.Faults.Happens(world.Faults.Lost))
-            return;
-        for (var copies = world.Faults.Happens(world.Faults.Doubled) ? 2 : 1; copies > 0; copies--)
-        {
-            if (world.Faults.Happens(world.Faults.Delayed))
-                _ = ArriveLateAsync(to, arrive);
-            else
-                to.Run(arrive);
-        }
-    }
-
-    private async Task ArriveLateAsync(SimulatedNode to, Action<SimulatedNode> arrive)
-    {
-        await Task.Delay(world.Faults.Delay(), world.Scheduler.Time).ConfigureAwait(false);
-        to.Run(arrive);
+        if (world.Faults.Happens(world.Faults.Delayed))
+            await Task.Delay(world.Faults.Delay(), world.Scheduler.Time).ConfigureAwait(false);
+        if (world.Nodes[to.Node] is var receiver && receiver.Address == to)
+            receiver.Run(node => node.Network!.Receive(self, frame));
     }
 }

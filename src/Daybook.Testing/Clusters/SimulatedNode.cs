@@ -4,7 +4,7 @@ namespace Daybook.Testing.Clusters;
 
 /// <summary>One place in a cluster: a process with the book open, and after its end the next one.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and clients may still look at it.")]
-internal sealed class SimulatedNode(SimulatedWorld world)
+internal sealed class SimulatedNode(SimulatedWorld world, int number)
 {
     private SimulatedProcess? _process;
     private SimulatedSession? _session;
@@ -12,6 +12,12 @@ internal sealed class SimulatedNode(SimulatedWorld world)
 
     /// <summary>The open book; null while there is no process.</summary>
     public Book? Book { get; private set; }
+
+    /// <summary>The address of the last process.</summary>
+    public SimulatedAddress Address { get; private set; }
+
+    /// <summary>Connects the last process to the others; null unless the book is spread.</summary>
+    public SimulatedNetwork? Network { get; private set; }
 
     /// <summary>The cluster's access to that book.</summary>
     public BookNode? Node => Book is { } book ? IBookHost.Of(book).Node : null;
@@ -36,7 +42,9 @@ internal sealed class SimulatedNode(SimulatedWorld world)
         _gone = new CancellationTokenSource();
         _process = new SimulatedProcess(world.Scheduler, skew, world.Settings.Clock);
         _session = new SimulatedSession(_process, world.Scheduler) { TrustsDeadLeases = world.Settings.Bug == ClusterBug.TrustedDeadLease };
-        Book = world.Open(_process, _session);
+        Address = new SimulatedAddress(number, world.Settings.Bug == ClusterBug.ReusedAddress ? 0 : Address.Run + 1);
+        Network = world.Settings.IsSpread ? new SimulatedNetwork(Address, _process, world) : null;
+        Book = world.Open(_process, _session, Network);
         for (var partition = 0; world.Settings.IsSpread && partition < world.Partitions; partition++)
             Node!.Start(new PartitionId(partition)); // as if each had an activation everywhere: only leases decide
     }

@@ -52,14 +52,13 @@ internal sealed class SimulatedWorld
     public IReadOnlyList<SimulatedNode> Nodes { get; set; } = [];
 
     /// <summary>Opens the book in a process.</summary>
-    public Book Open(SimulatedProcess process, SimulatedSession session)
+    public Book Open(SimulatedProcess process, SimulatedSession session, SimulatedNetwork? network)
     {
         _builder.UseScheduler(process).UseSubjectKeysByDefault(_subjectKeys)
             .UseLedgers(_ => new(Ledgers.For(process)))
             .UseCoordinator(_ => new(new ProcessCoordinator(_records, _leases, session, Settings.Tamper)))
             .UseProjectionSink(_ => new(
                 Settings.Bug == ClusterBug.HastyReadModel ? new HastyProjections(_projections) : Settings.WatchSink(_projections)));
-        var network = Settings.IsSpread ? new SimulatedNetwork(process, this) : null;
         return _books.Start(process.Time, new SimulatedTransport(process, Faults).Send, network);
     }
 

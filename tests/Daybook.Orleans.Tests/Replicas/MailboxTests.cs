@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Daybook.Core.Log;
 using Daybook.Memory;
-using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Relay;
 using Daybook.Servers.Fuzzing;
 using Daybook.Testing.Time;
@@ -12,7 +11,7 @@ namespace Daybook.Orleans.Tests.Replicas;
 public sealed class MailboxTests : IDisposable
 {
     /// <summary>Requests from the key <c>AABB</c> with letter 7, <c>hi</c>, sealed with 32 zeros.</summary>
-    private const string Golden = "010202AABB01010101010101010101010189A610A355A4D2D85EACECDC42E107407240C36A7A8978FD60B6E486D346";
+    private const string Golden = "010202AABB0101010101010101010101014DF7AD573C104B9E6D46DD9334847E6E7740C36A12E0";
 
     private readonly MemoryCoordinator _coordinator = new();
     private readonly ManualTime _time = new();
@@ -25,8 +24,8 @@ public sealed class MailboxTests : IDisposable
     {
         var parcel = Parcel.Parse(Convert.FromHexString(Golden));
 
-        var letter = Assert.Single(parcel.Open(new byte[32]));
-        Assert.Equal((ParcelKind.Requests, 7, "6869"), (parcel.Kind, letter.Number, Convert.ToHexString(letter.Bytes)));
+        var frame = Assert.Single(parcel.Open(new byte[32]));
+        Assert.Equal((ParcelKind.Requests, "6869"), (parcel.Kind, Convert.ToHexString(frame)));
         Assert.Equal(Golden, Convert.ToHexString(parcel.ToBytes()));
         Assert.Equal(ErrorCode.NewerFormat, Assert.Throws<DaybookException>(() => Parcel.Parse([2])).Code);
     }
@@ -36,17 +35,17 @@ public sealed class MailboxTests : IDisposable
         new Fuzzer(Tier.Size(300, 20_000)).RunAsync([Convert.FromHexString(Golden)], bytes => Parcel.Parse([.. bytes]).Open(new byte[32]));
 
     [Fact]
-    public async Task Letter_larger_than_a_record_arrives_once_and_only_its_recipient_can_read_it()
+    public async Task Frame_larger_than_a_record_arrives_once_and_only_its_recipient_can_read_it()
     {
         byte[] content = [.. Enumerable.Repeat("personal"u8.ToArray(), 30_000).SelectMany(word => word)];
         await _sender.PostAsync(_owner.Address,
-            Parcel.Seal(ParcelKind.Requests, _sender.PublicKey, [new Letter(1, content)], _sender.KeyWith(_owner.PublicKey)));
+            Parcel.Seal(ParcelKind.Requests, _sender.PublicKey, [content], _sender.KeyWith(_owner.PublicKey)));
         foreach (var key in await _coordinator.ListAsync(BookKeys.ReplicaMail))
             Assert.Equal(-1, (await _coordinator.ReadAsync(key))!.Value.Span.IndexOf("personal"u8));
 
         var parcel = Parcel.Parse(Assert.Single(await _owner.CollectAsync(isOwner: false).ToListAsync()));
 
-        Assert.Equal(content, Assert.Single(parcel.Open(_owner.KeyWith(parcel.Sender))).Bytes);
+        Assert.Equal(content, Assert.Single(parcel.Open(_owner.KeyWith(parcel.Sender))));
         Assert.Throws<DaybookException>(() => parcel.Open(RandomNumberGenerator.GetBytes(32)));
         Assert.Empty(await _coordinator.ListAsync(BookKeys.ReplicaMail));
     }

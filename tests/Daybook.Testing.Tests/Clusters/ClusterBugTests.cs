@@ -52,6 +52,15 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     public void F4_O2_seeded_bug_is_found_by_reads_of_a_book_spread_over_silos(string name) =>
         Find(name, ByClients, null, book => book.AddHandlers(typeof(RegisterHandlers)), Registers.RunAsync, isSpread: true);
 
+    [Fact]
+    public void Seeded_bug_of_the_resend_protocol_is_found_on_a_lossy_network() => Find(
+        nameof(ClusterBug.NoInquiry), "route: ", null, RouteTests.Register, RouteTests.WriteOnceAsync, isSpread: true,
+        faultEvery: TimeSpan.FromDays(1));
+
+    [Fact]
+    public void Response_that_was_kept_for_an_earlier_process_is_found_by_clients() =>
+        Find(nameof(ClusterBug.ReusedAddress), ByClients, null, RouteTests.Register, Registers.RunAsync, isSpread: true);
+
     [Fact, Soak]
     public void J1_L19_seeded_bug_is_found_by_a_subscriber() =>
         Find(nameof(ClusterBug.DroppedFence), "subscription: ", null, SimulatedClusterTests.Register, Subscriber.RunAsync);
@@ -116,8 +125,11 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
         for (var seed = 0; seed < Seeds; seed++)
         {
             var sabotage = new Sabotage(seeded);
-            if (Failure(seed, broken, settings with { Bug = seeded, Tamper = sabotage.Record, SkipsFlush = sabotage.SkipsFlush })
-                is not { } found || !found.Contains(how, StringComparison.Ordinal))
+            var sabotaged = settings with
+            {
+                Bug = seeded, Tamper = sabotage.Record, TamperWithFrame = sabotage.Frame, SkipsFlush = sabotage.SkipsFlush,
+            };
+            if (Failure(seed, broken, sabotaged) is not { } found || !found.Contains(how, StringComparison.Ordinal))
                 continue;
             output.WriteLine($"{bug}: {found}");
             Assert.Null(Failure(seed, sound, settings));

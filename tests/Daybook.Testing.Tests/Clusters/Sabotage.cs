@@ -1,5 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
+using Daybook.Core.Rpc;
 using Daybook.Testing.Clusters;
 
 namespace Daybook.Testing.Tests.Clusters;
@@ -31,6 +32,11 @@ internal sealed class Sabotage(ClusterBug bug)
             Hasten(SubscriptionState.Parse(new CoordinationRecord(key, value, 0)))?.ToBytes() ?? value,
         _ => value,
     };
+
+    /// <summary>What one process sends to another.</summary>
+    public byte[] Frame(byte[] bytes) => bug == ClusterBug.NoInquiry && LetterFrame.Read(bytes) is var frame
+        ? (frame with { Letters = Array.FindAll(frame.Letters, letter => !letter.IsInquiry) }).ToBytes()
+        : bytes;
 
     /// <summary>Whether the store acknowledges an entry before it is durable.</summary>
     public bool SkipsFlush(ReadOnlyMemory<byte> entry) => bug == ClusterBug.EarlyReply && DecidesBatch(entry.Span);

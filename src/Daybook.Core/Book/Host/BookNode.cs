@@ -43,18 +43,18 @@ internal sealed class BookNode(
     /// <summary>Whether this process has a valid lease of a book with one owner.</summary>
     public bool OwnsBook => Ownership is ElectedOwnership { IsValid: true };
 
+    public int Partitions => router.Map.Count;
+
+    /// <summary>What this process tells the others about its partitions.</summary>
+    public Claims Claims => Ownership is ElectedOwnership
+        ? Claims.Of(OwnsBook ? Partitions : 0, static _ => Claim.Owning)
+        : Claims.Of(Partitions, partition => Owns(partition) ? Claim.Owning : router.IsStarted(partition) ? Claim.Waiting : Claim.None);
+
     /// <inheritdoc cref="MovedPartitions.Now"/>
     public IReadOnlyDictionary<int, string> Moved => moved.Now;
 
     /// <summary>The weight of an item at an address, for rendezvous hashing. It is the same in every process and release.</summary>
     public static ulong WeightOf(string address, ulong item) => HashMix.Mix(HashMix.Chain(HashMix.Text(address), item));
-
-    /// <summary>The error in a response from <see cref="AnswerAsync"/>; null if the request succeeded.</summary>
-    public static DaybookException? ErrorOf(byte[] response)
-    {
-        var decoder = new RecordDecoder(response);
-        return MessageBodies.ReadError(ref decoder);
-    }
 
     /// <summary>Waits for the first attempt to open the book's store. Throws an error that waiting does not cure.</summary>
     public async Task TriedAsync(CancellationToken cancellationToken)

@@ -85,7 +85,8 @@ internal sealed class BookSetup(DaybookBuilder builder)
     }
 
     /// <summary>Has a cluster decide which partitions this process owns. Both functions get the services of the host, if any.</summary>
-    public void JoinCluster(Func<IServiceProvider?, IPartitionNetwork> network, Func<IServiceProvider?, ICachePeers> peers) =>
+    public void JoinCluster<TNetwork>(Func<IServiceProvider?, TNetwork> network, Func<IServiceProvider?, ICachePeers> peers)
+        where TNetwork : IPartitionNetwork =>
         UseSeams(services => new BookSeams
         {
             Network = network(services),
@@ -94,7 +95,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
         });
 
     /// <summary>Joins a cluster in which one process owns all partitions (<see cref="IPartitionNetwork.HasOneOwner"/>).</summary>
-    public void JoinCluster(Func<IServiceProvider?, IPartitionNetwork> network) =>
+    public void JoinCluster(Func<IServiceProvider?, ClusterNetwork> network) =>
         UseSeams(services => new BookSeams { Network = network(services) });
 
     /// <summary>Lets a check reject a truncation, by throwing for a stream that belongs to no aggregate.</summary>
@@ -126,7 +127,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <param name="network">Reaches the cluster.</param>
     /// <param name="describe">Asks the cluster which book it has.</param>
     public void RegisterClient(
-        IServiceCollection services, Func<IServiceProvider, IPartitionNetwork> network,
+        IServiceCollection services, Func<IServiceProvider, ClusterNetwork> network,
         Func<IServiceProvider, Task<(Guid Book, int Partitions)>> describe) => Register(services, null,
         (provider, time, logging) => new RemoteBookHost(builder, provider, network(provider), () => describe(provider), time, logging));
 

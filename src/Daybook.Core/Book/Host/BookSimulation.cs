@@ -30,7 +30,7 @@ internal sealed class BookSimulation
     /// <param name="time">The clock of the process.</param>
     /// <param name="carry">Takes each message between partitions of the process, and calls back to deliver it.</param>
     /// <param name="network">Reaches the other processes; null if one of them owns all partitions.</param>
-    public Book Start(TimeProvider time, Action<byte[], Action<byte[]>> carry, IPartitionNetwork? network)
+    public Book Start(TimeProvider time, Action<byte[], Action<byte[]>> carry, ClusterNetwork? network)
     {
         _builder.Setup.UseSeams(_ => new BookSeams
         {

@@ -12,6 +12,11 @@ internal interface IPartitionNetwork
     /// <summary>Whether this process has joined the cluster and not begun to leave it.</summary>
     bool IsMember => true;
 
+    /// <summary>Names the book that gets what other processes send to this one.</summary>
+    void Serve(BookNode node)
+    {
+    }
+
     /// <summary>Sends a request to the process that owns a partition, and returns its response.</summary>
     /// <exception cref="DaybookException">No response came within the timeout. The request may still have been received.</exception>
     ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout);

@@ -54,6 +54,7 @@ internal sealed class BookEngine
         _atomic.Connect(Client.Transactions, partitions, Router.HeadOf);
         Node = NewNode(remote);
         Deploys = NewDeploys(readModels);
+        Network?.Serve(Node);
     }
 
     public BookPlan Plan { get; }

@@ -93,6 +93,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>Whether a partition has an owner here.</summary>
     public bool Owns(PartitionId partition) => _hosts[partition.Value].Owner is not null;
 
+    /// <inheritdoc cref="PartitionHost.IsStarted"/>
+    public bool IsStarted(PartitionId partition) => _hosts[partition.Value].IsStarted;
+
     /// <summary>The offset after the last durable record of a partition that is owned here; null for any other.</summary>
     public JournalOffset? HeadOf(PartitionId partition) => _hosts[partition.Value].Owner?.Feed.Head;
 

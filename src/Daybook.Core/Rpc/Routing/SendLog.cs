@@ -1,28 +1,33 @@
 using Daybook.Diagnostics;
 using Microsoft.Extensions.Logging;
 
-namespace Daybook.Orleans.Partitions;
+namespace Daybook.Core.Rpc;
 
-/// <summary>Logs the one-way calls that Orleans does not take. Whoever waits for their answers sends again, and then times out.</summary>
-internal sealed partial class SendLog(ILogger<SendLog> logger, TimeProvider time)
+/// <summary>Logs the calls that the transport does not take. Whoever waits for their responses sends again, and then times out.</summary>
+internal sealed partial class SendLog(ILogger logger, TimeProvider time)
 {
     private readonly ConditionLog _failures = new(time);
 
-    /// <summary>Wraps a way of sending; the result does not throw.</summary>
-    public Func<T[], Task> Watching<T>(Func<T[], Task> send) => async items =>
+    /// <summary>Never throws.</summary>
+    public async Task WatchAsync(Func<Task> send)
     {
         try
         {
-            await send(items).ConfigureAwait(false);
+            await send().ConfigureAwait(false);
             if (_failures.End(out var episode))
                 LogSent(logger, episode.Count);
         }
         catch (Exception e)
         {
-            if (_failures.Observe(out var episode))
-                LogFailed(logger, episode.Count, e.Message);
+            Failed(e);
         }
-    };
+    }
+
+    public void Failed(Exception why)
+    {
+        if (_failures.Observe(out var episode))
+            LogFailed(logger, episode.Count, why.Message);
+    }
 
     [LoggerMessage(3010, LogLevel.Warning, "Messages to another process could not be sent ({Count} calls so far): {Reason}")]
     private static partial void LogFailed(ILogger logger, long count, string reason);

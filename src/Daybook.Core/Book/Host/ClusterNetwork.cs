@@ -1,0 +1,182 @@
+using Daybook.Core.Common;
+using Daybook.Core.Rpc;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <summary>
+/// Puts the <see cref="Route"/> between processes on a transport: that of silos, of their clients, of replicas, or of the simulator.
+/// A subclass names the other processes and carries frames, which it may lose, repeat and reorder. A peer is any value that identifies one
+/// run of a process.
+/// </summary>
+internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposable
+{
+    private readonly Route _route;
+    private readonly SendLog _sends;
+    private readonly RemoteLog _log;
+    private readonly TimeProvider _time;
+    private readonly ITimer _timer;
+    private volatile BookNode? _node;
+    private volatile Refusal? _refusal;
+    private volatile bool _hasGotFrame;
+
+    protected ClusterNetwork(Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
+    {
+        var logger = logging.CreateLogger(LogCategories.Rpc);
+        (_route, _sends, _log, _time) = (new Route(this, scheduler, time), new SendLog(logger, time), new RemoteLog(logger, time), time);
+        _timer = time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer.Change(RouteTimes.Tick, Timeout.InfiniteTimeSpan);
+    }
+
+    public virtual bool HasOneOwner => false;
+
+    public virtual bool ReachesOwner => false;
+
+    public virtual bool IsMember => true;
+
+    Claims IRouteHost.Claims => _node?.Claims ?? default;
+
+    bool IRouteHost.MustPoll => IsUnframed;
+
+    /// <summary>Whether a replica of 0.2.0 may be among the peers. A frame shows that its sender has seen a higher level.</summary>
+    private bool IsUnframed => HasOneOwner && !_hasGotFrame && (_node is null || _node.Level < LetterFrame.Level);
+
+    public void Serve(BookNode node) => _node = node;
+
+    public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout) =>
+        new(_route.AskAsync(partition, request, timeout));
+
+    public void Send(PartitionId to, byte[] message) => _route.Send(to, message);
+
+    public virtual ValueTask MoveAsync(PartitionId partition, PartitionId beside, CancellationToken cancellationToken) =>
+        throw new DaybookException(ErrorCode.InvalidArgument, "This cluster does not move partitions.");
+
+    /// <summary>Takes a frame from any thread. The sender of one that cannot be read gets the error. Never throws.</summary>
+    public void Receive(object peer, byte[] frame)
+    {
+        try
+        {
+            if (LetterFrame.IsRefusal(frame))
+            {
+                Refused(LetterFrame.ReadRefusal(frame));
+                return;
+            }
+            var (claims, letters) = LetterFrame.Read(frame);
+            _hasGotFrame = true;
+            _log.Accepted();
+            Receive(peer, claims, letters);
+        }
+        catch (DaybookException e)
+        {
+            Refused(e);
+            if (!LetterFrame.IsRefusal(frame))
+                _ = _sends.WatchAsync(() => SendAsync(peer, LetterFrame.RefusalFor(e)));
+        }
+    }
+
+    /// <summary>Takes the requests of a call in the form of 0.2.0.</summary>
+    public void ReceiveRequests(object peer, IEnumerable<(long Number, byte[] Bytes)> requests) =>
+        Receive(peer, null, [.. requests.Select(each => new Letter(LetterKind.Request, each.Number, each.Bytes))]);
+
+    /// <summary>Takes a response in the form of 0.2.0, which does not name its sender.</summary>
+    public void ReceiveResponse(long number, byte[] bytes) => _route.Receive(new Letter(LetterKind.Response, number, bytes));
+
+    public void Dispose() => _timer.Dispose();
+
+    /// <inheritdoc cref="IRouteHost.Candidates"/>
+    public abstract IEnumerable<object> Candidates();
+
+    /// <inheritdoc cref="IRouteHost.HasLeft"/>
+    public virtual bool HasLeft(object peer) => false;
+
+    DaybookException IRouteHost.NoOwner(PartitionId partition) =>
+        _refusal is var (why, at) && _time.GetElapsedTime(at) < RouteTimes.Silence
+            ? new DaybookException(why.Code, $"The owner of partition {partition} cannot be reached. {why.Message}")
+            : new DaybookException(ErrorCode.NotOwner, WhyNoOwner(partition));
+
+    void IRouteHost.Send(object peer, Letter[] letters) => _ = _sends.WatchAsync(() => IsUnframed
+        ? SendUnframedAsync(peer, Of(letters, LetterKind.Request), Of(letters, LetterKind.Response), letters.Contains(Letter.Probe))
+        : SendAsync(peer, new LetterFrame(_node?.Claims ?? default, letters).ToBytes()));
+
+    ValueTask<byte[]> IRouteHost.AnswerAsync(byte[] request) => _node?.AnswerAsync(request)
+        ?? new(ResponseError.ToBytes(new DaybookException(ErrorCode.NotOwner, "This process owns no partitions.")));
+
+    void IRouteHost.Deliver(byte[] message) => _node?.Receive(message);
+
+    /// <summary>Sends a frame, without waiting for it to arrive.</summary>
+    protected abstract Task SendAsync(object peer, byte[] frame);
+
+    /// <summary>Sends in the form of 0.2.0. The result of a probe goes to <see cref="NoteOwner"/>.</summary>
+    protected virtual Task SendUnframedAsync(
+        object peer, (long Number, byte[] Bytes)[] requests, (long Number, byte[] Bytes)[] responses, bool probes) =>
+        throw new NotSupportedException("Only replicas with one owner run next to 0.2.0.");
+
+    protected virtual string WhyNoOwner(PartitionId partition) =>
+        $"No process that hosts partition {partition} responds: a failover is in progress, or no silo with OnSilos can be reached.";
+
+    /// <summary>Called every <see cref="RouteTimes.Tick"/>.</summary>
+    /// <param name="isWaiting">Whether requests have no response yet.</param>
+    protected virtual void OnTick(bool isWaiting)
+    {
+    }
+
+    /// <summary>Called when a peer has stated that it claims partitions.</summary>
+    protected virtual void OnClaimed(object peer)
+    {
+    }
+
+    /// <inheritdoc cref="Route.OwnerOf"/>
+    protected object? OwnerOf(PartitionId partition) => _route.OwnerOf(partition);
+
+    /// <inheritdoc cref="Route.Probe"/>
+    protected void Probe(object peer) => _route.Probe(peer);
+
+    /// <summary>Notes whether a peer owns the whole book, for a transport that finds that out by itself.</summary>
+    protected void NoteOwner(object peer, bool owns) =>
+        Receive(peer, owns && _node is { } node ? Claims.Of(node.Partitions, static _ => Claim.Owning) : default(Claims), []);
+
+    /// <summary>Call it when the candidates have changed, so that a new one is known before it takes a partition.</summary>
+    protected void ProbeCandidates()
+    {
+        foreach (var candidate in Candidates())
+            Probe(candidate);
+    }
+
+    private static (long, byte[])[] Of(Letter[] letters, LetterKind kind) =>
+        [.. letters.Where(letter => letter.Kind == kind).Select(letter => (letter.Number, letter.Bytes))];
+
+    private void Receive(object peer, Claims? claims, Letter[] letters)
+    {
+        _route.Receive(peer, claims, letters);
+        if (claims is { IsEmpty: false })
+            OnClaimed(peer);
+    }
+
+    private void Refused(DaybookException why)
+    {
+        _refusal = new Refusal(why, _time.GetTimestamp());
+        _log.Refused(why);
+    }
+
+    /// <summary>The timer is set anew each time, so that ticks never overlap.</summary>
+    private void Tick()
+    {
+        try
+        {
+            _route.Tick();
+            OnTick(_route.IsWaiting);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The host is being disposed, and this timer with it.
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _sends.Failed(e);
+        }
+        _timer.Change(RouteTimes.Tick, Timeout.InfiniteTimeSpan);
+    }
+
+    private sealed record Refusal(DaybookException Why, long At);
+}

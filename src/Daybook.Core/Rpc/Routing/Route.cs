@@ -1,0 +1,178 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>
+/// The one way from this process to the owners of partitions, for requests and for messages between partitions. It drives the table of
+/// owners and the resend protocol. Every frame has its sender's claims, so the one that brings <see cref="ErrorCode.NotOwner"/> also
+/// corrects the table. A process announces a change of its claims, and probes those that have been quiet.
+/// </summary>
+internal sealed class Route
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<object, Link> _links = [];
+    private readonly OwnerTable<Link> _owners = new();
+    private readonly OpenRequests<Link> _open;
+    private readonly IRouteHost _host;
+    private readonly Scheduler _scheduler;
+    private readonly TimeProvider _time;
+    private readonly long _began;
+    private Claims _announced;
+    private TimeSpan _probedAt = -RouteTimes.Probe;
+    private volatile bool _hasDropped;
+
+    public Route(IRouteHost host, Scheduler scheduler, TimeProvider time)
+    {
+        (_host, _scheduler, _time, _began) = (host, scheduler, time, time.GetTimestamp());
+        _open = new OpenRequests<Link>(_owners.OwnerOf, static (link, letter) => link.Out.Add(letter), host.NoOwner);
+    }
+
+    /// <summary>Whether requests had no response at the last tick.</summary>
+    public bool IsWaiting { get; private set; }
+
+    private TimeSpan Now => _time.GetElapsedTime(_began);
+
+    /// <returns>Null if no process claims the partition.</returns>
+    public object? OwnerOf(PartitionId partition) => _owners.OwnerOf(partition)?.Peer;
+
+    public Task<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
+    {
+        var (response, now) = (new Promise<byte[]>(_scheduler), Now);
+        lock (_lock)
+            _open.Add(partition, request, response, timeout, now);
+        return response.Task;
+    }
+
+    /// <summary>A message to a partition without an owner is dropped. Its partition sends it again.</summary>
+    public void Send(PartitionId to, byte[] message)
+    {
+        if (_owners.OwnerOf(to) is { } owner)
+            owner.Out.Add(new Letter(LetterKind.Message, 0, message));
+        else
+            _hasDropped = true;
+    }
+
+    /// <param name="peer">The sender.</param>
+    /// <param name="claims">Its claims; null if the call has none.</param>
+    /// <param name="letters">Its letters.</param>
+    public void Receive(object peer, Claims? claims, Letter[] letters)
+    {
+        var link = TakeClaimsAndResponses(peer, claims, letters);
+        foreach (var letter in letters)
+        {
+            if (letter.Kind == LetterKind.Request)
+                link.Responder.Take(letter);
+            else if (letter.Kind == LetterKind.Message)
+                _host.Deliver(letter.Bytes);
+            else if (letter.Kind == LetterKind.Probe)
+                link.Out.Add(Letter.Notice);
+        }
+    }
+
+    /// <summary>Takes a response from a call that does not name its sender.</summary>
+    public void Receive(Letter response)
+    {
+        lock (_lock)
+            _open.Take(null, response, Now);
+    }
+
+    /// <summary>Asks a process for its claims now.</summary>
+    public void Probe(object peer)
+    {
+        lock (_lock)
+            LinkTo(peer).Out.Add(Letter.Probe);
+    }
+
+    /// <summary>Call it every <see cref="RouteTimes.Tick"/>, one caller at a time.</summary>
+    public void Tick()
+    {
+        var (now, claims) = (Now, _host.Claims);
+        bool isUrgent;
+        lock (_lock)
+        {
+            DropSilent(now);
+            Announce(claims, now);
+            (isUrgent, IsWaiting) = (_open.Review(now) || _hasDropped, !_open.IsEmpty);
+        }
+        isUrgent |= _host.MustPoll && (IsWaiting || OwnerOf(default) is null);
+        var interval = isUrgent ? RouteTimes.UrgentProbe : RouteTimes.Probe;
+        if (now - _probedAt < interval)
+            return;
+        (_probedAt, _hasDropped) = (now, false);
+        ProbeQuiet([.. _host.Candidates()], since: now - (interval / 2));
+    }
+
+    private Link TakeClaimsAndResponses(object peer, Claims? claims, Letter[] letters)
+    {
+        var now = Now;
+        lock (_lock)
+        {
+            var link = LinkTo(peer);
+            if (claims is not null)
+                link.HeardAt = now;
+            var hasChanged = claims is { } stated && _owners.Note(link, stated);
+            foreach (var letter in letters)
+            {
+                if (letter.Kind == LetterKind.Response)
+                    _open.Take(link, letter, now);
+            }
+            if (hasChanged)
+                _open.Review(now);
+            return link;
+        }
+    }
+
+    private void DropSilent(TimeSpan now)
+    {
+        foreach (var link in _links.Values) // a dictionary allows removals meanwhile
+        {
+            if (!IsPresent(link, now))
+                _owners.Note(link, default);
+            if (now - link.HeardAt > RouteTimes.Forget)
+                _links.Remove(link.Peer);
+        }
+    }
+
+    private void Announce(Claims claims, TimeSpan now)
+    {
+        if (claims.IsSameAs(_announced))
+            return;
+        _announced = claims;
+        foreach (var link in _links.Values.Where(link => IsPresent(link, now)))
+            link.Out.Add(Letter.Notice);
+    }
+
+    /// <summary>A process that is leaving is no candidate, but may still own partitions.</summary>
+    private void ProbeQuiet(object[] candidates, TimeSpan since)
+    {
+        lock (_lock)
+        {
+            foreach (var link in candidates.Select(LinkTo).Union(_owners.Claimants).Where(link => link.HeardAt < since))
+                link.Out.Add(Letter.Probe);
+        }
+    }
+
+    private bool IsPresent(Link link, TimeSpan now) => now - link.HeardAt < RouteTimes.Silence && !_host.HasLeft(link.Peer);
+
+    private Link LinkTo(object peer) => _links.TryGetValue(peer, out var link) ? link
+        : _links[peer] = new Link(peer, _host, _scheduler) { HeardAt = Now - (2 * RouteTimes.Silence) };
+
+    /// <summary>What this process keeps for another one.</summary>
+    private sealed class Link
+    {
+        public Link(object peer, IRouteHost host, Scheduler scheduler)
+        {
+            (Peer, Out) = (peer, new LetterQueue(letters => host.Send(peer, letters), scheduler));
+            Responder = new Responder(host.AnswerAsync, Out.Add);
+        }
+
+        public object Peer { get; }
+
+        public LetterQueue Out { get; }
+
+        public Responder Responder { get; }
+
+        /// <summary>When it last stated its claims.</summary>
+        public TimeSpan HeardAt { get; set; }
+    }
+}

@@ -1,0 +1,147 @@
+using System.Collections.Concurrent;
+using Daybook.Coordination;
+using Daybook.Orleans.Relay;
+using Daybook.Orleans.Replicas;
+using Daybook.Orleans.Routing;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Orleans.Forwarding;
+
+/// <summary>
+/// The transport of a replica of a book with one owner: a connection if one leads to the owner, and otherwise the coordinator. Its health
+/// check reports the second. It stays ready during a failover that is shorter than <c>patience</c>, the timeout of requests.
+/// </summary>
+internal sealed partial class ReplicaNetwork(
+    IServiceProvider services, DatabaseRelay relay, ReplicaCluster cluster, IClusterMembershipService members, ILocalSiloDetails self,
+    TimeSpan patience, Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
+    : ClusterNetwork(scheduler, time, logging), IHealthCheck
+{
+    /// <summary>Longer than the pauses between an idle owner's responses.</summary>
+    private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(3);
+
+    private readonly GrainServices<IRouteService> _routes = new(services);
+    private readonly GrainServices<IOwnerService> _older = new(services);
+    private readonly ConcurrentDictionary<SiloAddress, bool> _probing = new();
+    private readonly LastTime _started = new(time), _connected = new(time), _wasNotRelayed = new(time);
+    private readonly ILogger _log = logging.CreateLogger<ReplicaNetwork>();
+    private volatile BookNode? _book;
+    private volatile string? _detour;
+    private volatile bool _seeksOwner, _isMember;
+    private SiloAddress? _lastOwner;
+
+    public override bool HasOneOwner => true;
+
+    /// <summary>Below level 0.3.0 it is also true while a lone replica waits for the book, so that a deploy stops the old owner.</summary>
+    public override bool ReachesOwner => _connected.IsWithin(patience) || relay.WasFoundWithin(patience);
+
+    public override bool IsMember => _isMember;
+
+    /// <summary>Why the owner is not reached over a connection, with the remedy; null if it is, or if that is not known.</summary>
+    private string? Problem => _book is { OwnsBook: false } ? cluster.Isolation ?? _detour : null;
+
+    private Correspondent? Relayed => _seeksOwner && _book is { OwnsBook: false } && relay.WasFoundWithin(patience) ? relay.Owner : null;
+
+    /// <summary>Starts looking for the owner. The silo must be able to send.</summary>
+    public void Start(BookNode book)
+    {
+        _started.Mark();
+        _wasNotRelayed.Mark();
+        relay.Received += Receive;
+        relay.Start(book);
+        (_book, _isMember) = (book, true);
+        ProbeCandidates();
+    }
+
+    /// <summary>Makes the replica report that it is not ready. It keeps forwarding what still arrives.</summary>
+    public void Leave() => _isMember = false;
+
+    public override IEnumerable<object> Candidates() => _book is null || HasLeft(self.SiloAddress) ? [] : members.CurrentSnapshot.Members
+        .Where(member => member.Value.Status is not (SiloStatus.Joining or SiloStatus.Dead)).Select(member => member.Key);
+
+    public override bool HasLeft(object peer) => peer is Correspondent correspondent
+        ? correspondent.Kind == ParcelKind.Requests && correspondent != Relayed
+        : IsDead(self.SiloAddress) || (peer is SiloAddress silo && IsDead(silo));
+
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Problem is { } problem ? HealthCheckResult.Degraded(problem) : HealthCheckResult.Healthy());
+
+    protected override string WhyNoOwner(PartitionId partition) =>
+        Problem ?? "No replica owns the book: a failover is in progress, the store is down, or the owner cannot be reached.";
+
+    protected override Task SendAsync(object peer, byte[] frame) => peer is Correspondent correspondent
+        ? correspondent.SendAsync(frame)
+        : _routes.Of((SiloAddress)peer).FromSiloAsync(self.SiloAddress, frame);
+
+    protected override async Task SendUnframedAsync(
+        object peer, (long Number, byte[] Bytes)[] requests, (long Number, byte[] Bytes)[] responses, bool probes)
+    {
+        var silo = (SiloAddress)peer;
+        if (probes && _probing.TryAdd(silo, true))
+            _ = ProbeAsync(silo);
+        if (requests is not [])
+            await _older.Of(silo).AskAsync(self.SiloAddress, LettersOf(requests)).ConfigureAwait(false);
+        if (responses is not [])
+            await _older.Of(silo).AnswerAsync(LettersOf(responses)).ConfigureAwait(false);
+
+        static UnframedLetter[] LettersOf((long Number, byte[] Bytes)[] letters) =>
+            Array.ConvertAll(letters, letter => new UnframedLetter(letter.Number, letter.Bytes));
+    }
+
+    protected override void OnClaimed(object peer)
+    {
+        if (peer is SiloAddress)
+            _connected.Mark();
+    }
+
+    protected override void OnTick(bool isWaiting)
+    {
+        if (_book is not { } book)
+            return;
+        if (OwnerOf(default) is SiloAddress owner && !owner.Equals(_lastOwner))
+            LogOwner(_log, _lastOwner = owner);
+        _seeksOwner = !book.OwnsBook && Seeks(book);
+        relay.Refresh(_seeksOwner, isWaiting);
+        if (Relayed is { } relayed)
+            NoteOwner(relayed, owns: true); // probes would cost commits, and the relay has its own hellos
+        ReportDetour(book);
+    }
+
+    [LoggerMessage(1442, LogLevel.Information, "Replica {Silo} owns the book")]
+    private static partial void LogOwner(ILogger logger, SiloAddress silo);
+
+    private async Task ProbeAsync(SiloAddress silo)
+    {
+        try
+        {
+            NoteOwner(silo, await _older.Of(silo).OwnsAsync().ConfigureAwait(false));
+        }
+        catch (Exception e)
+        {
+            if (e is not TimeoutException) // an owner that is only slow keeps getting requests
+                NoteOwner(silo, owns: false);
+        }
+        _probing.TryRemove(silo, out _);
+    }
+
+    private void ReportDetour(BookNode book)
+    {
+        if (!_seeksOwner)
+            _detour = null;
+        if (!_seeksOwner || !relay.IsFound)
+            _wasNotRelayed.Mark();
+        else if (_detour is null && cluster.Isolation is null && !_wasNotRelayed.IsWithin(s_silence))
+            cluster.Warn(_detour = ReplicaCluster.Describe(
+                "the owner of the book is running, but no connection leads to it", ReplicaJoin.ConsequenceAt(book.Level)));
+    }
+
+    private bool Seeks(BookNode book) => !_connected.IsWithin(s_silence) && !_started.IsWithin(s_silence)
+        ? book.Level >= BookLevels.V03 || IsAlone()
+        : OwnerOf(default) is not SiloAddress && IsAlone();
+
+    private bool IsDead(SiloAddress silo) => members.CurrentSnapshot.GetSiloStatus(silo) == SiloStatus.Dead;
+
+    private bool IsAlone() =>
+        members.CurrentSnapshot.Members.Values.All(each => each.Status == SiloStatus.Dead || each.SiloAddress.Equals(self.SiloAddress));
+}

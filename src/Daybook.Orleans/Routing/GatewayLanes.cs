@@ -1,0 +1,85 @@
+using System.Collections.Concurrent;
+
+namespace Daybook.Orleans.Routing;
+
+/// <summary>
+/// A client's ways onto the silos of the book. A client cannot choose a gateway, but Orleans keeps using the same one for a grain, and an
+/// <see cref="ILaneGrain"/> runs on its gateway. So the client tries such grains until it has one on each silo. A lane that leads to
+/// another silo costs one more hop.
+/// </summary>
+/// <param name="laneWith">Gets the grain with a key.</param>
+/// <param name="found">Gets each silo that is new in <see cref="Silos"/>.</param>
+/// <param name="random">Chooses the first key. Clients that share a lane would wait for each other.</param>
+internal sealed class GatewayLanes(Func<int, ILaneGrain> laneWith, Action<SiloAddress> found, Random random)
+{
+    /// <summary>Bounds the activations on a gateway when clients cannot reach every silo and keep searching.</summary>
+    private const int Keys = 1024;
+
+    private readonly ConcurrentDictionary<SiloAddress, ILaneGrain> _lanes = new();
+    private readonly ConcurrentDictionary<ILaneGrain, bool> _checking = new();
+    private volatile ILaneGrain? _latest;
+    private SiloAddress[] _silos = [];
+    private int _lastKey = random.Next(Keys);
+
+    /// <summary>The active silos that host the book, as a gateway last listed them.</summary>
+    public SiloAddress[] Silos => Volatile.Read(ref _silos);
+
+    /// <summary>The lane that responded last.</summary>
+    public ILaneGrain Any => _latest ?? laneWith(Volatile.Read(ref _lastKey) & (Keys - 1));
+
+    public ILaneGrain To(SiloAddress silo) => _lanes.GetValueOrDefault(silo) ?? Any;
+
+    /// <summary>Checks where the lanes lead, and tries another one if a silo has none. It does not wait for the results.</summary>
+    public void Refresh()
+    {
+        foreach (var lane in _lanes.Values)
+            _ = CheckAsync(lane);
+        if (Silos is [] || !Array.TrueForAll(Silos, _lanes.ContainsKey))
+            _ = SearchAsync();
+    }
+
+    /// <summary>Tries another lane, and keeps it if its silo has none. Never throws.</summary>
+    public Task SearchAsync() => CheckAsync(NextLane());
+
+    private static async Task<LaneView?> LookAsync(ILaneGrain lane)
+    {
+        try
+        {
+            return await lane.LookAsync().ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+
+    private ILaneGrain NextLane() => laneWith(Interlocked.Increment(ref _lastKey) & (Keys - 1));
+
+    /// <summary>Orleans gives new grains to the gateways in turn, so one try for each silo usually finds a new one.</summary>
+    private async Task CheckAsync(ILaneGrain lane)
+    {
+        if (await UpdateAsync(lane).ConfigureAwait(false) is not { } silos)
+            return;
+        var added = silos.Except(Interlocked.Exchange(ref _silos, silos)).ToList();
+        added.ForEach(found);
+        if (!added.TrueForAll(_lanes.ContainsKey))
+            Array.ForEach(silos, silo => _ = UpdateAsync(NextLane()));
+    }
+
+    /// <summary>Notes where a lane leads.</summary>
+    /// <returns>The silos that its gateway lists; null if it does not respond, or is being asked already.</returns>
+    private async Task<SiloAddress[]?> UpdateAsync(ILaneGrain lane)
+    {
+        if (!_checking.TryAdd(lane, true))
+            return null;
+        var view = await LookAsync(lane).ConfigureAwait(false);
+        _checking.TryRemove(lane, out _);
+        foreach (var known in _lanes.Where(known => known.Value.Equals(lane) && !known.Key.Equals(view?.Gateway)))
+            _lanes.TryRemove(known);
+        if (view is not var (gateway, silos))
+            return null;
+        _latest = lane;
+        _lanes.TryAdd(gateway, lane);
+        return silos;
+    }
+}

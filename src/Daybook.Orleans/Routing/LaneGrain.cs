@@ -1,0 +1,63 @@
+using Daybook.Orleans.Partitions;
+using Daybook.Orleans.Replicas;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Concurrency;
+
+namespace Daybook.Orleans.Routing;
+
+/// <summary>A client's way onto a silo. It runs on whichever gateway gets the call, also on one that does not host the book.</summary>
+[Alias("daybook.lane")]
+internal interface ILaneGrain : IGrainWithIntegerKey
+{
+    /// <summary>Hands a frame to a silo, which is usually this one.</summary>
+    [Alias("deliver")]
+    [OneWay]
+    Task DeliverAsync(IRouteClient sender, SiloAddress silo, [Immutable] byte[] frame);
+
+    [Alias("look")]
+    [ResponseTimeout("00:00:02")]
+    Task<LaneView> LookAsync();
+
+    /// <inheritdoc cref="IPartitionService.DescribeAsync"/>
+    [Alias("describe")]
+    [ResponseTimeout("00:00:05")]
+    Task<BookDescription> DescribeAsync();
+
+    /// <inheritdoc cref="IPartitionService.MoveAsync"/>
+    [Alias("move")]
+    [ResponseTimeout("00:00:05")]
+    Task MoveAsync(int partition, int beside);
+}
+
+/// <summary>What a lane sees.</summary>
+/// <param name="Gateway">The silo that it leads to.</param>
+/// <param name="Silos">The active silos that host the book.</param>
+[GenerateSerializer]
+[Immutable]
+[Alias("daybook.lane-view")]
+internal readonly record struct LaneView([property: Id(0)] SiloAddress Gateway, [property: Id(1)] SiloAddress[] Silos);
+
+/// <inheritdoc cref="ILaneGrain"/>
+[StatelessWorker(1)]
+[Reentrant]
+internal sealed class LaneGrain(IServiceProvider services) : Grain, ILaneGrain
+{
+    private readonly BookSilos _silos = ActivatorUtilities.CreateInstance<BookSilos>(services);
+    private readonly GrainServices<IRouteService> _routes = new(services);
+    private readonly RemoteSilos _remote = new(services);
+    private readonly ClusterNetwork? _here = services.GetService<ClusterNetwork>();
+
+    public Task DeliverAsync(IRouteClient sender, SiloAddress silo, byte[] frame)
+    {
+        if (_here is null || !silo.Equals(_silos.Self))
+            return _routes.Of(silo).FromClientAsync(sender, frame);
+        _here.Receive(sender, frame);
+        return Task.CompletedTask;
+    }
+
+    public Task<LaneView> LookAsync() => Task.FromResult(new LaneView(_silos.Self, [.. _silos.Active()]));
+
+    public Task<BookDescription> DescribeAsync() => _remote.Of(_silos.Nearest()).DescribeAsync();
+
+    public Task MoveAsync(int partition, int beside) => _remote.Of(_silos.Nearest()).MoveAsync(partition, beside);
+}
