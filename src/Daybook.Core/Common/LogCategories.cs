@@ -7,4 +7,5 @@ internal static class LogCategories
     public const string Partitions = "Daybook.Core.Partitions.PartitionHost";
     public const string Retention = "Daybook.Core.Expiry.ExpiryWorker";
     public const string Rpc = "Daybook.Core.Remote.BookNode";
+    public const string Sends = "Daybook.Orleans.Partitions.SendLog";
 }

@@ -25,7 +25,7 @@ internal sealed partial class ReplicaNetwork(
     private readonly GrainServices<IOwnerService> _older = new(services);
     private readonly ConcurrentDictionary<SiloAddress, bool> _probing = new();
     private readonly LastTime _started = new(time), _connected = new(time), _wasNotRelayed = new(time);
-    private readonly ILogger _log = logging.CreateLogger<ReplicaNetwork>();
+    private readonly ILogger _log = logging.CreateLogger("Daybook.Orleans.Forwarding.OwnerLocator"); // applications filter by this name
     private volatile BookNode? _book;
     private volatile string? _detour;
     private volatile bool _seeksOwner, _isMember;

@@ -23,8 +23,9 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
 
     protected ClusterNetwork(Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
     {
-        var logger = logging.CreateLogger(LogCategories.Rpc);
-        (_route, _sends, _log, _time) = (new Route(this, scheduler, time), new SendLog(logger, time), new RemoteLog(logger, time), time);
+        (_route, _time) = (new Route(this, scheduler, time), time);
+        _sends = new SendLog(logging.CreateLogger(LogCategories.Sends), time);
+        _log = new RemoteLog(logging.CreateLogger(LogCategories.Rpc), time);
         _timer = time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(RouteTimes.Tick, Timeout.InfiniteTimeSpan);
     }
