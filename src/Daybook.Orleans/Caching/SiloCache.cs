@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Orleans.Partitions;
-using Orleans.Runtime.Services;
+using Daybook.Orleans.Replicas;
 
 namespace Daybook.Orleans.Caching;
 
@@ -13,7 +13,7 @@ internal sealed class SiloCache(IServiceProvider services, BookSilos silos, Time
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<SiloAddress, long> _silent = new();
-    private readonly Lazy<Services> _services = new(() => new Services(services));
+    private readonly GrainServices<ICacheService> _services = new(services);
     private Func<CachedPages, CancellationToken, ValueTask<byte[]>>? _read;
 
     public void Serve(Func<CachedPages, CancellationToken, ValueTask<byte[]>> read) => _read = read;
@@ -24,7 +24,7 @@ internal sealed class SiloCache(IServiceProvider services, BookSilos silos, Time
             return null;
         try
         {
-            var read = _services.Value.Of(silo).ReadAsync(pages.Ledger.Value, pages.Object, pages.First, pages.Count, pages.Keeps);
+            var read = _services.Of(silo).ReadAsync(pages.Ledger.Value, pages.Object, pages.First, pages.Count, pages.Keeps);
             return (await read.WaitAsync(cancellationToken).ConfigureAwait(false))?.Value;
         }
         catch (Exception e) when (e is TimeoutException or OrleansException)
@@ -52,9 +52,4 @@ internal sealed class SiloCache(IServiceProvider services, BookSilos silos, Time
         silos.MaxBy(silo => PartitionPlaces.Score(silo, ((ulong)pages.Ledger.Value << 20) + (ulong)pages.Object));
 
     private bool IsSilent(SiloAddress silo) => _silent.TryGetValue(silo, out var since) && time.GetElapsedTime(since) < s_pause;
-
-    private sealed class Services(IServiceProvider services) : GrainServiceClient<ICacheService>(services)
-    {
-        public ICacheService Of(SiloAddress silo) => GetGrainService(silo);
-    }
 }

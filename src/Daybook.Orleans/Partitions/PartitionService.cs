@@ -1,5 +1,5 @@
+using Daybook.Orleans.Replicas;
 using Microsoft.Extensions.Logging;
-using Orleans.Runtime.Services;
 using Orleans.Services;
 
 namespace Daybook.Orleans.Partitions;
@@ -46,7 +46,7 @@ internal sealed class PartitionService(
 /// <summary>Reaches the silos that have partitions, or get them next.</summary>
 internal sealed class RemoteSilos(IServiceProvider services)
 {
-    private readonly Lazy<Services> _services = new(() => new Services(services));
+    private readonly GrainServices<IPartitionService> _services = new(services);
 
     /// <summary>Has the next silo of a partition get ready, while this one still serves.</summary>
     /// <returns>False when it does not answer, or not in time.</returns>
@@ -57,11 +57,5 @@ internal sealed class RemoteSilos(IServiceProvider services)
         return following.IsCompletedSuccessfully && await following.ConfigureAwait(false);
     }
 
-    /// <summary>Reaches a silo.</summary>
-    public IPartitionService Of(SiloAddress silo) => _services.Value.Of(silo);
-
-    private sealed class Services(IServiceProvider services) : GrainServiceClient<IPartitionService>(services)
-    {
-        public IPartitionService Of(SiloAddress silo) => GetGrainService(silo);
-    }
+    public IPartitionService Of(SiloAddress silo) => _services.Of(silo);
 }

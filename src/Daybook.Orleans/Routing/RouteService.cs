@@ -8,7 +8,7 @@ namespace Daybook.Orleans.Routing;
 /// Takes all requests, responses and messages between partitions for a silo. Unlike a grain, it needs no directory that a failover must
 /// repair. Unlike an observer, it gets calls while its silo stops.
 /// </summary>
-/// <remarks>Orleans derives the address of a grain service from the full name of its interface. Renaming it ends rolling upgrades.</remarks>
+/// <remarks>Orleans addresses a grain service by the full name of its interface, so renaming it ends rolling upgrades.</remarks>
 [Alias("daybook.route")]
 internal interface IRouteService : IGrainService
 {

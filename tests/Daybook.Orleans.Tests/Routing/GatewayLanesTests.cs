@@ -6,7 +6,8 @@ namespace Daybook.Orleans.Tests.Routing;
 
 public sealed class GatewayLanesTests
 {
-    private static readonly SiloAddress[] s_silos = [.. Enumerable.Range(1, 3).Select(port => SiloAddress.New(IPAddress.Loopback, port, 1))];
+    private static readonly SiloAddress[] s_silos =
+        [.. Enumerable.Range(1, 3).Select(port => SiloAddress.New(IPAddress.Loopback, port, 1))];
 
     private readonly List<Lane> _tried = [];
     private readonly List<SiloAddress> _found = [];

@@ -1,4 +1,3 @@
-using Daybook.Core.Common;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -76,7 +75,7 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
         }
     }
 
-    /// <summary>Takes the requests of a call in the form of 0.2.0.</summary>
+    /// <summary>Takes requests in the form of 0.2.0.</summary>
     public void ReceiveRequests(object peer, IEnumerable<(long Number, byte[] Bytes)> requests) =>
         Receive(peer, null, [.. requests.Select(each => new Letter(LetterKind.Request, each.Number, each.Bytes))]);
 

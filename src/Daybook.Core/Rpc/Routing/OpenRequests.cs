@@ -50,8 +50,8 @@ internal sealed class OpenRequests<TPeer>(
             return;
         else if (response.Bytes is [])
             Send(request, ownerOf(request.Partition) ?? receiver);
-        else if (request.IsRepeated)
-            Fail(request, InDoubtAfter(response.Bytes));
+        else if (request.IsRepeated && ResponseError.Of(response.Bytes) is { } error)
+            Fail(request, InDoubtAfter(error));
         else
             Complete(request, response.Bytes, now);
     }
@@ -83,19 +83,8 @@ internal sealed class OpenRequests<TPeer>(
         $"The owner of partition {partition} did not respond in time (option {nameof(DaybookOptions.RequestTimeout)}).");
 
     /// <summary>An error of one attempt does not show that the other one had no effect.</summary>
-    private static InDoubtException InDoubtAfter(byte[] response)
-    {
-        DaybookException error;
-        try
-        {
-            error = ResponseError.Of(response) ?? new DaybookException(ErrorCode.Corrupted, "Its response is damaged.");
-        }
-        catch (DaybookException e)
-        {
-            error = e;
-        }
-        return new InDoubtException(error.Code, $"The response to a request was lost, and resending the request failed: {error.Message}");
-    }
+    private static InDoubtException InDoubtAfter(DaybookException error) =>
+        new(error.Code, $"The response to a request was lost, and resending the request failed: {error.Message}");
 
     private void Inquire(List<Request> late, TimeSpan now)
     {
