@@ -100,7 +100,10 @@ internal sealed partial class ReplicaNetwork(
         if (_book is not { } book)
             return;
         if (OwnerOf(default) is SiloAddress owner && !owner.Equals(_lastOwner))
-            LogOwner(_log, _lastOwner = owner);
+        {
+            _lastOwner = owner;
+            LogOwner(_log, owner);
+        }
         _seeksOwner = !book.OwnsBook && Seeks(book);
         relay.Refresh(_seeksOwner, isWaiting);
         if (Relayed is { } relayed)

@@ -31,7 +31,7 @@ public sealed class ClusterNetworkTests : IDisposable
         State("a", Claim.Owning);
         State("b", Claim.Waiting);
         var error = ResponseError.ToBytes(new DaybookException(ErrorCode.NotOwner, "It moves."));
-        var response = _network.AskAsync(default, [1], Wait.Limit);
+        var response = _network.AskAsync(default, [1], Wait.Limit).AsTask();
 
         Assert.Equal("b", State("a", Claim.None, new Letter(LetterKind.Response, 1, error)));
         Assert.Equal(error, await response);
