@@ -87,7 +87,8 @@ internal sealed class BenchmarkOptions
         { Scenario: "http-transfer" } and ({ Zipf: > 0 } or { Fee: true }) => "http-transfer has no --fee and no --zipf.",
         { Scenario: "http-transfer", Accounts: < 2 } => "http-transfer needs at least 2 --accounts.",
         { Delay.Ticks: > 0, Scenario: not "http-transfer" } => "--delay applies only to http-transfer.",
-        { Zipf: > 0 } or { Fee: true } when !arguments.Scenario.EndsWith("transfer", StringComparison.Ordinal) =>
+        { Scenario: not "simulated-overload" } and ({ Zipf: > 0 } or { Fee: true })
+            when !arguments.Scenario.EndsWith("transfer", StringComparison.Ordinal) =>
             "--fee and --zipf apply only to the transfer scenarios.",
         { History: not null } when !scenario.TakesHistory =>
             "--history applies only to cold-load, and to command-uniform and transfer in Daybook.Peers.",

@@ -32,6 +32,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["simulate"] = new SimulateScenario(),
     ["simulated-transfer"] = new SimulatedTransferScenario(),
     ["simulated-failover"] = new SimulatedFailoverScenario(),
+    ["simulated-overload"] = new SimulatedOverloadScenario(),
     ["zookeeper"] = new ZooKeeperScenario(),
     ["zookeeper-soak"] = new ZooKeeperSoakScenario(),
     ["ledger-append"] = new LedgerAppendScenario(),

@@ -27,6 +27,24 @@ internal sealed class SimulatedBank(TimedCluster cluster, BenchmarkArguments arg
         return cluster.Time.GetElapsedTime(start);
     }
 
+    /// <summary>The next transfer, as a call that can be repeated with the same id until it is accepted.</summary>
+    public Func<BookClient, Task<Outcome>> NextTransfer()
+    {
+        var ((from, to), id) = (_mix.Next(), NewId());
+        return async client =>
+        {
+            var outcome = await (_collector is null
+                ? client.SendAsync(new Transfer(from, to, 1), id, null, CancellationToken.None)
+                : client.SendAsync(new Payment(from, to, _collector, 1, 1), id, null, CancellationToken.None));
+            if (outcome is not Outcome.Accepted)
+                return outcome;
+            Move(from, to);
+            if (_collector is not null)
+                Move(from, _collector);
+            return outcome;
+        };
+    }
+
     /// <summary>Throws unless money is conserved, and each transfer took effect once. No transfer may be in flight.</summary>
     public Task AuditAsync() => ForEachAccountAsync(async name =>
     {

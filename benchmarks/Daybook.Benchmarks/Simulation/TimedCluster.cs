@@ -7,8 +7,8 @@ using Daybook.Testing.Simulation;
 namespace Daybook.Benchmarks.Simulation;
 
 /// <summary>
-/// Real books on simulated nodes, and a client of them. Only the network and the stores take time, so a run shows what the protocol allows
-/// when processors are free, and gives the same figures on every machine. Unlike <c>SimulatedCluster</c>, it injects no faults.
+/// Real books on simulated nodes, and a client of them. Only the network and the stores take time, unless nodes get a
+/// <see cref="TimedCore"/>. A run gives the same figures on every machine. Unlike <c>SimulatedCluster</c>, it injects no faults.
 /// </summary>
 internal sealed class TimedCluster
 {
@@ -33,6 +33,10 @@ internal sealed class TimedCluster
 
     public int Partitions { get; }
 
+    public TimeSpan RequestTimeout { get; private init; }
+
+    public IEnumerable<TimedNode> Nodes => _nodes.Values;
+
     public MemoryLedgerStore Ledgers { get; }
 
     public MemoryCoordinator Records { get; }
@@ -46,9 +50,9 @@ internal sealed class TimedCluster
     private IEnumerable<PartitionId> PartitionIds => Enumerable.Range(0, Partitions).Select(number => new PartitionId(number));
 
     /// <summary>Starts a cluster, waits until every partition has an owner, and runs a program on the simulation's thread.</summary>
-    public static T Run<T>(int nodes, int partitions, Func<TimedCluster, Task<T>> program)
+    public static T Run<T>(int nodes, int partitions, Func<TimedCluster, Task<T>> program, TimeSpan? requestTimeout = null)
     {
-        var (cluster, result) = (new TimedCluster(partitions), default(T));
+        var (cluster, result) = (new TimedCluster(partitions) { RequestTimeout = requestTimeout ?? TimeSpan.FromMinutes(1) }, default(T));
         cluster.Scheduler.Run(async () =>
         {
             await cluster.StartAsync(nodes).WaitAsync(s_limit, cluster.Time);

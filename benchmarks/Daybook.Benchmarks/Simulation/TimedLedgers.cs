@@ -59,6 +59,7 @@ internal sealed class TimedLedgers(ILedgerStore store, TimedProcess process, Tra
         public async Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry)
         {
             traffic.LedgerWrites++;
+            process.Core?.Spend(TimedCore.LedgerByte * entry.Length);
             await InOrderAsync();
             return await ledger.AppendAsync(entry);
         }

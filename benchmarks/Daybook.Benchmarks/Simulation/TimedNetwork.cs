@@ -18,10 +18,15 @@ internal sealed class TimedNetwork(TimedProcess process, Func<PartitionId, Timed
         var connection = ConnectionTo(node);
         connection.Unanswered.Add(response);
         connection.Out.Send(() => _ = AnswerAsync());
+        process.Core?.Spend(TimedCore.Request);
+        using var timer = process.Time.CreateTimer(
+            _ => response.TrySetException(new InDoubtException(ErrorCode.Unavailable, "The node did not respond in time.")), null, timeout,
+            Timeout.InfiniteTimeSpan);
         return await response.Task;
 
         async Task AnswerAsync()
         {
+            node.Process.Core?.Spend(TimedCore.Request);
             var bytes = await node.Book.Node.AnswerAsync(request);
             connection.Back.Send(() =>
             {
@@ -34,7 +39,11 @@ internal sealed class TimedNetwork(TimedProcess process, Func<PartitionId, Timed
     public void Send(PartitionId to, byte[] message)
     {
         var node = nodeOf(to);
-        ConnectionTo(node).Out.Send(() => node.Book.Node.Receive(message));
+        ConnectionTo(node).Out.Send(() =>
+        {
+            node.Process.Core?.Spend(TimedCore.Message);
+            node.Book.Node.Receive(message);
+        });
     }
 
     /// <summary>Fails the requests that a dead node has not answered, so that they are retried.</summary>

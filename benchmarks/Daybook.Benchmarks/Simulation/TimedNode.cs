@@ -7,8 +7,6 @@ namespace Daybook.Benchmarks.Simulation;
 /// <summary>One process of a <see cref="TimedCluster"/> with the book open. It has the options and limits of a silo.</summary>
 internal sealed class TimedNode
 {
-    private static readonly TimeSpan s_requestTimeout = TimeSpan.FromMinutes(1);
-
     /// <param name="cluster">The cluster that it joins.</param>
     /// <param name="model">The model of another node, which saves compiling it again; null for the first.</param>
     public TimedNode(TimedCluster cluster, BookModel? model)
@@ -18,12 +16,12 @@ internal sealed class TimedNode
         var builder = new DaybookBuilder().UseAccounts().UseScheduler(Process)
             .UseLedgers(_ => new(new TimedLedgers(cluster.Ledgers, Process, cluster.Counters)))
             .UseCoordinator(_ => new(Coordinator))
-            .Configure(options => (options.Partitions, options.RequestTimeout) = (cluster.Partitions, s_requestTimeout));
+            .Configure(options => (options.Partitions, options.RequestTimeout) = (cluster.Partitions, cluster.RequestTimeout));
         builder.Setup.JoinCluster(_ => new TimedNetwork(Process, cluster.NodeOf, cluster.Counters), _ => null!); // no tiers, no peers
         builder.Setup.Adjust(seams => seams with
         {
             Model = model,
-            Transport = transport => new CountingTransport(transport, cluster.Counters),
+            Transport = transport => new CountingTransport(transport, cluster.Counters, Process),
             ObservedAs = null,
             IsChecked = false,
         });
@@ -36,11 +34,12 @@ internal sealed class TimedNode
 
     public Book Book { get; }
 
-    private sealed class CountingTransport(ITransport transport, Traffic traffic) : ITransport
+    private sealed class CountingTransport(ITransport transport, Traffic traffic, TimedProcess process) : ITransport
     {
         public void Send(TransactionMessage message, Action<TransactionMessage> deliver)
         {
             traffic.Messages++;
+            process.Core?.Spend(TimedCore.Message);
             transport.Send(message, deliver);
         }
 

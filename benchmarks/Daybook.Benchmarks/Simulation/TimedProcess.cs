@@ -15,11 +15,18 @@ internal sealed class TimedProcess(SimulatedScheduler cluster) : Scheduler
 
     public bool IsKilled { get; private set; }
 
+    /// <summary>Its processor; null while work takes no time.</summary>
+    public TimedCore? Core { get; set; }
+
     public void Kill() => IsKilled = true;
 
     public override void Queue(IThreadPoolWorkItem work, bool preferLocal = false)
     {
-        if (!IsKilled)
+        if (IsKilled)
+            return;
+        if (Core is { } core)
+            core.Add(work);
+        else
             cluster.Queue(work);
     }
 
@@ -31,7 +38,14 @@ internal sealed class TimedProcess(SimulatedScheduler cluster) : Scheduler
     /// <summary>Runs an action after a delay, unless the process is killed first.</summary>
     public void After(TimeSpan delay, Action action) => Time.CreateTimer(_ =>
     {
-        if (!IsKilled)
+        if (Core is not null)
+            Queue(new Work(action));
+        else if (!IsKilled)
             action();
     }, null, delay, Timeout.InfiniteTimeSpan);
+
+    private sealed class Work(Action action) : IThreadPoolWorkItem
+    {
+        public void Execute() => action();
+    }
 }
