@@ -10,7 +10,7 @@ internal sealed class SimulatedOverloadScenario : IScenario
     public const int Overload = 10;
 
     private static readonly int[] s_clients = [32, 256, 2048];
-    private static readonly double[] s_slowNodes = [1, 8];
+    private static readonly double[] s_slowNodes = [1, 4];
     private static readonly bool[] s_callsFromNodes = [false, true];
 
     public Task RunAsync(BenchmarkArguments arguments, string folder)

@@ -4,23 +4,23 @@ namespace Daybook.Benchmarks.Simulation;
 
 /// <summary>
 /// The only processor of a starved node. It runs work items in order, and is busy after each for the time that the item has cost. The costs
-/// are about 100 times those of a real core, which keeps runs short, and brings waits into the range of the engine's timeouts.
+/// are several hundred times those of a real core, which keeps runs short, and brings waits into the range of the engine's timeouts.
 /// </summary>
 /// <param name="cluster">Runs the work.</param>
 /// <param name="slowness">Multiplies all costs.</param>
 internal sealed class TimedCore(SimulatedScheduler cluster, double slowness) : IThreadPoolWorkItem
 {
     /// <summary>A turn of a partition, the arrival of a packet, or a continuation.</summary>
-    public static readonly TimeSpan WorkItem = TimeSpan.FromMicroseconds(100);
+    public static readonly TimeSpan WorkItem = TimeSpan.FromMicroseconds(200);
 
     /// <summary>Sending or receiving a message between partitions.</summary>
-    public static readonly TimeSpan Message = TimeSpan.FromMicroseconds(400);
+    public static readonly TimeSpan Message = TimeSpan.FromMicroseconds(800);
 
     /// <summary>Sending or receiving a request, with its response. A request that is shed afterwards costs the same.</summary>
-    public static readonly TimeSpan Request = TimeSpan.FromMicroseconds(800);
+    public static readonly TimeSpan Request = TimeSpan.FromMicroseconds(1600);
 
     /// <summary>Deciding and encoding, for each byte that is written to a ledger.</summary>
-    public static readonly TimeSpan LedgerByte = TimeSpan.FromMicroseconds(10);
+    public static readonly TimeSpan LedgerByte = TimeSpan.FromMicroseconds(20);
 
     private readonly Queue<IThreadPoolWorkItem> _ready = [];
     private TimeSpan _owed;
