@@ -62,9 +62,9 @@ public sealed partial class DaybookOptions
     public int MaxRequestsInFlight { get; set; } = 100_000;
 
     /// <summary>
-    /// How long a request to a partition that another silo owns is sent again, under the same id, while that partition has no owner, moves
-    /// or does not answer; 100 ms to an hour. Default 10 s, longer than a killed silo keeps its leases. After it a command is refused, or
-    /// in doubt when an attempt may have been received. Without a cluster there is nothing to send again.
+    /// How long a command waits in a cluster, and how long any request is sent again while its partition has no owner, moves or does not
+    /// answer; 100 ms to an hour. Default 10 s, longer than a killed silo keeps its leases. After it a command is refused, or in doubt when
+    /// an attempt may have been decided. Without a cluster, commands have no timeout.
     /// </summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(10);
 

@@ -37,7 +37,8 @@ public sealed class SlowRequestTests : IPartitionNetwork
     [Fact]
     public async Task Sender_knows_how_long_its_commands_have_been_waiting()
     {
-        await using var book = await Books.Builder(_ledgers, options: o => o.Partitions = 1).OpenAsync(time: _time);
+        await using var book = await Books.Builder(_ledgers, options: o => (o.Partitions, o.RequestTimeout) = (1, TimeSpan.FromMinutes(1)))
+            .OpenAsync(time: _time);
         var (client, id, store) = (LoopbackNetwork.ClientOf(book), Books.NewId(), new TaskCompletionSource());
         var (remote, first) = ((RemotePartitions)client.Partitions, await book.SendAsync(new Open("a", 100), id));
         _ledgers.StuckReads = store.Task;

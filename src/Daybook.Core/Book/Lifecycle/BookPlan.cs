@@ -62,6 +62,7 @@ internal sealed record BookPlan
         MaxStreams = Options.MaxStreamsPerTransaction,
         CountsEvents = HasOutlets,
         LedgerBytes = Options.LedgerBytes,
+        RequestTimeout = Options.RequestTimeout,
         HandlerTimeout = Options.HandlerTimeout,
     });
 

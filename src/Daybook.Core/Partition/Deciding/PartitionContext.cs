@@ -51,6 +51,8 @@ internal sealed class PartitionContext
 
     public CommandHistory History { get; }
 
+    public PeerActivity Peers => field ??= new(Map.Count);
+
     /// <summary>Commands that must be decided again with more streams, each with the stream that it holds; null if it starts from
     /// scratch.</summary>
     public Queue<(WriteRequest Request, StreamHead? Held)> PendingRedecisions { get; } = [];
@@ -100,6 +102,15 @@ internal sealed class PartitionContext
     {
         AwaitingLoad.Add(request);
         Outbox.Load(new TransformLoad(request, missing));
+    }
+
+    /// <summary>Ends a command that was withdrawn (<see cref="CommandWait.IsWithdrawn"/>).</summary>
+    /// <returns>False if it is still to be decided.</returns>
+    public bool Skips(WriteRequest command)
+    {
+        if (command.Wait.IsWithdrawn)
+            History.Fail(command, PartitionErrors.WaitedTooLong(Id));
+        return command.Wait.IsWithdrawn;
     }
 
     /// <summary>Releases a stream, and forgets it if nothing is known of it.</summary>

@@ -74,6 +74,9 @@ internal sealed record PartitionLimits
     /// <summary>How long a message to another partition may stay unanswered before it is sent again.</summary>
     public TimeSpan ResendAfter { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>How long the caller of a command waits in a cluster.</summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>How long user code may take.</summary>
     public TimeSpan HandlerTimeout { get; init; } = TimeSpan.FromSeconds(5);
 }

@@ -47,6 +47,8 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
     private bool TryWrite(WriteRequest write, StreamHead head)
     {
         object? state = null;
+        if (context.Skips(write))
+            return true;
         if (context.History.Check(write) is var check and not IdCheck.New)
             return check == IdCheck.Answered || AwaitIndex(write, head);
         if (write is RetryProbe probe)
@@ -56,6 +58,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
         }
         if (write.NeedsState ? !StateCache.TryGet(head, write.First.Model, out state) : !head.IsResolved)
             return Load(write, head, write.NeedsState ? write.First.Model : null);
+        write.Wait.IsDecided = true;
         if (decider.TryDecide(write, head, state))
             return true;
         if (!head.IsLocked)

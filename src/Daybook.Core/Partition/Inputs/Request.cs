@@ -12,6 +12,11 @@ internal abstract class Request : PartitionInput
     private ManualResetValueTaskSourceCore<bool> _completion;
     private int _isComplete;
 
+    /// <summary>When its timeout began; set only for a command in a cluster.</summary>
+    public Instant StartedAt { get; set; }
+
+    public bool IsComplete => Volatile.Read(ref _isComplete) != 0;
+
     protected ref ManualResetValueTaskSourceCore<bool> Completion => ref _completion;
 
     /// <summary>Counts as in flight from now until it completes.</summary>

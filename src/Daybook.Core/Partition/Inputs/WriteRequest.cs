@@ -10,6 +10,9 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>How many timer events may follow the expected version.</summary>
     private int _timerEvents;
 
+    /// <inheritdoc cref="CommandWait"/>
+    public CommandWait Wait;
+
     /// <summary>The answer to a request that <see cref="DefersConflict"/>. Nothing was recorded.</summary>
     public static Outcome Deferred { get; } = new Outcome.Conflict(default, default, default);
 

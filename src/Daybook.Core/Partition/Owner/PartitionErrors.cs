@@ -48,6 +48,15 @@ internal static class PartitionErrors
     public static DaybookException IndexLags(PartitionId partition) => new(ErrorCode.Overloaded,
         $"The command index of partition {partition} has fallen behind, so it cannot record more command ids. {SendAgain}");
 
+    /// <summary>For a command that is shed before it is decided.</summary>
+    public static DaybookException WaitedTooLong(PartitionId partition) => new(ErrorCode.Overloaded,
+        $"The command has waited too long for partition {partition} (option RequestTimeout): the cluster has more load than it can " +
+        "take, or a partition that the command needs is unavailable. This attempt wrote nothing; send again with the same id.");
+
+    /// <summary>For a caller in the owner's process whose command is decided, and has no outcome at the end of the timeout.</summary>
+    public static InDoubtException NotDurableInTime(PartitionId partition) => new(ErrorCode.Unavailable,
+        $"Partition {partition} has decided the command, but could not record it in time (option RequestTimeout).");
+
     public static DaybookException HeadsLag(PartitionId partition) => new(ErrorCode.Overloaded,
         $"Partition {partition} cannot write its stream index, and has no memory for more changes; its log has the cause. {SendAgain}");
 

@@ -68,6 +68,7 @@ internal sealed class PartitionMachine
         if (clock - (_checkedAt ??= clock) < _context.Limits.ResendAfter)
             return;
         _checkedAt = clock;
+        _context.Peers.Check();
         _coordinator.SendUnanswered();
         _participant.QueryUnheard();
     }
@@ -140,7 +141,7 @@ internal sealed class PartitionMachine
         switch (input)
         {
             case WriteRequest write: Begin(write); break;
-            case TransactionMessage message: Receive(message); break;
+            case TransactionMessage message: _context.Peers.Heard(message.From); Receive(message); break;
             case EntryDurable: _outbox.OnEntryDurable(); _context.Cache.Durable = _context.Batches.Durable; break;
             case ReadRequest read: Read(read); break;
             case MomentRequest read: _coordinator.Begin(read); break;
@@ -176,7 +177,9 @@ internal sealed class PartitionMachine
 
     private void Begin(WriteRequest write)
     {
-        write.CheckedAt = CommandHistory.Unchecked;
+        (write.CheckedAt, write.Wait.IsDecided) = (CommandHistory.Unchecked, false);
+        if (_context.Skips(write))
+            return;
         if (write.All is { } targets)
             _coordinator.Begin(write, targets);
         else

@@ -33,6 +33,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private readonly AppendSettled _settled = new(); // in the mailbox once at most
     private readonly EntryDurable _durable = new();
     private readonly TickTimer _ticks;
+    private readonly CommandDeadlines _deadlines;
     private readonly CancellationTokenSource _ended = new();
     private DaybookException? _failure;
     private StateSizeWarning? _largeStates;
@@ -69,6 +70,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _drain = new TransactionDrain(services);
         _entries = new EntryWriter(journal, Feed, index.Appended, new AppendsInFlight(services.Time, () => Post(_settled)));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));
+        _deadlines = new CommandDeadlines(id, services, () => Post(new Tick()));
         _mailbox.Post(new OwnershipBegan());
     }
 
@@ -195,15 +197,20 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private void Turn(long now)
     {
         _mailbox.Collect(); // before the time is read: a command is never older than the answer that it follows from
+        var clock = _services.Time.GetElapsedTime(0, now);
         if (_failure is null)
         {
-            _machine.BeginTurn(_services.Time.GetUtcNow().UtcTicks, _services.Time.GetElapsedTime(0, now), _output);
+            _deadlines.BeginTurn(new Instant(clock));
+            _machine.BeginTurn(_services.Time.GetUtcNow().UtcTicks, clock, _output);
             _machine.Prefetch(_mailbox.Next, MostInputs);
         }
         for (var taken = 0; taken < MostInputs && _mailbox.Take() is { } input; taken++)
         {
-            if (input is WriteRequest)
+            if (input is WriteRequest command)
+            {
                 _sender.Progress.BeginInTurn(now);
+                _deadlines.Add(command, new Instant(clock));
+            }
             if (input is OwnershipEnding ending)
                 Fail(ending.Why);
             else if (_failure is { } failure)
@@ -240,6 +247,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _drain.EndTurn(_machine);
         if (_machine.NeedsTicks)
             _ticks.Arm();
+        _deadlines.EndTurn();
         _recoveryPoints.StartIfDue(_machine.Next);
         Index.EndTurn(_window, _machine.Next);
         if (_machine.IsFlushDue)
@@ -350,6 +358,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _sender.Send(_output.Replies, _gauges.TurnStarted);
         Feed.Stop(failure);
         _ticks.Dispose();
+        _deadlines.Dispose();
         _ended.Cancel();
         _failed(failure);
     }

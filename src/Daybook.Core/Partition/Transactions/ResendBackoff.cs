@@ -20,6 +20,10 @@ internal struct ResendBackoff
     /// <returns>True when it is time to resend. Never at the first check, which may come right after the send.</returns>
     public bool IsDue() => ++_checks > 1 && (_checks <= FrequentChecks || _checks % Interval == 0);
 
+    /// <summary>Whether a resend that is due also goes to a partition that keeps sending (<see cref="PeerActivity"/>). Those pauses double,
+    /// so that resends do not take the processors from the work that they ask about.</summary>
+    public readonly bool IsDueIfActive => _checks > FrequentChecks || int.IsPow2(_checks);
+
     /// <summary>The other partition has responded.</summary>
     public void Reset() => _checks = 0;
 }

@@ -54,6 +54,7 @@ internal sealed class PartitionServer(
         answer.Rewind(0);
         MessageBodies.WriteError(answer, null);
         var request = ReadOrLog(frame, model);
+        (request as WriteRpc)?.Arrived(Instant.Now(time));
         if (frame[0] == RpcFrame.TicketFormat)
             answer.WriteByte(1); // done
         await arrived(request.Partition, s_longestWait).ConfigureAwait(false);

@@ -27,14 +27,22 @@ internal sealed class RemotePartitions(
 
     public PartitionMap Map { get; } = new(options.Partitions);
 
+    /// <summary>Every command of this process passes it once, even if its partition is owned here.</summary>
+    public CommandGate Gate => field ?? Interlocked.CompareExchange(ref field, NewGate(), null) ?? field;
+
+    private Func<WriteRequest, WindowSlot, ValueTask<Outcome>> Send => field ??= SendAsync;
+
     /// <summary>Folds the states that arrive in another shape.</summary>
     public ForeignFolds Folds => field ??= new(this, options.HandlerTimeout, scheduler, time);
 
     /// <summary>How long commands to a partition have been waiting without any of them completing.</summary>
     public TimeSpan CommandsWaitingFor(PartitionId partition) => _sender.CommandsWaitingFor(partition);
 
-    public ValueTask<Outcome> SendAsync(WriteRequest request) =>
-        _sender.SendAsync(new WriteRpc(Map.Of(request.First.Stream), request, models.Now));
+    public ValueTask<Outcome> SendAsync(WriteRequest request) => Gate.SendAsync(request, Send);
+
+    /// <summary>Sends a command that has passed the <see cref="Gate"/>, and leaves its slot afterwards.</summary>
+    public ValueTask<Outcome> SendAsync(WriteRequest request, WindowSlot slot) =>
+        _sender.SendAsync(new WriteRpc(Map.Of(request.First.Stream), request, models.Now), slot);
 
     public async ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken)
@@ -98,6 +106,9 @@ internal sealed class RemotePartitions(
                 yield break;
         }
     }
+
+    private CommandGate NewGate() =>
+        new(Map, options.RequestTimeout, _sender.Admission, new ShedLog(models.Objects.Logger, time), scheduler, time);
 
     private ValueTask<List<RecordedEvent>> PageAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, int most, CancellationToken cancellationToken) =>

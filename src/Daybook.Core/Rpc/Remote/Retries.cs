@@ -20,24 +20,27 @@ internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider 
     /// <exception cref="DaybookException">The last failure. An <see cref="InDoubtException"/> when an attempt may have had its
     /// effect.</exception>
     public ValueTask<T> RunAsync<T>(Func<TimeSpan, ValueTask<T>> ask, bool isEndless, CancellationToken cancellationToken) =>
-        RunAsync(ask, static answer => answer, isEndless, cancellationToken);
+        RunAsync(ask, false, static (_, answer) => answer, TimeSpan.Zero, isEndless, cancellationToken);
 
-    /// <summary>The same for answers that are read first; one that cannot be read, or is an error, ends the attempt.</summary>
-    public async ValueTask<T> RunAsync<TResponse, T>(
-        Func<TimeSpan, ValueTask<TResponse>> ask, Func<TResponse, T> read, bool isEndless, CancellationToken cancellationToken)
+    /// <summary>The same for answers that are read first; one that cannot be read, or is an error, ends the attempt. The time
+    /// that the caller has already spent counts toward the limit.</summary>
+    public async ValueTask<T> RunAsync<TRequest, TResponse, T>(Func<TimeSpan, ValueTask<TResponse>> ask, TRequest request,
+        Func<TRequest, TResponse, T> read, TimeSpan spent, bool isEndless, CancellationToken cancellationToken)
     {
-        var (start, left, doubt) = (time.GetTimestamp(), limit, default(InDoubtException));
+        var (start, left, doubt) = (time.GetTimestamp(), limit - spent, default(InDoubtException));
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                return read(await ask(left).ConfigureAwait(false));
+                return read(request, await ask(left).ConfigureAwait(false));
             }
             catch (DaybookException e) when (doubt is not null || IsRetryable(e))
             {
                 doubt = e as InDoubtException ?? doubt;
-                left = isEndless ? limit : limit - time.GetElapsedTime(start) - s_backoff.After(attempt);
-                if (left <= TimeSpan.Zero || !IsRetryable(e)) // what the last attempt did not write, an earlier one may have
+                var before = left;
+                left = isEndless ? limit : limit - spent - time.GetElapsedTime(start) - s_backoff.After(attempt);
+                var needed = e.Code == ErrorCode.Overloaded ? before - left : TimeSpan.Zero; // the next attempt would wait as long
+                if (left <= needed || !IsRetryable(e)) // what the last attempt did not write, an earlier one may have
                     throw doubt ?? e;
             }
             await scheduler.DelayAsync(s_backoff.After(attempt), time, cancellationToken).ConfigureAwait(false);

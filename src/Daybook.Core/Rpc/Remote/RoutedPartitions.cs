@@ -14,30 +14,9 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
     /// <summary>Asks the partitions of other processes.</summary>
     public RemotePartitions Remote => elsewhere;
 
-    public async ValueTask<Outcome> SendAsync(WriteRequest request)
-    {
-        if (!router.Owns(Map.Of(request.First.Stream)))
-            return await AskElsewhereAsync(static (client, request) => client.SendAsync(request), request).ConfigureAwait(false);
-        Outcome? doubt = null;
-        try
-        {
-            doubt = await here.SendAsync(request).ConfigureAwait(false);
-            if (doubt is not Outcome.InDoubt)
-                return doubt;
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.NotOwner)
-        {
-        }
-        try
-        {
-            // it has just moved; the same id finds out what became of the first attempt
-            return await elsewhere.SendAsync(request).ConfigureAwait(false);
-        }
-        catch (DaybookException) when (doubt is not null)
-        {
-            return doubt; // this attempt wrote nothing, but the first one may have
-        }
-    }
+    private Func<WriteRequest, WindowSlot, ValueTask<Outcome>> Route => field ??= RouteAsync;
+
+    public ValueTask<Outcome> SendAsync(WriteRequest request) => elsewhere.Gate.SendAsync(request, Route);
 
     public ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken) =>
@@ -68,6 +47,47 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
         StreamId stream, StreamVersion? from, ReadDirection direction, CancellationToken cancellationToken) =>
         (router.Owns(Map.Of(stream)) ? (IPartitionClient)here : elsewhere).ReadEventsAsync(stream, from, direction, cancellationToken);
 
+    private async ValueTask<Outcome> RouteAsync(WriteRequest request, WindowSlot slot)
+    {
+        Outcome? outcome = null;
+        try
+        {
+            if (!router.Owns(Map.Of(request.First.Stream)))
+                return outcome = await AskElsewhereAsync(static (client, request) => client.SendAsync(request, default), request)
+                    .ConfigureAwait(false);
+            try
+            {
+                request.Wait = CommandWait.Local;
+                outcome = await here.SendAsync(request).ConfigureAwait(false);
+            }
+            catch (InDoubtException late)
+            {
+                return new Outcome.InDoubt(request.Id, late.Message);
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.NotOwner)
+            {
+            }
+            return outcome is null or Outcome.InDoubt ? outcome = await FollowAsync(request, outcome).ConfigureAwait(false) : outcome;
+        }
+        finally
+        {
+            slot.Leave(outcome, request.StartedAt);
+        }
+    }
+
+    /// <summary>The partition has just moved. The same id finds out what became of the first attempt, in the time that is left.</summary>
+    private async ValueTask<Outcome> FollowAsync(WriteRequest request, Outcome? doubt)
+    {
+        try
+        {
+            return await elsewhere.SendAsync(request, default).ConfigureAwait(false);
+        }
+        catch (DaybookException) when (doubt is not null)
+        {
+            return doubt; // this attempt wrote nothing, but the first one may have
+        }
+    }
+
     private async ValueTask<T> AskAsync<T>(PartitionId partition, Func<IPartitionClient, ValueTask<T>> ask)
     {
         if (!router.Owns(partition))
@@ -83,7 +103,7 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
     }
 
     /// <summary>A stopped book has no owner, and the error must say why. A stop that may end by itself gets the usual retries.</summary>
-    private async ValueTask<T> AskElsewhereAsync<T, TState>(Func<IPartitionClient, TState, ValueTask<T>> ask, TState state)
+    private async ValueTask<T> AskElsewhereAsync<T, TState>(Func<RemotePartitions, TState, ValueTask<T>> ask, TState state)
     {
         if (router.Stop is { IsTransient: false } lasting)
             throw PartitionErrors.BookStopped(lasting);

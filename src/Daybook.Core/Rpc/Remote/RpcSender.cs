@@ -21,13 +21,16 @@ internal sealed class RpcSender(
     private readonly AdmissionLimit _admission = new(options.MaxRequestsInFlight, scheduler, time);
     private readonly CommandProgress[] _progress = [.. Enumerable.Range(0, options.Partitions).Select(_ => new CommandProgress(time))];
 
+    /// <summary>Bounds the requests under way.</summary>
+    public AdmissionLimit Admission => _admission;
+
     /// <inheritdoc cref="CommandProgress.WaitingFor"/>
     public TimeSpan CommandsWaitingFor(PartitionId partition) => _progress[partition.Value].WaitingFor;
 
-    /// <summary>Sends a command, again under the same id when an attempt fails.</summary>
-    public async ValueTask<Outcome> SendAsync(WriteRpc command)
+    /// <summary>Sends a command, again under the same id when an attempt fails, for what is left of its timeout.</summary>
+    public async ValueTask<Outcome> SendAsync(WriteRpc command, WindowSlot slot)
     {
-        _admission.Enter();
+        var spent = Enter(command, slot);
         var (progress, frame) = (_progress[command.Partition.Value], default(byte[]));
         var (outcome, error) = (default(Outcome), default(DaybookException));
         progress.Begin(time.GetTimestamp());
@@ -35,7 +38,8 @@ internal sealed class RpcSender(
         {
             return outcome = await _retries.RunAsync(
                 timeout => call(command.Partition, frame ??= RpcFrame.Of(command, book()), timeout),
-                bytes => ReadOutcome(command, bytes), isEndless: false, CancellationToken.None).ConfigureAwait(false);
+                command, static (sent, bytes) => ReadOutcome(sent, bytes), spent, isEndless: false, CancellationToken.None)
+                .ConfigureAwait(false);
         }
         catch (InDoubtException e)
         {
@@ -50,6 +54,7 @@ internal sealed class RpcSender(
         {
             progress.End(outcome, error, time.GetTimestamp());
             _admission.Leave();
+            slot.Leave(outcome, command.StartedAt);
         }
     }
 
@@ -64,7 +69,8 @@ internal sealed class RpcSender(
             {
                 var (isDone, answer) = await _retries.RunAsync(
                     timeout => call(request.Partition, frame ??= RpcFrame.Of(request, book(), ticket), timeout),
-                    bytes => Read(request, bytes), isEndless: request.Waits, cancellationToken).ConfigureAwait(false);
+                    request, static (asked, bytes) => Read(asked, bytes), TimeSpan.Zero, isEndless: request.Waits, cancellationToken)
+                    .ConfigureAwait(false);
                 if (isDone)
                     return answer!;
                 cancellationToken.ThrowIfCancellationRequested();
@@ -73,6 +79,24 @@ internal sealed class RpcSender(
         finally
         {
             _admission.Leave();
+        }
+    }
+
+    /// <returns>How much of its timeout the command has used.</returns>
+    private TimeSpan Enter(WriteRpc command, WindowSlot slot)
+    {
+        try
+        {
+            var spent = Instant.Now(time).Since(command.StartedAt);
+            if (spent >= options.RequestTimeout)
+                throw PartitionErrors.WaitedTooLong(command.Partition);
+            _admission.Enter();
+            return spent;
+        }
+        catch (DaybookException)
+        {
+            slot.Leave(null, command.StartedAt);
+            throw;
         }
     }
 

@@ -39,6 +39,12 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
     private MemberStatus Decide(TransactionBatch batch, BatchMember member)
     {
         var request = member.Request;
+        if (member.IsWithdrawn)
+        {
+            member.Error = PartitionErrors.WaitedTooLong(context.Id);
+            return MemberStatus.Failed;
+        }
+        request.Wait.IsDecided = true;
         var states = _states.Of(request.All!, out var canBeShared);
         if (!canBeShared && batch.Members.Length > 1)
             return MemberStatus.NeedsOwnBatch;

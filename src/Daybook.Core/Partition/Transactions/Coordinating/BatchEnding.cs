@@ -63,6 +63,17 @@ internal sealed class BatchEnding(
         commands.Remove(batch.Members[0]);
     }
 
+    /// <summary>All members were withdrawn, so its locks would serve nobody.</summary>
+    public void Skip(TransactionBatch batch)
+    {
+        Release(batch, prefix: 0);
+        foreach (var member in batch.Members)
+            Skip(member);
+    }
+
+    /// <summary>Ends a withdrawn command that is in no batch.</summary>
+    public void Skip(BatchMember member) => Fail(member, PartitionErrors.WaitedTooLong(context.Id));
+
     /// <summary>Aborts a batch, and schedules the members that do not need a partition.</summary>
     /// <returns>The members that need it.</returns>
     private BatchMember[] AbortFor(TransactionBatch batch, PartitionId partition)

@@ -47,6 +47,9 @@ internal sealed class BatchMember
     /// <summary>The aggregates that it needs now.</summary>
     public Target[] Wanted => Reads?[0].Targets ?? Request.All!;
 
+    /// <inheritdoc cref="CommandWait.IsWithdrawn"/>
+    public bool IsWithdrawn => Reads is null && Request.Wait.IsWithdrawn;
+
     /// <summary>Further requests with the same command id, which wait until this one is done; null if there are none.</summary>
     public List<WriteRequest>? Retries { get; set; }
 
@@ -77,7 +80,12 @@ internal sealed class BatchMember
     public long ResultVersion { get; set; }
 
     /// <summary>Makes it a new transaction.</summary>
-    public void Begin(TransactionId id) => (Id, Targets, Status, OwnWrites) = (id, Wanted, MemberStatus.Undecided, []);
+    public void Begin(TransactionId id)
+    {
+        (Id, Targets, Status, OwnWrites) = (id, Wanted, MemberStatus.Undecided, []);
+        if (Reads is null)
+            Request.Wait.IsDecided = false;
+    }
 
     /// <summary>Sizes <see cref="OwnWrites"/> for the caller to fill.</summary>
     public StreamWrite[] ReserveOwnWrites(int count) =>

@@ -40,6 +40,17 @@ internal sealed class BatchScheduler(PartitionContext context)
             _ready.Enqueue(group);
     }
 
+    /// <summary>Takes the next command if it was withdrawn, so that it takes no place in a batch.</summary>
+    public BatchMember? TakeWithdrawn()
+    {
+        var group = _ready.Peek();
+        if (!group.Peek().IsWithdrawn)
+            return null;
+        if (group.Count == 1)
+            _ready.Dequeue();
+        return group.Dequeue();
+    }
+
     /// <summary>Takes the members of the next batch. They are valid until the next call.</summary>
     /// <param name="streams">All that they name, each once.</param>
     public ReadOnlySpan<BatchMember> TakeNext(out Target[] streams)

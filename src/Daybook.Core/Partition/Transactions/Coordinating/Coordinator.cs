@@ -20,6 +20,7 @@ internal sealed class Coordinator
     private readonly BatchRecorder _recorder;
     private readonly BatchEnding _ending;
     private readonly CommittedTransactions _committed;
+    private UsualWait _usual;
     private long _checkedNumber;
 
     public Coordinator(PartitionContext context, BranchLocks locks, Decider decider, Recorder recorder)
@@ -73,8 +74,10 @@ internal sealed class Coordinator
     {
         if (!_scheduler.HasReady)
             return false;
-        var members = _scheduler.TakeNext(out var streams);
-        Begin(members, streams);
+        if (_scheduler.TakeWithdrawn() is { } withdrawn)
+            _ending.Skip(withdrawn);
+        else
+            Begin(_scheduler.TakeNext(out var streams), streams);
         return true;
     }
 
@@ -162,10 +165,14 @@ internal sealed class Coordinator
     /// </summary>
     public void SendUnanswered()
     {
+        _usual.Check();
         foreach (var batch in _active.All)
         {
-            if (batch.Resends.IsDue())
-                Stalled(batch);
+            batch.Checks++;
+            if (!batch.IsLocked && Array.TrueForAll(batch.Members, static member => member.IsWithdrawn))
+                _ending.Skip(batch);
+            else if (batch.Resends.IsDue())
+                Resend(batch);
             else if (batch.Resends.IsExhausted)
                 _ending.Fail(batch, batch.Awaited,
                     new DaybookException(ErrorCode.NotOwner, "A partition of the transaction does not answer; nothing was written."));
@@ -239,15 +246,21 @@ internal sealed class Coordinator
 
     private void Conclude(TransactionBatch batch)
     {
+        _usual.Add(batch);
         if (batch.HasReads)
             _reads.Answer(batch);
         _ending.Conclude(batch, _recorder.Record(batch));
     }
 
-    private void Stalled(TransactionBatch batch)
+    private void Resend(TransactionBatch batch)
     {
-        _scheduler.Stalled(batch, batch.Awaited);
-        if (_ending.TrySplit(batch, batch.Awaited))
+        if (_usual.IsExceededBy(batch))
+        {
+            _scheduler.Stalled(batch, batch.Awaited);
+            if (_ending.TrySplit(batch, batch.Awaited))
+                return;
+        }
+        if (!batch.Resends.IsDueIfActive && _context.Peers.IsActive(batch.Awaited))
             return;
         if (batch.IsLocked)
             SendPrepares(batch);

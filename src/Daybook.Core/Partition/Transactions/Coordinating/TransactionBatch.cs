@@ -27,6 +27,9 @@ internal sealed class TransactionBatch : Branch
     /// <summary>Whether a member only reads.</summary>
     public bool HasReads { get; set; }
 
+    /// <summary>How many periodic checks it has seen.</summary>
+    public int Checks { get; set; }
+
     /// <summary>When to ask the participants again.</summary>
     public ResendBackoff Resends;
 
@@ -74,7 +77,7 @@ internal sealed class TransactionBatch : Branch
         Array.Clear(_parts);
         Array.Clear(Members);
         (Queue, CountedIn, Resends, IsWidened, _locking) = (null, null, default, false, 0);
-        (DecidedAt, HasReads) = (0, false);
+        (DecidedAt, HasReads, Checks) = (0, false, 0);
     }
 
     /// <summary>Whether it waits for a partition, or has locks there of an owner before the given epoch;

@@ -141,7 +141,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
         InDoubtSince = 0;
         foreach (var branch in _branches.All)
         {
-            if (branch.Resends.IsDue())
+            if (branch.Resends.IsDue() && (branch.Resends.IsDueIfActive || !context.Peers.IsActive(branch.Id.Coordinator)))
                 Query(branch);
             if (branch.PreparedSince != 0 && (InDoubtSince == 0 || branch.PreparedSince < InDoubtSince))
                 InDoubtSince = branch.PreparedSince;

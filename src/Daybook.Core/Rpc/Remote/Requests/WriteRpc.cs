@@ -10,6 +10,12 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
 {
     public CommandId Id => request.Id;
 
+    /// <inheritdoc cref="Request.StartedAt"/>
+    public Instant StartedAt => request.StartedAt;
+
+    /// <summary>Starts the timeout at the owner. It does not know how much of the caller's is left.</summary>
+    public void Arrived(Instant now) => (request.StartedAt, request.Wait) = (now, CommandWait.Remote);
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no handler is registered here for the command.</exception>
     public static WriteRpc Read(ref RecordDecoder decoder, BookModel model)
     {

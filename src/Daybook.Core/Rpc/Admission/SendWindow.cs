@@ -1,0 +1,134 @@
+using System.Diagnostics.CodeAnalysis;
+using Daybook.Core.Partition;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>A command's place in a window, from its first attempt until its last has ended. The default value has none.</summary>
+internal readonly record struct WindowSlot(SendWindow? Window, int Number, Instant SentAt)
+{
+    /// <param name="outcome">Null after an error.</param>
+    /// <param name="startedAt">When the command's timeout began.</param>
+    public void Leave(Outcome? outcome, Instant startedAt) => Window?.Leave(this, outcome is not (null or Outcome.InDoubt), startedAt);
+}
+
+/// <summary>Limits the commands that this process has in flight for one partition (<see cref="WindowSize"/>), and keeps the others in
+/// order until there is room or their time is up (<see cref="WaitingCommands"/>).</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The timer is armed only while commands wait.")]
+internal sealed class SendWindow : IThreadPoolWorkItem
+{
+    /// <summary>
+    /// A window may be full of commands that wait for one stream. So each tick sends one for another stream, up to this many beyond the
+    /// limit. A fast response to it shows that the others were overtaken, and opens the window.
+    /// </summary>
+    private const int MostProbes = 2;
+
+    private static readonly TimeSpan s_rarestTick = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _lock = new();
+    private readonly PartitionId _partition;
+    private readonly WindowSize _size;
+    private readonly WaitingCommands _queue;
+    private readonly ShedLog _log;
+    private readonly Scheduler _scheduler;
+    private readonly TimeProvider _time;
+    private readonly TickTimer _ticks;
+    private int _waiting; // includes a command that is being released, so that no new one overtakes it
+    private bool _isReleasing;
+    private bool _mayProbe;
+
+    public SendWindow(PartitionId partition, TimeSpan timeout, ShedLog log, Scheduler scheduler, TimeProvider time)
+    {
+        (_partition, _size, _queue, _log, _scheduler, _time) = (partition, new(timeout), new(timeout), log, scheduler, time);
+        _ticks = new TickTimer(time, timeout / 20 < s_rarestTick ? timeout / 20 : s_rarestTick, Tick);
+    }
+
+    /// <summary>How many more commands would be sent at once; negative when some wait.</summary>
+    public int Room => Volatile.Read(ref _waiting) is var waiting and > 0 ? -waiting : _size.Room;
+
+    public WindowSlot Enter(Instant now) => new(this, _size.Send(), now);
+
+    public void Add(WaitingCommand waiting)
+    {
+        lock (_lock)
+        {
+            Interlocked.Increment(ref _waiting);
+            _queue.Add(waiting);
+            _ticks.Arm();
+            StartReleasing();
+        }
+    }
+
+    public void Leave(in WindowSlot slot, bool isAnswered, Instant startedAt)
+    {
+        var now = Instant.Now(_time);
+        var latency = now.Since(slot.SentAt);
+        if (!_size.Finish(latency, isAnswered, now) && Volatile.Read(ref _waiting) == 0)
+            return;
+        lock (_lock)
+        {
+            _size.Adjust(slot.Number, latency, isAnswered, isWanted: _queue.Count > 0, now);
+            if (isAnswered)
+                _queue.Responded(now);
+            else
+                _queue.Failed(startedAt, now);
+            StartReleasing();
+        }
+    }
+
+    /// <summary>Releases commands one after the other. Each is sent on this thread, so they keep their order.</summary>
+    public void Execute()
+    {
+        while (TakeNext() is { } next)
+        {
+            next.Answer(Enter(Instant.Now(_time)));
+            Interlocked.Decrement(ref _waiting);
+        }
+    }
+
+    private WaitingCommand? TakeNext()
+    {
+        lock (_lock)
+        {
+            var now = Instant.Now(_time);
+            ShedExpired(now);
+            var next = _size.Room > 0 || CanProbe ? _queue.Take(isProbe: _size.Room <= 0, now) : null;
+            (_isReleasing, _mayProbe) = (next is not null, false);
+            return next;
+        }
+    }
+
+    private bool CanProbe => _mayProbe && _size.Room > -MostProbes;
+
+    private void StartReleasing()
+    {
+        if (_isReleasing || _queue.Count == 0 || !(_size.Room > 0 || CanProbe))
+            return;
+        _isReleasing = true;
+        _scheduler.Queue(this);
+    }
+
+    private void Tick()
+    {
+        lock (_lock)
+        {
+            ShedExpired(Instant.Now(_time));
+            _mayProbe = _queue.Count > 0;
+            StartReleasing();
+            if (_queue.Count > 0)
+                _ticks.Arm();
+        }
+    }
+
+    private void ShedExpired(Instant now)
+    {
+        List<Reply>? replies = null;
+        while (_queue.TakeExpired(now) is { } expired)
+        {
+            Interlocked.Decrement(ref _waiting);
+            (replies ??= []).Add(new Reply(expired, _log.Shed(_partition)));
+        }
+        if (replies is not null)
+            AnswerRun.Start(_scheduler, [.. replies]);
+    }
+}

@@ -1,0 +1,87 @@
+using Daybook.Core.Partition;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>A command that waits for room in a <see cref="SendWindow"/>.</summary>
+internal sealed class WaitingCommand(WriteRequest command) : Request<WindowSlot>
+{
+    public WriteRequest Command => command;
+}
+
+/// <summary>
+/// The queue before a window, oldest first. A command may wait here for nearly all of its timeout, so that a burst is served. Once commands
+/// expire although the partition keeps responding, the load is too high for good: until the queue is empty, they wait only for a tenth of
+/// it. Those that are sent then have time to finish, and the others fail early.
+/// </summary>
+internal sealed class WaitingCommands(TimeSpan timeout)
+{
+    private const double OverloadedShare = 0.1;
+
+    private readonly LinkedList<WaitingCommand> _queue = [];
+    private Instant _lastResponse;
+    private Instant? _respondingSince;
+    private bool _isOverloaded;
+    private bool _isTimingOut;
+    private StreamId _lastTaken;
+
+    public int Count => _queue.Count;
+
+    public void Add(WaitingCommand waiting)
+    {
+        if (_queue.Count == 0)
+            (_respondingSince, _isOverloaded, _isTimingOut) = (null, false, false);
+        _queue.AddLast(waiting);
+    }
+
+    /// <summary>Notes that a command got its outcome.</summary>
+    public void Responded(Instant now)
+    {
+        if (!IsResponding(now))
+            _respondingSince = now;
+        (_lastResponse, _isTimingOut) = (now, false);
+    }
+
+    /// <summary>Notes that a command that was sent got none.</summary>
+    public void Failed(Instant startedAt, Instant now)
+    {
+        if (now.Since(startedAt) < timeout * CommandDeadlines.UndecidedShare)
+            return;
+        _isTimingOut = true;
+        Expired(now);
+    }
+
+    /// <summary>Takes the oldest command if it has waited too long.</summary>
+    public WaitingCommand? TakeExpired(Instant now)
+    {
+        if (_queue.First is not { } oldest
+            || now.Since(oldest.Value.Command.StartedAt) < timeout * (_isOverloaded ? OverloadedShare : CommandDeadlines.UndecidedShare))
+            return null;
+        Expired(now);
+        _queue.Remove(oldest);
+        return oldest.Value;
+    }
+
+    /// <summary>
+    /// Takes the next command to send. While commands time out, it skips those with less than half of their time left: they would soon
+    /// give up their places, and leave the partition ever more work that nobody waits for.
+    /// </summary>
+    /// <param name="isProbe">Whether to skip the commands for the stream of the last one taken.</param>
+    /// <param name="now">The time.</param>
+    public WaitingCommand? Take(bool isProbe, Instant now)
+    {
+        for (var node = _queue.First; node is not null; node = node.Next)
+        {
+            var command = node.Value.Command;
+            if ((isProbe && command.First.Stream == _lastTaken) || (_isTimingOut && now.Since(command.StartedAt) > timeout / 2))
+                continue;
+            _queue.Remove(node);
+            _lastTaken = command.First.Stream;
+            return node.Value;
+        }
+        return null;
+    }
+
+    private void Expired(Instant now) => _isOverloaded |= IsResponding(now) && now.Since(_respondingSince!.Value) >= timeout / 2;
+
+    private bool IsResponding(Instant now) => _respondingSince is not null && now.Since(_lastResponse) < timeout / 2;
+}

@@ -1,0 +1,104 @@
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+using Daybook.Core.Tests.Engine;
+using Daybook.Servers;
+using Daybook.Testing.Simulation;
+
+namespace Daybook.Core.Tests.Remote;
+
+/// <summary>The gate before a partition that serves a fixed number of commands a second, in simulated time.</summary>
+public sealed class CommandGateTests : IDisposable
+{
+    private const string Stuck = "stuck";
+
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10), s_service = TimeSpan.FromMilliseconds(10);
+
+    private readonly SimulatedScheduler _scheduler = new(1) { WorkTime = TimeSpan.Zero };
+    private readonly LogLines _log = new();
+    private readonly List<string> _sent = [];
+    private readonly CommandGate _gate;
+    private DateTimeOffset _busyUntil;
+
+    public CommandGateTests()
+    {
+        var log = new ShedLog(_log.CreateLogger("test"), _scheduler.Time);
+        _gate = new(new PartitionMap(1), s_timeout, new AdmissionLimit(100_000, _scheduler, _scheduler.Time), log, _scheduler,
+            _scheduler.Time);
+    }
+
+    [Fact]
+    public void Burst_that_takes_most_of_the_timeout_is_served_whole_and_in_order() => _scheduler.Run(async () =>
+    {
+        var keys = Enumerable.Range(0, 900).Select(number => $"k{number}").ToList();
+
+        var calls = await Task.WhenAll(keys.Select(SendAsync));
+
+        Assert.All(calls, call => Assert.True(call.IsServed));
+        Assert.Equal(keys, _sent);
+    });
+
+    [Fact]
+    public void Lasting_overload_is_shed_early_and_what_is_shed_was_never_sent() => _scheduler.Run(async () =>
+    {
+        var calls = new List<Task<(bool IsServed, TimeSpan Waited)>>();
+        for (; calls.Count < 6_000; await _scheduler.DelayAsync(s_service / 4, _scheduler.Time))
+            calls.Add(SendAsync($"k{calls.Count}"));
+
+        var all = await Task.WhenAll(calls);
+
+        Assert.Equal(_sent.Count, all.Count(call => call.IsServed));
+        Assert.InRange(_sent.Count, 1_500, 2_000); // 15 s of load
+        Assert.All(all[^1000..], call => Assert.InRange(call.Waited, TimeSpan.Zero, s_timeout * (call.IsServed ? 0.6 : 0.12)));
+        Assert.Contains("fail as Overloaded", Assert.Single(_log.Lines), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Commands_for_a_stuck_stream_do_not_hold_up_another() => _scheduler.Run(async () =>
+    {
+        for (var i = 0; i < 1000; i++)
+            _ = SendAsync(Stuck);
+
+        var (isServed, waited) = await SendAsync("free");
+
+        Assert.True(isServed);
+        Assert.InRange(waited, TimeSpan.Zero, s_timeout / 40);
+    });
+
+    [Fact]
+    public void Outage_that_ends_just_in_time_sheds_only_the_commands_that_have_expired() => _scheduler.Run(async () =>
+    {
+        _busyUntil = _scheduler.Time.GetUtcNow() + (s_timeout * 0.95);
+        var calls = new List<Task<(bool IsServed, TimeSpan Waited)>>();
+        for (; calls.Count < 300; await _scheduler.DelayAsync(s_service * 4, _scheduler.Time))
+            calls.Add(SendAsync($"k{calls.Count}"));
+
+        Assert.All(await Task.WhenAll(calls), call => Assert.True(call.IsServed || call.Waited >= s_timeout * 0.89));
+    });
+
+    public void Dispose() => _log.Dispose();
+
+    private async Task<(bool IsServed, TimeSpan Waited)> SendAsync(string key)
+    {
+        var start = _scheduler.Time.GetTimestamp();
+        try
+        {
+            await _gate.SendAsync(new RetryProbe(new StreamId(key), Books.NewId(), CommandOptions.None, 0, "", false), ServeAsync);
+            return (true, _scheduler.Time.GetElapsedTime(start));
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Overloaded)
+        {
+            return (false, _scheduler.Time.GetElapsedTime(start));
+        }
+    }
+
+    private async ValueTask<Outcome> ServeAsync(WriteRequest command, WindowSlot slot)
+    {
+        var (key, now) = (command.First.Stream.Value, _scheduler.Time.GetUtcNow());
+        _sent.Add(key);
+        var done = key == Stuck ? now + s_timeout : _busyUntil = (_busyUntil > now ? _busyUntil : now) + s_service;
+        await _scheduler.DelayAsync(done - now, _scheduler.Time);
+        slot.Leave(WriteRequest.Deferred, command.StartedAt);
+        return WriteRequest.Deferred;
+    }
+}
