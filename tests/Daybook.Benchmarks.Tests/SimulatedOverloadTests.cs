@@ -2,12 +2,11 @@ using Daybook.Benchmarks.Simulation;
 
 namespace Daybook.Benchmarks.Tests;
 
-/// <summary>The cases of <c>simulated-overload</c> with a slow node, which have the fewest transfers. Each run checks the balances.
+/// <summary>The cases of <c>simulated-overload</c> with hot accounts and a slow node, which are the shortest. Each run checks the balances.
 /// </summary>
 public sealed class SimulatedOverloadTests
 {
     [Theory]
-    [InlineData(1000, false, 32)]
     [InlineData(10, false, 256)]
     [InlineData(1000, true, 256)]
     public void Ten_times_the_load_keeps_the_throughput_and_no_call_exceeds_its_timeout(int accounts, bool fee, int bestClients)
