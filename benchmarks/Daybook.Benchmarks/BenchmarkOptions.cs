@@ -92,7 +92,8 @@ internal sealed class BenchmarkOptions
         { Zipf: not <= MaxZipf } => $"--zipf can be at most {MaxZipf}.",
         { Scenario: "http-transfer" } and ({ Zipf: > 0 } or { Fee: true }) => "http-transfer has no --fee and no --zipf.",
         { Delay.Ticks: > 0, Scenario: not "http-transfer" } => "--delay applies only to http-transfer.",
-        { Zipf: > 0 } or { Fee: true } when !arguments.Scenario.EndsWith("transfer", StringComparison.Ordinal) =>
+        { Scenario: not "simulated-overload" } and ({ Zipf: > 0 } or { Fee: true })
+            when !arguments.Scenario.EndsWith("transfer", StringComparison.Ordinal) =>
             "--fee and --zipf apply only to the transfer scenarios.",
         { History: not null } when !scenario.TakesHistory =>
             "--history applies only to cold-load, and to command-uniform and transfer in Daybook.Peers.",

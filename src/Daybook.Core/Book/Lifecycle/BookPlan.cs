@@ -64,6 +64,7 @@ internal sealed record BookPlan
         MaxStreams = Options.MaxStreamsPerTransaction,
         CountsEvents = HasOutlets,
         LedgerBytes = Options.LedgerBytes,
+        RequestTimeout = Options.RequestTimeout,
         HandlerTimeout = Options.HandlerTimeout,
     });
 
