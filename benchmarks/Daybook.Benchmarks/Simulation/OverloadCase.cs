@@ -59,5 +59,5 @@ internal sealed record OverloadCase(BenchmarkArguments Arguments, bool CallsFrom
             BookClient[] clients = CallsFromNodes ? [.. cluster.Nodes.Select(node => node.Book.Client)] : [cluster.Client];
             return await load(cluster, new ImpatientCallers(cluster, bank, clients));
         },
-        RequestTimeout);
+        requestTimeout: RequestTimeout);
 }
