@@ -212,7 +212,7 @@ public sealed class SimulatedCluster
             return new ClusterFailure(seed, settings, e)
             {
                 World = $"{world.Partitions} partitions, {(world.IsOrdered ? "an ordered" : "an unordered")} store" +
-                    (book.Options.Placement is { IsSpread: false } rule ? $", the placement rule '{rule}'" : ""),
+                    (book.Setup.Options.Placement is { IsSpread: false } rule ? $", the placement rule '{rule}'" : ""),
                 Log = cluster._nemesis.Log,
                 Faults = cluster._nemesis.Faults,
                 Clients = [.. cluster._clients],

@@ -93,11 +93,9 @@ internal sealed class DropParkedQuery(LetterAddress parked) : RpcRequest<bool>(N
         return true;
     }
 
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
+    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() != 0;
 
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
-    }
+    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(1);
 }
 
 /// <inheritdoc cref="IParkedLetters.ApplyNotesAsync"/>
