@@ -45,7 +45,7 @@ internal sealed class ImpatientCallers(TimedCluster cluster, SimulatedBank bank,
             return;
         }
         foreach (var node in cluster.Nodes)
-            node.Process.Core = null;
+            node.Process.Core!.Slowness = 0;
         foreach (var some in _inDoubt.Chunk(SettledTogether))
             await Task.WhenAll(some.Select(SettleAsync));
         await bank.AuditAsync();

@@ -55,7 +55,7 @@ internal sealed record OverloadCase(BenchmarkArguments Arguments, bool CallsFrom
             var bank = new SimulatedBank(cluster, Arguments);
             await bank.OpenAccountsAsync();
             foreach (var (number, node) in cluster.Nodes.Index())
-                node.Process.Core = new TimedCore(cluster.Scheduler, number == 0 ? SlowNode : 1);
+                node.Process.Core = new TimedCore(cluster.Scheduler) { Slowness = number == 0 ? SlowNode : 1 };
             BookClient[] clients = CallsFromNodes ? [.. cluster.Nodes.Select(node => node.Book.Client)] : [cluster.Client];
             return await load(cluster, new ImpatientCallers(cluster, bank, clients));
         },

@@ -7,8 +7,7 @@ namespace Daybook.Benchmarks.Simulation;
 /// are several hundred times those of a real core, which keeps runs short, and brings waits into the range of the engine's timeouts.
 /// </summary>
 /// <param name="cluster">Runs the work.</param>
-/// <param name="slowness">Multiplies all costs.</param>
-internal sealed class TimedCore(SimulatedScheduler cluster, double slowness) : IThreadPoolWorkItem
+internal sealed class TimedCore(SimulatedScheduler cluster) : IThreadPoolWorkItem
 {
     /// <summary>A turn of a partition, the arrival of a packet, or a continuation.</summary>
     public static readonly TimeSpan WorkItem = TimeSpan.FromMicroseconds(200);
@@ -26,6 +25,9 @@ internal sealed class TimedCore(SimulatedScheduler cluster, double slowness) : I
     private TimeSpan _owed;
     private bool _isBusy;
 
+    /// <summary>Multiplies all costs. With 0, work takes no time, but stays behind the work that is queued.</summary>
+    public double Slowness { get; set; } = 1;
+
     public void Add(IThreadPoolWorkItem work)
     {
         _ready.Enqueue(work);
@@ -34,7 +36,7 @@ internal sealed class TimedCore(SimulatedScheduler cluster, double slowness) : I
         _isBusy = true;
     }
 
-    public void Spend(TimeSpan cost) => _owed += cost * slowness;
+    public void Spend(TimeSpan cost) => _owed += cost * Slowness;
 
     public void Execute()
     {

@@ -15,7 +15,7 @@ internal sealed class TimedProcess(SimulatedScheduler cluster) : Scheduler
 
     public bool IsKilled { get; private set; }
 
-    /// <summary>Its processor; null while work takes no time.</summary>
+    /// <summary>Its processor; null while work takes no time. Never remove it: new work would overtake what it has queued.</summary>
     public TimedCore? Core { get; set; }
 
     public void Kill() => IsKilled = true;
