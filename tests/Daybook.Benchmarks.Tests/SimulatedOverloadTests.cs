@@ -2,22 +2,38 @@ using Daybook.Benchmarks.Simulation;
 
 namespace Daybook.Benchmarks.Tests;
 
-/// <summary>The cases of <c>simulated-overload</c> with hot accounts and a slow node, which are the shortest. Each run checks the balances.
+/// <summary>The cases of <c>simulated-overload</c> with a slow node, which are the shortest. Each offered load checks the balances.
 /// </summary>
 public sealed class SimulatedOverloadTests
 {
+    private const int Clients = 256;
+
     [Theory]
-    [InlineData(10, false, 256)]
-    [InlineData(1000, true, 256)]
-    public void Ten_times_the_load_keeps_the_throughput_and_no_call_exceeds_its_timeout(int accounts, bool fee, int bestClients)
+    [InlineData(10, false, false)]
+    [InlineData(1000, true, false)]
+    [InlineData(1000, false, false)]
+    [InlineData(1000, false, true)]
+    public void Ten_times_the_load_keeps_the_throughput_and_no_call_exceeds_its_timeout(int accounts, bool fee, bool callsFromNodes)
     {
-        var arguments = new BenchmarkArguments { Scenario = "simulated-overload", Accounts = accounts, Fee = fee };
-        var cluster = new OverloadCase(arguments, CallsFromNodes: false, SlowNode: 4);
-        var best = cluster.Throughput(bestClients);
+        var cluster = WithSlowNode(accounts, fee, callsFromNodes);
+        var best = cluster.Throughput(Clients);
 
         var (goodput, longestWait) = cluster.Offer(SimulatedOverloadScenario.Overload * best);
 
         Assert.InRange(goodput / best, 0.7, double.MaxValue);
-        Assert.InRange(longestWait / OverloadCase.RequestTimeout, 0, 1.001);
+        Assert.InRange(longestWait / OverloadCase.RequestTimeout, 0, callsFromNodes ? 1.1 : 1.001); // those wait for their own core too
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Eight_times_the_clients_keep_the_throughput_of_a_closed_loop(bool callsFromNodes)
+    {
+        var cluster = WithSlowNode(accounts: 1000, fee: false, callsFromNodes);
+
+        Assert.InRange(cluster.Throughput(Clients) / cluster.Throughput(Clients / 8), 0.7, double.MaxValue);
+    }
+
+    private static OverloadCase WithSlowNode(int accounts, bool fee, bool callsFromNodes) =>
+        new(new BenchmarkArguments { Scenario = "simulated-overload", Accounts = accounts, Fee = fee }, callsFromNodes, SlowNode: 4);
 }

@@ -2,6 +2,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.Transcripts;
 using Daybook.Servers;
 using Daybook.Testing.Simulation;
 
@@ -20,12 +21,7 @@ public sealed class CommandGateTests : IDisposable
     private readonly CommandGate _gate;
     private DateTimeOffset _busyUntil;
 
-    public CommandGateTests()
-    {
-        var log = new ShedLog(_log.CreateLogger("test"), _scheduler.Time);
-        _gate = new(new PartitionMap(1), s_timeout, new AdmissionLimit(100_000, _scheduler, _scheduler.Time), log, _scheduler,
-            _scheduler.Time);
-    }
+    public CommandGateTests() => _gate = GateOf(new PartitionMap(1));
 
     [Fact]
     public void Burst_that_takes_most_of_the_timeout_is_served_whole_and_in_order() => _scheduler.Run(async () =>
@@ -76,14 +72,43 @@ public sealed class CommandGateTests : IDisposable
         Assert.All(await Task.WhenAll(calls), call => Assert.True(call.IsServed || call.Waited >= s_timeout * 0.89));
     });
 
+    [Fact]
+    public void Transactions_of_a_stuck_partition_are_limited_even_if_its_window_is_the_largest() => _scheduler.Run(async () =>
+    {
+        var gate = GateOf(new PartitionMap(3)); // amy, bob and cat are in different partitions
+        await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => PostAsync(gate, "amy")));
+        _sent.Clear();
+
+        for (var i = 0; i < 200; i++)
+        {
+            _ = PostAsync(gate, "bob", "amy");
+            await PostAsync(gate, "bob", "cat");
+        }
+
+        Assert.InRange(_sent.Count(key => key == Stuck), 16, 80);
+        Assert.Equal(200, _sent.Count(key => key != Stuck));
+    });
+
     public void Dispose() => _log.Dispose();
+
+    private CommandGate GateOf(PartitionMap map) => new(map, s_timeout, new AdmissionLimit(100_000, _scheduler, _scheduler.Time),
+        new ShedLog(_log.CreateLogger("test"), _scheduler.Time), _scheduler, _scheduler.Time);
+
+    /// <summary>A transaction with amy is stuck.</summary>
+    private async Task PostAsync(CommandGate gate, params string[] accounts)
+    {
+        var post = new Post(accounts, new int[accounts.Length]);
+        var request = new CommandRequest<Post>(TranscriptBook.Model.Command<Post>(), post, Books.NewId(), CommandOptions.None);
+        await gate.SendAsync(request, (command, slot) => ServeAsync(accounts is [_, "amy"] ? Stuck : accounts[0], command, slot));
+    }
 
     private async Task<(bool IsServed, TimeSpan Waited)> SendAsync(string key)
     {
         var start = _scheduler.Time.GetTimestamp();
         try
         {
-            await _gate.SendAsync(new RetryProbe(new StreamId(key), Books.NewId(), CommandOptions.None, 0, "", false), ServeAsync);
+            var request = new RetryProbe(new StreamId(key), Books.NewId(), CommandOptions.None, 0, "", false);
+            await _gate.SendAsync(request, (command, slot) => ServeAsync(key, command, slot));
             return (true, _scheduler.Time.GetElapsedTime(start));
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Overloaded)
@@ -92,9 +117,9 @@ public sealed class CommandGateTests : IDisposable
         }
     }
 
-    private async ValueTask<Outcome> ServeAsync(WriteRequest command, WindowSlot slot)
+    private async ValueTask<Outcome> ServeAsync(string key, WriteRequest command, WindowSlot slot)
     {
-        var (key, now) = (command.First.Stream.Value, _scheduler.Time.GetUtcNow());
+        var now = _scheduler.Time.GetUtcNow();
         _sent.Add(key);
         var done = key == Stuck ? now + s_timeout : _busyUntil = (_busyUntil > now ? _busyUntil : now) + s_service;
         await _scheduler.DelayAsync(done - now, _scheduler.Time);

@@ -51,8 +51,6 @@ internal sealed class PartitionContext
 
     public CommandHistory History { get; }
 
-    public PeerActivity Peers => field ??= new(Map.Count);
-
     /// <summary>Commands that must be decided again with more streams, each with the stream that it holds; null if it starts from
     /// scratch.</summary>
     public Queue<(WriteRequest Request, StreamHead? Held)> PendingRedecisions { get; } = [];

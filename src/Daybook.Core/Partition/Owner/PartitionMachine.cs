@@ -71,7 +71,6 @@ internal sealed class PartitionMachine
         if (clock - (_checkedAt ??= clock) < _context.Limits.ResendAfter)
             return;
         _checkedAt = clock;
-        _context.Peers.Check();
         _coordinator.SendUnanswered();
         _participant.QueryUnheard();
     }
@@ -144,7 +143,7 @@ internal sealed class PartitionMachine
         switch (input)
         {
             case WriteRequest write: Begin(write); break;
-            case TransactionMessage message: _context.Peers.Heard(message.From); Receive(message); break;
+            case TransactionMessage message: Receive(message); break;
             case EntryDurable: _outbox.OnEntryDurable(); _context.Cache.Durable = _context.Batches.Durable; break;
             case ReadRequest read: Read(read); break;
             case MomentRequest read: _coordinator.Begin(read); break;

@@ -12,6 +12,12 @@ internal abstract class Branch
     /// <summary>The first partition, in the order of locks, in which the transaction is known to have streams.</summary>
     public abstract PartitionId FirstPartition { get; }
 
+    /// <summary>The partition whose response it waits for.</summary>
+    public abstract PartitionId Awaited { get; }
+
+    /// <summary>When to ask that partition again.</summary>
+    public ResendBackoff Resends;
+
     /// <summary>Sorted by name.</summary>
     public ReadOnlyMemory<Target> Targets { get; private set; }
 
@@ -37,7 +43,7 @@ internal abstract class Branch
     public virtual void Clear()
     {
         Array.Clear(Heads);
-        (Id, Targets, Taken, Loading, IsReleased, Error) = (default, default, 0, 0, false, null);
+        (Id, Targets, Taken, Loading, IsReleased, Error, Resends) = (default, default, 0, 0, false, null, default);
     }
 
     /// <summary>What a decision does to some of the streams.</summary>

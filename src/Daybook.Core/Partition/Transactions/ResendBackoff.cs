@@ -3,7 +3,7 @@ namespace Daybook.Core.Partition;
 /// <summary>Counts the periodic checks in which another partition has not responded about a transaction, and says when to resend.</summary>
 internal struct ResendBackoff
 {
-    /// <summary>Up to this many checks, each one resends. That is about as long as a failover takes.</summary>
+    /// <summary>Up to this many checks, each one may resend. That is about as long as a failover takes.</summary>
     private const int FrequentChecks = 16;
 
     /// <summary>After that, one in this many does. It bounds how long locks outlast an outage (invariant T11).</summary>
@@ -12,18 +12,30 @@ internal struct ResendBackoff
     /// <summary>After this many checks, a coordinator gives up.</summary>
     private const int MaxChecks = 60;
 
-    private int _checks;
+    private int _repeatedAt;
 
-    public readonly bool IsExhausted => _checks > MaxChecks;
+    public int Checks { readonly get; private set; }
+
+    /// <summary>Whether it has waited so long that every resend that is due is sent, whatever <see cref="Resender{TBranch}"/> has found.
+    /// </summary>
+    public readonly bool IsLong => Checks >= FrequentChecks;
+
+    public readonly bool IsExhausted => Checks > MaxChecks;
 
     /// <summary>Counts a check.</summary>
     /// <returns>True when it is time to resend. Never at the first check, which may come right after the send.</returns>
-    public bool IsDue() => ++_checks > 1 && (_checks <= FrequentChecks || _checks % Interval == 0);
+    public bool IsDue() => ++Checks > 1 && (Checks <= FrequentChecks || Checks % Interval == 0);
 
-    /// <summary>Whether a resend that is due also goes to a partition that keeps sending (<see cref="PeerActivity"/>). Those pauses double,
-    /// so that resends do not take the processors from the work that they ask about.</summary>
-    public readonly bool IsDueIfActive => _checks > FrequentChecks || int.IsPow2(_checks);
+    /// <summary>Counts a resend that is no probe, if the wait has doubled since the last. The response may only be waiting for a lock.
+    /// </summary>
+    public bool TryRepeat()
+    {
+        if (Checks < 2 * _repeatedAt)
+            return false;
+        _repeatedAt = Checks;
+        return true;
+    }
 
     /// <summary>The other partition has responded.</summary>
-    public void Reset() => _checks = 0;
+    public void Reset() => this = default;
 }

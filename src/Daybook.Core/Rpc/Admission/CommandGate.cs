@@ -25,28 +25,38 @@ internal sealed class CommandGate(
     public ValueTask<Outcome> SendAsync(WriteRequest command, Func<WriteRequest, WindowSlot, ValueTask<Outcome>> send)
     {
         command.StartedAt = Instant.Now(time);
-        var window = FullestOf(command);
-        return window.Room > 0 ? send(command, window.Enter(command.StartedAt)) : WaitAndSendAsync(command, window, send);
+        var window = FullestOf(command, out var others);
+        return window.HasRoom
+            ? send(command, window.Enter(command.StartedAt).With(others))
+            : WaitAndSendAsync(command, window, others, send);
     }
 
     private async ValueTask<Outcome> WaitAndSendAsync(
-        WriteRequest command, SendWindow window, Func<WriteRequest, WindowSlot, ValueTask<Outcome>> send)
+        WriteRequest command, SendWindow window, WindowSlot[]? others, Func<WriteRequest, WindowSlot, ValueTask<Outcome>> send)
     {
         var waiting = new WaitingCommand(command);
         waiting.Enter(admission);
         window.Add(waiting);
-        return await send(command, await waiting.Task.ConfigureAwait(false)).ConfigureAwait(false);
+        var slot = await waiting.Task.ConfigureAwait(false);
+        return await send(command, slot.With(others)).ConfigureAwait(false);
     }
 
-    /// <summary>A transaction counts only for the partition with the least room. Those that need a slow or absent partition therefore
-    /// wait in its window, and do not hold up the other commands of their coordinator.</summary>
-    private SendWindow FullestOf(WriteRequest command)
+    /// <summary>A transaction counts for all its partitions, but waits only for the one with the longest backlog. Those that need a slow or
+    /// absent partition therefore wait in its window, and do not hold up the other commands of their coordinator.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="others">The slots that it will take in the other windows; null if it has one partition.</param>
+    private SendWindow FullestOf(WriteRequest command, out WindowSlot[]? others)
     {
-        var fullest = WindowOf(command.First.Stream);
+        var (fullest, count) = (WindowOf(command.First.Stream), 0);
+        others = null;
         for (var i = 1; i < command.All?.Length; i++)
         {
-            if (WindowOf(command.All[i].Stream) is var other && other.Room < fullest.Room)
-                fullest = other;
+            var other = WindowOf(command.All[i].Stream);
+            if (other == fullest || others.AsSpan(0, count).Contains(new WindowSlot(other)))
+                continue;
+            if (other.Backlog > fullest.Backlog)
+                (fullest, other) = (other, fullest);
+            (others ??= new WindowSlot[command.All.Length - i])[count++] = new WindowSlot(other);
         }
         return fullest;
     }

@@ -4,22 +4,14 @@ using Daybook.Scheduling;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>A command's place in a window, from its first attempt until its last has ended. The default value has none.</summary>
-internal readonly record struct WindowSlot(SendWindow? Window, int Number, Instant SentAt)
-{
-    /// <param name="outcome">Null after an error.</param>
-    /// <param name="startedAt">When the command's timeout began.</param>
-    public void Leave(Outcome? outcome, Instant startedAt) => Window?.Leave(this, outcome is not (null or Outcome.InDoubt), startedAt);
-}
-
 /// <summary>Limits the commands that this process has in flight for one partition (<see cref="WindowSize"/>), and keeps the others in
 /// order until there is room or their time is up (<see cref="WaitingCommands"/>).</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The timer is armed only while commands wait.")]
 internal sealed class SendWindow : IThreadPoolWorkItem
 {
     /// <summary>
-    /// A window may be full of commands that wait for one stream. So each tick sends one for another stream, up to this many beyond the
-    /// limit. A fast response to it shows that the others were overtaken, and opens the window.
+    /// A window may be full of commands that wait for one stream. So each tick sends one for another stream, while fewer than this
+    /// many of those are in flight. A fast response to it shows that the others were overtaken, and opens the window.
     /// </summary>
     private const int MostProbes = 2;
 
@@ -34,8 +26,9 @@ internal sealed class SendWindow : IThreadPoolWorkItem
     private readonly TimeProvider _time;
     private readonly TickTimer _ticks;
     private int _waiting; // includes a command that is being released, so that no new one overtakes it
+    private int _probes; // in flight
     private bool _isReleasing;
-    private bool _mayProbe;
+    private bool _isProbeDue;
 
     public SendWindow(PartitionId partition, TimeSpan timeout, ShedLog log, Scheduler scheduler, TimeProvider time)
     {
@@ -43,8 +36,15 @@ internal sealed class SendWindow : IThreadPoolWorkItem
         _ticks = new TickTimer(time, timeout / 20 < s_rarestTick ? timeout / 20 : s_rarestTick, Tick);
     }
 
-    /// <summary>How many more commands would be sent at once; negative when some wait.</summary>
-    public int Room => Volatile.Read(ref _waiting) is var waiting and > 0 ? -waiting : _size.Room;
+    /// <summary>Whether a new command may be sent at once.</summary>
+    public bool HasRoom => Volatile.Read(ref _waiting) == 0 && _size.Room > 0;
+
+    /// <summary>The round trips that a new command would wait for; at most 0 if there is room.</summary>
+    public double Backlog => Volatile.Read(ref _waiting) is var waiting and > 0
+        ? (waiting + Math.Max(0.0, -_size.Room)) / _size.Limit
+        : (1.0 - _size.Room) / _size.Limit;
+
+    private bool MayProbe => _isProbeDue && _probes < MostProbes;
 
     public WindowSlot Enter(Instant now) => new(this, _size.Send(), now);
 
@@ -63,10 +63,11 @@ internal sealed class SendWindow : IThreadPoolWorkItem
     {
         var now = Instant.Now(_time);
         var latency = now.Since(slot.SentAt);
-        if (!_size.Finish(latency, isAnswered, now) && Volatile.Read(ref _waiting) == 0)
+        if (!_size.Finish(latency, isAnswered, now) && Volatile.Read(ref _waiting) == 0 && !slot.IsProbe)
             return;
         lock (_lock)
         {
+            _probes -= slot.IsProbe ? 1 : 0;
             _size.Adjust(slot.Number, latency, isAnswered, isWanted: _queue.Count > 0, now);
             if (isAnswered)
                 _queue.Responded(now);
@@ -79,30 +80,30 @@ internal sealed class SendWindow : IThreadPoolWorkItem
     /// <summary>Releases commands one after the other. Each is sent on this thread, so they keep their order.</summary>
     public void Execute()
     {
-        while (TakeNext() is { } next)
+        while (TakeNext(out var isProbe) is { } next)
         {
-            next.Answer(Enter(Instant.Now(_time)));
+            next.Answer(Enter(Instant.Now(_time)) with { IsProbe = isProbe });
             Interlocked.Decrement(ref _waiting);
         }
     }
 
-    private WaitingCommand? TakeNext()
+    private WaitingCommand? TakeNext(out bool isProbe)
     {
         lock (_lock)
         {
             var now = Instant.Now(_time);
             ShedExpired(now);
-            var next = _size.Room > 0 || CanProbe ? _queue.Take(isProbe: _size.Room <= 0, now) : null;
-            (_isReleasing, _mayProbe) = (next is not null, false);
+            isProbe = _size.Room <= 0;
+            var next = !isProbe || MayProbe ? _queue.Take(isProbe, now) : null;
+            _probes += isProbe && next is not null ? 1 : 0;
+            (_isReleasing, _isProbeDue) = (next is not null, false);
             return next;
         }
     }
 
-    private bool CanProbe => _mayProbe && _size.Room > -MostProbes;
-
     private void StartReleasing()
     {
-        if (_isReleasing || _queue.Count == 0 || !(_size.Room > 0 || CanProbe))
+        if (_isReleasing || _queue.Count == 0 || !(_size.Room > 0 || MayProbe))
             return;
         _isReleasing = true;
         _scheduler.Queue(this);
@@ -113,7 +114,7 @@ internal sealed class SendWindow : IThreadPoolWorkItem
         lock (_lock)
         {
             ShedExpired(Instant.Now(_time));
-            _mayProbe = _queue.Count > 0;
+            _isProbeDue = _queue.Count > 0;
             StartReleasing();
             if (_queue.Count > 0)
                 _ticks.Arm();

@@ -22,8 +22,10 @@ internal sealed class WindowSize(TimeSpan timeout)
     private int _sent;
     private int _finished;
 
+    public int Limit => Volatile.Read(ref _limit);
+
     /// <summary>How many more commands may be sent; negative if too many are in flight.</summary>
-    public int Room => Volatile.Read(ref _limit) + Volatile.Read(ref _overtaken) - InFlight;
+    public int Room => Limit + Volatile.Read(ref _overtaken) - InFlight;
 
     private int InFlight => unchecked(Volatile.Read(ref _sent) - Volatile.Read(ref _finished));
 
@@ -62,12 +64,12 @@ internal sealed class WindowSize(TimeSpan timeout)
         }
     }
 
-    /// <summary>Aims at the size that would have been fast. If even the smallest window is slow, the cause is not this process's load, and
-    /// more latency counts as normal.</summary>
+    /// <summary>Aims at the size that would have been fast. If even the smallest window is slow once its backlog is gone, the cause is not
+    /// this process's load, and more latency counts as normal.</summary>
     private void Decrease(TimeSpan latency, bool isAnswered, Instant now)
     {
         var share = Math.Min(0.75, (_fastest + _tolerance) / latency);
-        if (_limit == Least && isAnswered)
+        if (_limit == Least && InFlight <= 2 * Least && isAnswered)
             _fastest = latency < timeout / 4 ? latency : timeout / 4;
         (_limit, _overtaken, _lastDecrease) = (Math.Max(Least, (int)(Math.Min(_limit, InFlight + 1) * share)), 0, now);
     }

@@ -20,6 +20,7 @@ internal sealed class Coordinator
     private readonly BatchRecorder _recorder;
     private readonly BatchEnding _ending;
     private readonly CommittedTransactions _committed;
+    private readonly Resender<TransactionBatch> _resender;
     private UsualWait _usual;
     private long _checkedNumber;
 
@@ -31,6 +32,7 @@ internal sealed class Coordinator
         (_decider, _reads) = (new BatchDecider(context, decider), new BatchReads(context));
         _recorder = new BatchRecorder(context, decider, recorder, _committed);
         _ending = new BatchEnding(context, locks, _active, _commands, _scheduler);
+        _resender = new Resender<TransactionBatch>(Resend);
     }
 
     /// <summary>True while something is expected from a participant.</summary>
@@ -118,6 +120,7 @@ internal sealed class Coordinator
         }
         if (batch.IsLocked || batch.Locking.Partition != message.From)
             return;
+        _resender.Responded(message.From, batch.Id);
         if (message.Error is not null)
             _ending.Refused(batch, message.From, message.Error);
         else if (message.Targets.Length == 0)
@@ -131,6 +134,7 @@ internal sealed class Coordinator
         _scheduler.Heard(message.From);
         if (_active.Find(message.Transaction) is not { } batch)
             return;
+        _resender.Responded(message.From, batch.Id);
         if (message.Refusal is not null)
             _ending.Refused(batch, message.From, message.Refusal);
         else if (batch.Voted(message.From))
@@ -166,23 +170,30 @@ internal sealed class Coordinator
     public void SendUnanswered()
     {
         _usual.Check();
+        List<TransactionBatch> due = [];
         foreach (var batch in _active.All)
         {
             batch.Checks++;
             if (!batch.IsLocked && Array.TrueForAll(batch.Members, static member => member.IsWithdrawn))
                 _ending.Skip(batch);
             else if (batch.Resends.IsDue())
-                Resend(batch);
+                due.Add(batch);
             else if (batch.Resends.IsExhausted)
                 _ending.Fail(batch, batch.Awaited,
                     new DaybookException(ErrorCode.NotOwner, "A partition of the transaction does not answer; nothing was written."));
         }
+        due.RemoveAll(SplitIfStalled);
+        _resender.Check(due);
         _committed.Resend((id, _) => id.CoordinatorEpoch < _context.Epoch || id.Number <= _checkedNumber);
         _checkedNumber = _active.LastNumber;
     }
 
-    /// <inheritdoc cref="BranchPool{TBranch}.EndTurn"/>
-    public void EndTurn() => _active.EndTurn();
+    public void EndTurn()
+    {
+        if (_resender.HasOvertaken)
+            _resender.ResendOvertaken(_active.All);
+        _active.EndTurn();
+    }
 
     private void Begin(ReadOnlySpan<BatchMember> members, Target[] streams)
     {
@@ -252,16 +263,17 @@ internal sealed class Coordinator
         _ending.Conclude(batch, _recorder.Record(batch));
     }
 
+    /// <returns>True if that has ended the batch.</returns>
+    private bool SplitIfStalled(TransactionBatch batch)
+    {
+        if (!_usual.IsExceededBy(batch))
+            return false;
+        _scheduler.Stalled(batch, batch.Awaited);
+        return _ending.TrySplit(batch, batch.Awaited);
+    }
+
     private void Resend(TransactionBatch batch)
     {
-        if (_usual.IsExceededBy(batch))
-        {
-            _scheduler.Stalled(batch, batch.Awaited);
-            if (_ending.TrySplit(batch, batch.Awaited))
-                return;
-        }
-        if (!batch.Resends.IsDueIfActive && _context.Peers.IsActive(batch.Awaited))
-            return;
         if (batch.IsLocked)
             SendPrepares(batch);
         else if (batch.Awaited != _context.Id)

@@ -30,9 +30,6 @@ internal sealed class TransactionBatch : Branch
     /// <summary>How many periodic checks it has seen.</summary>
     public int Checks { get; set; }
 
-    /// <summary>When to ask the participants again.</summary>
-    public ResendBackoff Resends;
-
     /// <summary>Whether the streams of all parts are locked.</summary>
     public bool IsLocked
     {
@@ -59,7 +56,7 @@ internal sealed class TransactionBatch : Branch
     public bool AwaitsVote => Array.Exists(_parts, static part => part.IsAwaited);
 
     /// <summary>The partition whose locks it waits for, or the first whose vote is missing.</summary>
-    public PartitionId Awaited => (IsLocked ? Array.Find(_parts, static part => part.IsAwaited) : Locking).Partition;
+    public override PartitionId Awaited => (IsLocked ? Array.Find(_parts, static part => part.IsAwaited) : Locking).Partition;
 
     /// <summary>Makes this the batch of some members, which have their ids.</summary>
     public TransactionBatch For(ReadOnlySpan<BatchMember> members, Target[] streams, PartitionMap map)
@@ -76,7 +73,7 @@ internal sealed class TransactionBatch : Branch
         base.Clear();
         Array.Clear(_parts);
         Array.Clear(Members);
-        (Queue, CountedIn, Resends, IsWidened, _locking) = (null, null, default, false, 0);
+        (Queue, CountedIn, IsWidened, _locking) = (null, null, false, 0);
         (DecidedAt, HasReads, Checks) = (0, false, 0);
     }
 

@@ -13,6 +13,8 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     private readonly Dictionary<PartitionId, Epoch> _coordinators = [];
     private readonly HashSet<PartitionId> _withoutOwner = [];
 
+    private Resender<ParticipantBranch> Queries => field ??= new(Query);
+
     /// <summary>True while something is expected from a coordinator.</summary>
     public bool IsWaiting => !_branches.IsEmpty;
 
@@ -139,10 +141,10 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     {
         _acknowledgements.SendAll();
         InDoubtSince = 0;
-        foreach (var branch in _branches.All)
+        var all = _branches.All;
+        Queries.Check(Array.FindAll(all, static branch => branch.Resends.IsDue()));
+        foreach (var branch in all)
         {
-            if (branch.Resends.IsDue() && (branch.Resends.IsDueIfActive || !context.Peers.IsActive(branch.Id.Coordinator)))
-                Query(branch);
             if (branch.PreparedSince != 0 && (InDoubtSince == 0 || branch.PreparedSince < InDoubtSince))
                 InDoubtSince = branch.PreparedSince;
         }
@@ -160,6 +162,8 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
 
     public void EndTurn()
     {
+        if (Queries.HasOvertaken)
+            Queries.ResendOvertaken(_branches.All);
         _branches.EndTurn();
         if (_branches.IsEmpty)
             _acknowledgements.Idle();
@@ -236,6 +240,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     {
         if (branch.PreparedSince == InDoubtSince)
             InDoubtSince = 0;
+        Queries.Responded(branch.Awaited, branch.Id);
         _branches.Release(branch);
     }
 

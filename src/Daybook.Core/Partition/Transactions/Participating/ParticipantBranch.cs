@@ -26,8 +26,7 @@ internal sealed class ParticipantBranch : Branch
     /// <summary>A participant does not know of other participants.</summary>
     public override PartitionId FirstPartition => Id.Coordinator;
 
-    /// <summary>When to query the coordinator again.</summary>
-    public ResendBackoff Resends;
+    public override PartitionId Awaited => Id.Coordinator;
 
     /// <summary>Makes this the branch of a batch.</summary>
     public ParticipantBranch For(TransactionId id, ReadOnlyMemory<Target> targets)
@@ -40,6 +39,6 @@ internal sealed class ParticipantBranch : Branch
     {
         base.Clear();
         Unresolved.Clear();
-        (IsGranted, FoldsEvents, PreparedIn, PreparedSince, Resends) = (false, false, 0, 0, default);
+        (IsGranted, FoldsEvents, PreparedIn, PreparedSince) = (false, false, 0, 0);
     }
 }
