@@ -92,6 +92,8 @@ internal sealed partial class PartitionKeeper(
         var silos = book.Active();
         if (!await older.SettleAsync().ConfigureAwait(false) || !silos.Contains(book.Self))
             return;
+        if (silos.Count > 1)
+            partitions.Node.WarmUp();
         if (await partitions.Node.RefreshMovedAsync(stopping).ConfigureAwait(false) is { } damage && _damage.Observe(out _))
             LogDamaged(damage.Message);
         var places = PartitionPlaces.Of(partitions.Count, silos, partitions.Node.Moved);
@@ -113,8 +115,6 @@ internal sealed partial class PartitionKeeper(
         await Task.WhenAll(moving).ConfigureAwait(false);
         foreach (var some in missing.Chunk(MostTogether))
             await Task.WhenAll(some.Select(partition => GrainOf(partition).ActivateAsync())).WaitAsync(stopping).ConfigureAwait(false);
-        if (silos.Count > 1)
-            partitions.Node.WarmUp();
     }
 
     /// <summary>Moves all partitions away as soon as the members know that this silo leaves: before, they would move back.</summary>

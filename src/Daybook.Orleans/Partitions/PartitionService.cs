@@ -36,7 +36,11 @@ internal sealed class PartitionService(
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(2);
 
-    public Task<bool> FollowAsync(int partition) => partitions.FollowAsync(new PartitionId(partition), s_longest).AsTask();
+    public Task<bool> FollowAsync(int partition)
+    {
+        partitions.Node.WarmUp();
+        return partitions.FollowAsync(new PartitionId(partition), s_longest).AsTask();
+    }
 
     public Task<BookDescription> DescribeAsync() => Task.FromResult(partitions.Describe());
 
