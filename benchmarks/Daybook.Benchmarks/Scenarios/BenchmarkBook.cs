@@ -46,6 +46,8 @@ internal static class BenchmarkBook
     /// <summary>A benchmark that measures refusals measures nothing.</summary>
     public static void Accepted(Outcome outcome)
     {
+        if (outcome is Outcome.InDoubt doubt)
+            throw new InDoubtException(ErrorCode.Unavailable, doubt.Cause);
         if (outcome is not Outcome.Accepted)
             throw new InvalidOperationException($"The benchmark's command was not accepted: {outcome}");
     }

@@ -7,7 +7,7 @@ namespace Daybook.Benchmarks.Silos;
 /// <summary>A silo killed under load: how long each of its partitions answers nothing, and when they are as fast as before.</summary>
 internal sealed class FailoverScenario : IScenario
 {
-    private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(5);
 
     public async Task RunAsync(BenchmarkArguments arguments, string folder)
     {
@@ -21,7 +21,8 @@ internal sealed class FailoverScenario : IScenario
         await Task.Delay(TimeSpan.FromSeconds(arguments.Seconds), CancellationToken.None);
         var (lost, killed) = (SiloProgram.PartitionsOf(bench.Silos[0]), Stopwatch.GetTimestamp());
         await bench.Silos[0].KillAsync();
-        await Task.Delay(SiloProgram.SessionTimeout + s_recovery, CancellationToken.None);
+        var takenOver = await TakenOverAsync(bench, lost);
+        await Task.Delay(s_recovery, CancellationToken.None);
         await end.CancelAsync();
         await running;
 
@@ -31,7 +32,17 @@ internal sealed class FailoverScenario : IScenario
             .Add("partitions_lost", lost.Length)
             .Add("session_timeout_ms", SiloProgram.SessionTimeout.TotalMilliseconds).Add("stall_ms", stalls.Max())
             .Add("beyond_session_timeout_ms", stalls.Max() - SiloProgram.SessionTimeout.TotalMilliseconds)
+            .Add("after_takeover_ms", stalls.Max() - Stopwatch.GetElapsedTime(killed, takenOver).TotalMilliseconds)
             .Add("ops_per_s_before", before).Add("full_rate_after_ms", FullRateAfter(load, lost, killed, before)).Print();
+    }
+
+    /// <summary>When the other silos own the partitions. ZooKeeper expires a session at its next tick, so this varies by 2 s.</summary>
+    private static async Task<long> TakenOverAsync(SiloBench bench, int[] lost)
+    {
+        using var late = new CancellationTokenSource(3 * SiloProgram.SessionTimeout);
+        while (lost.Except(bench.Silos.Skip(1).SelectMany(SiloProgram.PartitionsOf)).Any())
+            await Task.Delay(10, late.Token);
+        return Stopwatch.GetTimestamp();
     }
 
     /// <summary>When the partitions take nine tenths of their former rate for a second, in milliseconds;
