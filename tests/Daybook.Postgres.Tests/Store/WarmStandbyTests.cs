@@ -13,7 +13,8 @@ public sealed class WarmStandbyTests(SharedPostgres postgres, ITestOutputHelper 
 {
     private const int Partitions = 4;
 
-    private static readonly int s_commands = Tier.Size(20_000, soak: 400_000);
+    /// <summary>Enough that the traffic which depends on timing, such as polls and new connections, cannot decide the ratio.</summary>
+    private static readonly int s_commands = Tier.Size(50_000, soak: 400_000);
 
     [SkippableFact(typeof(MissingToolException))]
     public async Task Takeover_by_a_warm_standby_reads_a_small_part_of_what_a_cold_one_does()
