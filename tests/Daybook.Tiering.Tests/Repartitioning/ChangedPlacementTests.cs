@@ -94,6 +94,30 @@ public sealed class ChangedPlacementTests : IDisposable
     }
 
     [Fact]
+    public async Task Further_changes_of_the_rule_do_not_multiply_the_records_of_commands()
+    {
+        string[] rules = ["spread", "prefix :", "spread", "prefix -"];
+        object[] commands = [.. Enumerable.Range(0, 10).Select(i => new Fill($"{i}", 10)),
+            .. Enumerable.Range(1, 9).Select(i => new Pour("0", $"{i}", 1))];
+        var records = new List<long>();
+        for (var step = 0; step < rules.Length; step++)
+        {
+            await using var book = await BuilderOf(step).OpenAsync();
+            foreach (var (i, command) in commands.Index())
+                Assert.IsType<Outcome.Accepted>(await book.SendAsync(command, CommandId.From("test", $"{i}")));
+
+            Assert.Equal(1, (await book.ReadAsync<Jar>("0")).State?.Amount);
+            records.Add(book.Partitions.Sum(partition => partition.Head?.Value ?? 0));
+            if (step + 1 < rules.Length)
+                await book.RepartitionAsync(BuilderOf(step + 1), 4);
+        }
+
+        Assert.InRange(records[^1], commands.Length, 2 * records[1]);
+
+        DaybookBuilder BuilderOf(int step) => _books.Book($"book{step}").UsePlacement(PlacementRule.Parse(rules[step]));
+    }
+
+    [Fact]
     public async Task Restored_promoted_and_repartitioned_books_keep_the_rule()
     {
         var rule = PlacementRule.ByKeyPrefix(':');

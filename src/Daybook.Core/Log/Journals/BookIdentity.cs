@@ -39,8 +39,8 @@ internal static class BookIdentity
         if (record.StartsWith(Promoted, StringComparison.Ordinal))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "This book was promoted to other stores and goes on there. Open it with those stores. If it does not open there, the " +
-                "promotion was interrupted: run 'daybook promote' again with the same locations. Once it opens there, what is left here " +
-                "can be deleted, except for the keys of personal data.");
+                "move was interrupted: run 'daybook promote' or 'daybook repartition' again with the same locations. Once it opens " +
+                "there, what is left here can be deleted, except for the keys of personal data.");
     }
 
     /// <summary>Rejects a book that was promoted to other stores. It writes nothing.</summary>

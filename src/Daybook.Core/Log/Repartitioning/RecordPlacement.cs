@@ -19,6 +19,7 @@ namespace Daybook.Core.Log;
 internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, Epoch epoch)
 {
     private readonly GroupRouting _routing = new(journals, maps.After);
+    private readonly PlacedCommands _placed = new();
     private readonly PartitionMap _map = maps.After;
     private readonly Dictionary<(PartitionId Partition, TransactionId Transaction), Pending> _prepared = [];
     private readonly HashSet<TransactionId> _decided = [];
@@ -174,7 +175,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
         var isFirstKnown = _routing.Partitions.Count == 1 && CommandFingerprint.IsOf(CommandFingerprint.Append, events.Command.Fingerprint);
         var (holders, others) = (_routing.Partitions, _routing.Partitions);
         if (isRemembered && !isFirstKnown)
-            holders = [.. maps.HeirsOf(from.Partition, events.Command).Union(holders)];
+            holders = [.. HeirsWithout(from, events.Command).Union(holders)];
         foreach (var participant in participants)
             others = [.. maps.HeirsOf(participant, events.Command).Union(others)];
         foreach (var partition in holders)
@@ -193,6 +194,9 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
                 journal.Forget(transaction);
         }
     }
+
+    private IReadOnlyList<PartitionId> HeirsWithout(SourceJournal from, in RecordedCommand command) =>
+        _placed.Claim(command, maps.HeirsOf(from.Partition, command));
 
     private static PartitionId[] Without(PartitionId partition, IReadOnlyList<PartitionId> others) =>
         others.Count == 1 && others[0] == partition ? [] : [.. others.Where(other => other != partition)];
@@ -256,7 +260,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     {
         var record = new JournalRecord(kind, body);
         var outcome = record.Outcome(default);
-        var holders = outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : maps.HeirsOf(from.Partition, record.Command);
+        var holders = outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : HeirsWithout(from, record.Command);
         foreach (var partition in holders)
             journals[partition.Value].Remember(record.Command, journals[partition.Value].Copy(kind, body, features), isIndexed: true);
     }
