@@ -8,7 +8,8 @@ namespace Daybook.Core.Log;
 /// copied once more.</remarks>
 internal sealed class PlacedCommands
 {
-    private const int Generation = 200_000;
+    /// <summary>Two generations take about 4 MB.</summary>
+    private const int Generation = 25_000;
 
     private Dictionary<Key, IReadOnlyList<PartitionId>> _newer = [];
     private Dictionary<Key, IReadOnlyList<PartitionId>> _older = [];
