@@ -13,7 +13,7 @@ public sealed class WarmStandbyTests(SharedPostgres postgres, ITestOutputHelper 
 {
     private const int Partitions = 4;
 
-    /// <summary>Enough that the traffic which depends on timing, such as polls and new connections, cannot decide the ratio.</summary>
+    /// <summary>A warm takeover reads about 80 KB at any size, so the book must be well over five times that.</summary>
     private static readonly int s_commands = Tier.Size(50_000, soak: 400_000);
 
     [SkippableFact(typeof(MissingToolException))]
