@@ -4,8 +4,8 @@ namespace Daybook.Core.Log;
 /// Notes which new partitions have a record of each recent command. An earlier re-partitioning leaves a record of a command in several
 /// partitions, and giving each of those to every heir would multiply them again.
 /// </summary>
-/// <remarks>Records of one command have the same time, so the merge brings them close together. One that comes much later is only
-/// copied once more.</remarks>
+/// <remarks>Records of one command have the same time, so the merge brings them close together. One that comes much later, such as
+/// an outcome that truncation kept, goes to every heir again.</remarks>
 internal sealed class PlacedCommands
 {
     /// <summary>Two generations take about 4 MB.</summary>
