@@ -57,7 +57,7 @@ internal static class RepartitionCommand
                     ProgressBar.IsShown(words) ? null : new Tenths(output), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
-            var withRule = rule.Equals(PlacementRule.Spread) ? "" : $" and UsePlacement(PlacementRule.Parse(\"{rule}\"))";
+            var withRule = rule.IsSpread ? "" : $" and UsePlacement(PlacementRule.Parse(\"{rule}\"))";
             await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
                 $"The book has moved to '{Passwords.Hide(place)}'. Open it there with Partitions set to {count}{withRule}.{advice}"))
                 .ConfigureAwait(false);

@@ -40,5 +40,5 @@ internal sealed record BookLayout(int Partitions, PlacementRule Placement)
         builder.Configure(options => options.Partitions = Partitions).UsePlacement(Placement);
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Partitions} partitions")
-        + (Placement.Equals(PlacementRule.Spread) ? "" : $" and the placement rule '{Placement}'");
+        + (Placement.IsSpread ? "" : $" and the placement rule '{Placement}'");
 }

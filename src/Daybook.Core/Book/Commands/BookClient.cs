@@ -151,8 +151,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <inheritdoc cref="IDaybook.OutcomeOfAsync(CommandId, StreamId?, CancellationToken)"/>
     public async ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate, CancellationToken cancellationToken)
     {
-        var asked = aggregate is { } first ? [partitions.Map.Of(first)]
-            : Enumerable.Range(0, partitions.Map.Count).Select(number => new PartitionId(number));
+        var asked = aggregate is { } first ? [partitions.Map.Of(first)] : partitions.Map.All;
         var answers = await Task.WhenAll(asked.Select(partition => partitions.OutcomeOfAsync(partition, id, cancellationToken).AsTask()))
             .ConfigureAwait(false);
         return answers.OfType<Outcome>().ToArray() switch
@@ -220,8 +219,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// proposed.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one cannot; the message has the reason.</exception>
     public Task AgreeAsync(bool considers, CancellationToken cancellationToken) => Task.WhenAll(
-        Enumerable.Range(0, partitions.Map.Count)
-            .Select(i => partitions.QueryAsync(new AgreementQuery(new PartitionId(i), considers), cancellationToken).AsTask()));
+        partitions.Map.All
+            .Select(partition => partitions.QueryAsync(new AgreementQuery(partition, considers), cancellationToken).AsTask()));
 
     // Apart from its caller, where the captured variables would cost every command an object.
     private ValueTask<Outcome> SendThroughPipelineAsync<TCommand>(TCommand command, CommandId id, CommandOptions given,

@@ -98,7 +98,7 @@ internal sealed class BookNode(
     /// <summary>Hands a book with one owner over: writes recovery points, stops all partitions, and releases the book's lease.</summary>
     public async Task StopAllAsync()
     {
-        var partitions = Enumerable.Range(0, router.Map.Count).Select(number => new PartitionId(number)).ToList();
+        var partitions = router.Map.All.ToList();
         await Task.WhenAll(partitions.Select(partition => PrepareToStopAsync(partition).AsTask())).ConfigureAwait(false);
         await router.SettleAsync().ConfigureAwait(false);
         await Task.WhenAll(partitions.Select(partition => StopAsync(partition).AsTask())).ConfigureAwait(false);

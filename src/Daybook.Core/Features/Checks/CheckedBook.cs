@@ -29,7 +29,7 @@ internal sealed record CheckedBook(
     /// <summary>How long the application's code may run for one event.</summary>
     public required TimeSpan HandlerTimeout { get; init; }
 
-    public IEnumerable<PartitionId> All => Enumerable.Range(0, Partitions.Map.Count).Select(number => new PartitionId(number));
+    public IEnumerable<PartitionId> All => Partitions.Map.All;
 
     public ProgressMeter NewMeter(string operation, string unit) => new(Logger, Time, operation, unit);
 

@@ -40,7 +40,7 @@ internal sealed partial class ExpiryWorker(
         using var turn = await _working.EnterAsync(cancellationToken).ConfigureAwait(false);
         Func<CancellationToken, ValueTask> pace = rests ? _pace.RestAsync : static _ => default;
         _pace.Begin();
-        foreach (var partition in Enumerable.Range(0, router.Map.Count).Select(i => new PartitionId(i)).Where(router.Owns))
+        foreach (var partition in router.Map.All.Where(router.Owns))
         {
             await TryWorkAsync(partition, pace, cancellationToken).ConfigureAwait(false);
             await pace(cancellationToken).ConfigureAwait(false); // also after a failure, which may have taken long
