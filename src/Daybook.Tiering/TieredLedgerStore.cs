@@ -15,12 +15,13 @@ namespace Daybook.Tiering;
 /// </summary>
 /// <remarks>The coordinator's records state where a ledger is. The caller keeps the ledger store and the coordinator,
 /// and disposes of them after this one.</remarks>
-public sealed class TieredLedgerStore : ILedgerStore, IAsyncDisposable
+public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IAsyncDisposable
 {
     private readonly ILedgerStore _ledgers;
     private readonly LedgerCopies _copies;
     private readonly LedgerPages _pages;
     private readonly RootOwnership _ownership;
+    private readonly DiskSweeper? _sweeper;
 
     /// <summary>Puts tiers under a ledger store.</summary>
     /// <param name="ledgers">Where ledgers are written.</param>
@@ -40,6 +41,7 @@ public sealed class TieredLedgerStore : ILedgerStore, IAsyncDisposable
             options.UnderStore, options.Files ?? new PhysicalFileSystem(), options.DiskFolder, options.DiskObjects, options.Scheduler,
             options.Time, options.Logger);
         _pages = new LedgerPages(_copies, options.UnderStore, disk, options.Peers, options.MemoryPages, options.Scheduler);
+        _sweeper = disk is null ? null : new DiskSweeper(disk, _copies, options.Scheduler, options.Time);
         options.Peers?.Serve(_pages.ServeAsync);
         var paced = new PacedUnderStore(options.UnderStore);
         _ownership = new RootOwnership(_copies.Records, paced, options.Scheduler);
@@ -133,7 +135,21 @@ public sealed class TieredLedgerStore : ILedgerStore, IAsyncDisposable
     }
 
     /// <summary>Stops moving ledgers. Closes neither the ledger store nor the coordinator.</summary>
-    public ValueTask DisposeAsync() => Offloader.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await Offloader.DisposeAsync().ConfigureAwait(false);
+        if (_sweeper is not null)
+            await _sweeper.DisposeAsync().ConfigureAwait(false);
+    }
+
+    async ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken)
+    {
+        if (_ledgers is IPurgingStore first)
+            await first.PurgeAsync(cancellationToken).ConfigureAwait(false);
+        await Offloader.CollectNowAsync(cancellationToken).ConfigureAwait(false);
+        if (_sweeper is not null)
+            await _sweeper.SweepAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     private async ValueTask<ILedgerReader> OpenAsync(
         LedgerId ledger, Func<LedgerId, CancellationToken, ValueTask<ILedgerReader>> open, CancellationToken cancellationToken)

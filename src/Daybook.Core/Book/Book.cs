@@ -61,6 +61,9 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>Deletes what has expired; null in a book that keeps everything.</summary>
     internal ExpiryWorker? Expiry { get; set; }
 
+    /// <summary>Carries out redactions and other removals of stored bytes.</summary>
+    internal RemovalWorker Removals { get; set; } = null!;
+
     /// <summary>What its checks of keys and unique values have found.</summary>
     internal CheckFindings Findings { get; } = new();
 

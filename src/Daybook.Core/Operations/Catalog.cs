@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Daybook.Core.Features;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
@@ -53,5 +54,7 @@ internal static class Catalog
         OwnerQueries.Register(ParkedLetterQuery.Number, ParkedLetterQuery.Read);
         OwnerQueries.Register(ParkedNotesQuery.Number, ParkedNotesQuery.Read);
         OwnerQueries.Register(DropParkedQuery.Number, DropParkedQuery.Read);
+        OwnerQueries.Register(PlaceRemovalQuery.Number, PlaceRemovalQuery.Read);
+        OwnerQueries.Register(RemovalsQuery.Number, RemovalsQuery.Read);
     }
 }

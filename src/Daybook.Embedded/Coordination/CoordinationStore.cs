@@ -53,6 +53,24 @@ internal sealed class CoordinationStore : IAsyncDisposable
         return await queued.Done.Task;
     }
 
+    /// <summary>Rewrites the file without the earlier values of its records.</summary>
+    public async ValueTask PurgeAsync(CancellationToken cancellationToken)
+    {
+        using var turn = await _turn.EnterAsync(cancellationToken);
+        await _scheduler.YieldAsync();
+        Mend();
+        if (_refusal is { } refusal)
+            throw refusal;
+        try
+        {
+            File.Compact(_state);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw _refusal = Stopped(failure);
+        }
+    }
+
     /// <summary>Refuses everything from now on, once what runs has ended.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -3,6 +3,7 @@ using Daybook.Coordination;
 using Daybook.Embedded.Files;
 using Daybook.Embedded.Sqlite;
 using Daybook.Files;
+using Daybook.Ledgers;
 using Daybook.Scheduling;
 
 namespace Daybook.Embedded.Coordination;
@@ -13,7 +14,8 @@ namespace Daybook.Embedded.Coordination;
 /// </summary>
 /// <remarks>All records are in one file. After a failed write it reads the file and writes it once more before it does anything else,
 /// because what is in the folder is unknown.</remarks>
-public sealed partial class LocalCoordinator : ICoordinator, IProcessList, ILocatedCoordinator, ILevelAwareCoordinator, IAsyncDisposable
+public sealed partial class LocalCoordinator
+    : ICoordinator, IProcessList, ILocatedCoordinator, ILevelAwareCoordinator, IPurgingStore, IAsyncDisposable
 {
     private readonly CoordinationStore _store;
     private readonly Scheduler _scheduler;
@@ -102,6 +104,8 @@ public sealed partial class LocalCoordinator : ICoordinator, IProcessList, ILoca
         new([RunningProcess.Here]);
 
     ValueTask<string> ILocatedCoordinator.LocateAsync(CancellationToken cancellationToken) => new(_location);
+
+    ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) => _store.PurgeAsync(cancellationToken);
 
     void ILevelAwareCoordinator.Follow(string key, Func<CoordinationRecord, Version> levelOf) =>
         _store.File.MayAppend = state => state.Records.GetValueOrDefault(key) is { } record && levelOf(record) >= BookLevels.V03;

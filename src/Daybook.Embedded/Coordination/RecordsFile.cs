@@ -58,15 +58,21 @@ internal sealed class RecordsFile(DataFolder folder)
         return found;
     }
 
-    /// <summary>Leaves a file with one checksum for all, so that any later damage is detected. Never throws.</summary>
-    public void Close(CoordinationState state)
+    /// <summary>Leaves a file with nothing but a state.</summary>
+    public void Compact(CoordinationState state)
     {
         if (_end is null)
             return;
+        folder.EnsureOwned();
+        Replace(state, isAppendable: false);
+    }
+
+    /// <summary>Leaves a file with one checksum for all, so that any later damage is detected. Never throws.</summary>
+    public void Close(CoordinationState state)
+    {
         try
         {
-            folder.EnsureOwned();
-            Replace(state, isAppendable: false);
+            Compact(state);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Ledgers;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Microsoft.Data.Sqlite;
@@ -12,7 +13,7 @@ namespace Daybook.Embedded.Sqlite;
 /// version of a projection fills tables of its own from the first event, and the lower one's are dropped when it has caught up.
 /// </summary>
 public sealed class SqliteProjections
-    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IAsyncDisposable
+    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IPurgingStore, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
@@ -30,6 +31,8 @@ public sealed class SqliteProjections
     internal SqliteDatabase Database { get; }
 
     private bool IsMissing => !Database.IsOpen && !File.Exists(Database.Path);
+
+    ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) => Database.ScrubAsync(isNeeded: true, rewrites: true);
 
     /// <summary>Opens the file, for hosts that want to know immediately whether it can be used.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.Corrupted"/> or

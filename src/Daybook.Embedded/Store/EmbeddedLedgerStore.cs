@@ -16,7 +16,7 @@ namespace Daybook.Embedded.Store;
 /// After a failed write or flush the store has stopped: what was in flight fails with <see cref="InDoubtException"/>, every later change
 /// with <see cref="ErrorCode.StoreFailed"/>, and only opening the folder again shows what is there. What was acknowledged stays readable.
 /// </remarks>
-public sealed partial class EmbeddedLedgerStore : ILedgerStore, IAsyncDisposable
+public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, IAsyncDisposable
 {
     /// <summary>1: as first released. 2: ledgers carry metadata, a clean end leaves the file CLEAN.</summary>
     internal const int FormatVersion = 2;
@@ -142,6 +142,12 @@ public sealed partial class EmbeddedLedgerStore : ILedgerStore, IAsyncDisposable
     /// <inheritdoc/>
     public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default) => 
         _log.All.Where(ledger => !ledger.IsDeleted).Select(ledger => ledger.Id).ToAsyncEnumerable();
+
+    async ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken)
+    {
+        await _log.SealSegment().WaitAsync(cancellationToken);
+        await _space.PurgeAsync(cancellationToken);
+    }
 
     /// <summary>Writes and acknowledges what was accepted, then closes the files and lets go of the folder.</summary>
     public async ValueTask DisposeAsync()

@@ -89,6 +89,20 @@ internal sealed class LedgerLog(LogQueue queue, IEnumerable<LedgerState> found, 
         return ledger.Ending;
     }
 
+    /// <summary>Has the segment that is being written sealed, and the next one begun.</summary>
+    public Task SealSegment()
+    {
+        LogOperation seal;
+        lock (queue.Gate)
+        {
+            if (queue.Refusal is { } refusal)
+                return Task.FromException(refusal);
+            seal = Queue(RecordKind.Footer, null!);
+        }
+        queue.Wake();
+        return seal.Task;
+    }
+
     /// <summary>Ends every wait for a ledger: nothing more will come.</summary>
     public void Fail(DaybookException failure)
     {

@@ -10,6 +10,8 @@ internal sealed partial class LedgerPurge(StoreDatabase database, CancellationTo
     private const int SliceRows = 2000;
     private const int SliceBytes = 8 * 1024 * 1024;
 
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+
     private readonly Lock _lock = new();
     private readonly string _sql = $"select {database.Schema}.purge_entries({SliceRows}, {SliceBytes})";
     private bool _isRequested;
@@ -25,6 +27,26 @@ internal sealed partial class LedgerPurge(StoreDatabase database, CancellationTo
             _isRunning = true;
         }
         _ = RunAsync();
+    }
+
+    /// <summary>Removes the entries of the ledgers that are deleted by now. It also waits for those that another purge has locked.
+    /// </summary>
+    public async ValueTask FinishAsync(CancellationToken cancellationToken)
+    {
+        var left = $"select exists (select from {database.Schema}.deleted_ledgers)";
+        while (true)
+        {
+            await RemoveAsync(cancellationToken).ConfigureAwait(false);
+            if (await database.WriteAsync(left, row => row.GetBoolean(0), cancellationToken).ConfigureAwait(false) is [false])
+                return;
+            await database.Options.Scheduler.DelayAsync(s_pause, database.Options.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask RemoveAsync(CancellationToken cancellationToken)
+    {
+        while (await database.WriteAsync(_sql, row => row.GetBoolean(0), cancellationToken).ConfigureAwait(false) is [true])
+            cancellationToken.ThrowIfCancellationRequested();
     }
 
     private bool TakeRequest()
@@ -43,8 +65,7 @@ internal sealed partial class LedgerPurge(StoreDatabase database, CancellationTo
         {
             try
             {
-                while (await database.WriteAsync(_sql, row => row.GetBoolean(0), closing).ConfigureAwait(false) is [true])
-                    closing.ThrowIfCancellationRequested();
+                await RemoveAsync(closing).ConfigureAwait(false);
             }
             catch (Exception e)
             {

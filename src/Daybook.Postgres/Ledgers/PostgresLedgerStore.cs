@@ -8,7 +8,7 @@ namespace Daybook.Postgres.Ledgers;
 /// Ledgers in a PostgreSQL database, which any number of processes can share. The appends of one instance are committed in groups, in one
 /// order across all of its ledgers. When a group fails, all open writers of the instance end; dispose them, and create new ledgers.
 /// </summary>
-public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IAsyncDisposable
+public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgingStore, IAsyncDisposable
 {
     internal const int EntryLimit = 16 * 1024 * 1024;
 
@@ -113,6 +113,8 @@ public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IAsync
         _known.Interrupt(LedgerFailures.Closed());
         await _database.DisposeAsync().ConfigureAwait(false);
     }
+
+    ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) => _purge.FinishAsync(cancellationToken);
 
     async ValueTask<bool> ISharedLedgerIds.IsUnusedAsync(CancellationToken cancellationToken) =>
         await _queries.NextIdAsync(cancellationToken).ConfigureAwait(false) == 0;

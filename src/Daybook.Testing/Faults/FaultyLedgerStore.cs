@@ -11,7 +11,7 @@ namespace Daybook.Testing.Faults;
 /// </summary>
 /// <param name="inner">The store that works.</param>
 /// <param name="scheduler">Runs those who waited for what was held; null for the thread pool.</param>
-public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? scheduler = null) : ILedgerStore
+public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? scheduler = null) : ILedgerStore, IPurgingStore
 {
     private readonly HeldAppends _held = new(scheduler ?? Scheduler.ThreadPool);
     private readonly ConcurrentDictionary<LedgerId, LedgerFaults> _faults = [];
@@ -27,6 +27,9 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
 
     /// <inheritdoc/>
     public bool ListsLocally => inner.ListsLocally;
+
+    ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) =>
+        (inner as IPurgingStore)?.PurgeAsync(cancellationToken) ?? default;
 
     /// <summary>Seeded bug: recovery returns the end of the ledger but neither fences nor closes it.</summary>
     public bool DropFence { get; set; }

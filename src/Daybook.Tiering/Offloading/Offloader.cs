@@ -55,6 +55,13 @@ internal sealed partial class Offloader(
             await shared.TendAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Deletes the objects of all deleted ledgers, after a copy that is in progress has ended.</summary>
+    public async ValueTask CollectNowAsync(CancellationToken cancellationToken)
+    {
+        using var turn = await _working.EnterAsync(cancellationToken).ConfigureAwait(false);
+        await CollectAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_closing.IsCancellationRequested)

@@ -58,6 +58,14 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
             Forget(name);
     }
 
+    /// <summary>The names of its objects, including those that an earlier process left.</summary>
+    public async ValueTask<List<string>> ListAsync(CancellationToken cancellationToken)
+    {
+        if (!_isOpen)
+            await OpenAsync(cancellationToken).ConfigureAwait(false);
+        return [.. _objects.Keys];
+    }
+
     private async ValueTask<int> TryReadAsync(string name, long offset, Memory<byte> destination, CancellationToken cancellationToken)
     {
         if (!_objects.TryGet(name, out var cached))

@@ -43,6 +43,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <summary>Opens readers by transaction.</summary>
     public required TransactionReaders Transactions { get; init; }
 
+    /// <summary>Has stored bytes removed.</summary>
+    public required RemovalClient Removals { get; init; }
+
     /// <summary>Makes what a process of the book offers to its callers.</summary>
     /// <param name="models">What is registered.</param>
     /// <param name="partitions">Where requests go.</param>
@@ -63,7 +66,10 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time) { IsObserved = observedAs is not null };
         var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
         var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry);
-        return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry) { Transactions = transactions };
+        return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry)
+        {
+            Transactions = transactions, Removals = new RemovalClient(partitions, scheduler, time),
+        };
     }
 
     /// <summary>Makes a client that owns nothing: it sends everything, reads included, as questions through a network.</summary>

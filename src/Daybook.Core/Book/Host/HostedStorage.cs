@@ -57,6 +57,7 @@ internal sealed class HostedStorage : IAsyncDisposable
         _isStopped = true;
         if (_book.Expiry is { } expiry)
             await expiry.DisposeAsync().ConfigureAwait(false); // it would go on to exchange ledgers
+        await _book.Removals.DisposeAsync().ConfigureAwait(false);
         await EachAsync(partition => new(_book.Node.SettleAsync(partition))).ConfigureAwait(false);
         await EachAsync(_book.Node.StopAsync).ConfigureAwait(false);
         await RecordProgressAsync(CancellationToken.None).ConfigureAwait(false);

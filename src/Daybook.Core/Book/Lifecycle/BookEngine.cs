@@ -38,13 +38,17 @@ internal sealed class BookEngine
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
         Services = NewServices(new HeadMemory(Plan.Memory, Plan.Scheduler));
         Leaks = new LeakSweeper(Storage, Services);
-        Router = Parts.Own(new PartitionRouter(Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned + Leaks.Owned));
+        Router = Parts.Own(new PartitionRouter(
+            Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned + Leaks.Owned + (_ => TookOver?.Invoke())));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
             NewTruncation(), _agreement,
             new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time),
-                new SubscriptionHistory(plan.Logger, time))) { DeadLetters = DeadLetters, Parked = DeadLetters.Parked };
+                new SubscriptionHistory(plan.Logger, time)))
+        {
+            DeadLetters = DeadLetters, Parked = DeadLetters.Parked, Pause = new RequestPause(scheduler),
+        };
         Feeds = new BookFeeds(Storage, _closing, plan.Map, Router.FeedOf, scheduler, time);
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
@@ -77,6 +81,9 @@ internal sealed class BookEngine
     public PartitionRouter Router { get; }
 
     public LeakSweeper Leaks { get; }
+
+    /// <summary>Is called for each new owner in this process.</summary>
+    public Action? TookOver { get; set; }
 
     /// <summary>Reaches the partitions that this process owns.</summary>
     public LocalPartitionClient Local { get; }

@@ -27,6 +27,7 @@ internal static class BookFeatures
         if (engine.Plan.Retention is { } rules)
             book.Expiry = engine.Parts.Own(new ExpiryWorker(
                 engine.Storage, engine.Router, engine.Services, rules, engine.Client.Partitions, engine.Projections.SettleAsync));
+        AttachRemovals(book, engine);
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
         book.AllPersonalData = new BookPersonalData(book.Checked, book.Client.Streams, book, engine.Router);
         if (ForgottenSubjects.Following(book.Checked, engine.Router) is { } following)
@@ -46,7 +47,11 @@ internal static class BookFeatures
     }
 
     /// <summary>The book has begun to open its stores.</summary>
-    public static void Started(Book book) => book.Expiry?.Start();
+    public static void Started(Book book)
+    {
+        book.Expiry?.Start();
+        book.Removals.Start();
+    }
 
     /// <summary>The stores are open, and no partition is owned yet. An exception closes them again.</summary>
     public static async ValueTask AdmitAsync(StoredBook storage, BookPlan plan, CancellationToken cancellationToken)
@@ -58,6 +63,15 @@ internal static class BookFeatures
         };
         await check.AdmitAsync(plan.Logger, records: true, cancellationToken).ConfigureAwait(false);
         await FoldChanges.AdmitAsync(storage, model, check.Earlier, plan.Logger, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static void AttachRemovals(Book book, BookEngine engine)
+    {
+        var host = new RemovalHost(engine.Storage, engine.Services, engine.Local, engine.Client.Partitions, book,
+            engine.Plan.ReadModels.SendsTimers ? () => book.ReadModels.Opened().Sink : null);
+        engine.Local.Removals = book.Removals = engine.Parts.Own(new RemovalWorker(host, engine.Level, RemovalKinds.For));
+        engine.TookOver += book.Removals.Owned;
+        book.Findings.Report("removals", () => book.Removals.Trouble);
     }
 
     /// <summary>A silo has joined its cluster by then, so it can reach the other partitions.</summary>

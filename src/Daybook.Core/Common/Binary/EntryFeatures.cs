@@ -20,4 +20,7 @@ internal enum EntryFeatures : ushort
 
     /// <summary>Several prepared transactions on one stream, or one end for several transactions.</summary>
     Batches = 16,
+
+    /// <summary>Records whose length changed after they were written.</summary>
+    Resized = 0x100,
 }

@@ -112,6 +112,20 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
                 ?? new Step(run.End, token => _editor.RebuildAsync(run, start, withOutcomes: true, token));
     }
 
+    /// <summary>Applies an editor to the outcomes that have outlived their records. No truncation adds any meanwhile.</summary>
+    public async ValueTask EditOutcomesAsync(IRecordEditor editor, CancellationToken cancellationToken)
+    {
+        using var turn = await _compacting.EnterAsync(cancellationToken).ConfigureAwait(false);
+        var seen = new HashSet<(JournalOffset, JournalOffset)>();
+        while (await TryRunAsync(Next, cancellationToken).ConfigureAwait(false))
+            cancellationToken.ThrowIfCancellationRequested();
+
+        Step? Next(CommandIndex index) =>
+            runs.Current.All.FirstOrDefault(open => open.Run.HasOutcomes && seen.Add((open.Run.From, open.Run.End))) is { } next
+                ? new Step(next.Run.End, token => _editor.EditAsync(next, editor, token))
+                : null;
+    }
+
     /// <summary>What may fail for good comes last, so that it holds up nothing else.</summary>
     private Step? NextCompaction(CommandIndex index) =>
         NextExpiry(index.Runs) ?? NextUptime(index) ?? NextMerge([.. index.Runs]) ?? NextRepair();

@@ -41,7 +41,8 @@ internal sealed class CommandRunStore(
     public static ValueTask<CommandIndex?> ReadSummaryAsync(ILedgerStore store, FoundLedger run, CancellationToken cancellationToken) =>
         RunReader.ReadSummaryAsync(store, run, JournalManifestJson.Default.CommandIndex, cancellationToken);
 
-    private async ValueTask<WrittenRun?> WriteAsync(
+    /// <returns>Null if the size is 0.</returns>
+    public async ValueTask<WrittenRun?> WriteAsync(
         long key, CommandRun run, RunSize size, Func<RunWriter, ValueTask> fill, CancellationToken cancellationToken)
     {
         if (size.Count == 0)

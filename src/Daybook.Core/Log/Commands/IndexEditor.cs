@@ -78,6 +78,18 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
         await CommitAsync(now => now!.Replace(merged, written?.Run), written, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Replaces a run if an editor changes any of its outcomes.</summary>
+    public async ValueTask EditAsync(OpenRun open, IRecordEditor editor, CancellationToken cancellationToken)
+    {
+        var edit = new OutcomeRunEdit(open, editor);
+        if (await edit.MeasureAsync(cancellationToken).ConfigureAwait(false) is not { } size)
+            return;
+        var written = await Store.WriteAsync(
+            journal.Manifest.Commands!.Key, open.Run, size, writer => edit.WriteAsync(writer, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        await CommitAsync(now => now!.Replace([open.Run], written?.Run), written, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Stores the uptime, as every other change does too.</summary>
     public ValueTask StoreUptimeAsync(CancellationToken cancellationToken) => CommitAsync(now => now!, null, cancellationToken);
 

@@ -5,7 +5,11 @@ namespace Daybook.Core.Log;
 /// <summary>Where a ledger ends of which only a part is taken.</summary>
 /// <param name="Entries">How many entries it keeps whole.</param>
 /// <param name="Rest">What is kept of the one after them; empty for nothing.</param>
-internal readonly record struct LedgerEnd(long Entries, ReadOnlyMemory<byte> Rest);
+internal readonly record struct LedgerEnd(long Entries, ReadOnlyMemory<byte> Rest)
+{
+    /// <summary>The place of the first record that is cut off the <see cref="Rest"/>.</summary>
+    public int RestEnd { get; init; }
+}
 
 /// <summary>A journal that is cut short.</summary>
 internal static class JournalCut
@@ -25,7 +29,7 @@ internal static class JournalCut
             return (manifest with { Ledgers = [manifest.Ledgers[0]] }, last);
         var from = new JournalOffset(Math.Max(kept[^1].First.Value, end.Value - 1));
         await foreach (var entry in journal.ReadAsync(from, end, cancellationToken).ConfigureAwait(false))
-            last = entry.Frame.Next <= end ? new LedgerEnd(entry.Entry + 1L, default) : new LedgerEnd(entry.Entry, Head(entry, end));
+            last = entry.Frame.Next <= end ? new LedgerEnd(entry.Entry + 1L, default) : Head(entry, end);
         return (manifest with { Ledgers = kept }, last);
     }
 
@@ -67,7 +71,7 @@ internal static class JournalCut
 
         // A ledger that is older than the chain was truncated, so it comes before the cut.
         bool IsKept(Location at) => at.IsNone || (at.Ledger == newest
-            ? at.Entry < last.Entries || (at.Entry == last.Entries && at.Byte < last.Rest.Length)
+            ? at.Entry < last.Entries || (at.Entry == last.Entries && at.Byte < last.RestEnd)
             : ledgers.Contains(at.Ledger) || at.Ledger.Value < newest.Value);
     }
 
@@ -90,12 +94,13 @@ internal static class JournalCut
         return true;
     }
 
-    /// <summary>The first records of an entry, as an entry.</summary>
-    private static byte[] Head(JournalEntry entry, JournalOffset end)
+    /// <summary>Ends a ledger with the first records of an entry.</summary>
+    private static LedgerEnd Head(JournalEntry entry, JournalOffset end)
     {
         var count = (int)(end.Value - entry.Frame.First.Value);
-        var head = entry.Data.Span[..entry.Places()[count]].ToArray();
+        var last = entry.RecordAt(entry.Places()[count - 1]);
+        var head = entry.Data.Span[..last.End].ToArray();
         (entry.Frame with { Count = count }).Seal(head, EntryFormat.Of(head));
-        return head;
+        return new LedgerEnd(entry.Entry, head) { RestEnd = last.NextStart };
     }
 }

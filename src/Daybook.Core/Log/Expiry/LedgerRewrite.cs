@@ -2,14 +2,17 @@ using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Writes the records of a closed ledger into a new one, without the events that have expired,
+/// <summary>Writes the records of a closed ledger into a new one, without the events that have expired or with edited records,
 /// and puts it in the place of the old one.</summary>
 /// <param name="journal">The owner's journal.</param>
-/// <param name="expired">The groups that have expired.</param>
+/// <param name="expired">The groups that have expired; null for none.</param>
 /// <param name="pace">Leaves time to others.</param>
-internal sealed class LedgerRewrite(Journal journal, ExpiringGroups expired, Func<CancellationToken, ValueTask> pace)
+internal sealed class LedgerRewrite(Journal journal, ExpiringGroups? expired, Func<CancellationToken, ValueTask> pace)
 {
     private const int StretchBytes = 4 << 20;
+
+    /// <summary>Returns what replaces an entry; null to edit none.</summary>
+    public Func<JournalEntry, ValueTask<JournalEntry>>? Edit { get; init; }
 
     /// <param name="link">The ledger.</param>
     /// <param name="end">The offset after its last record.</param>
@@ -29,7 +32,7 @@ internal sealed class LedgerRewrite(Journal journal, ExpiringGroups expired, Fun
         var (appending, bytes, groups) = (new List<Task>(), 0, 0L);
         await foreach (var entry in journal.ReadAsync(link.First, end, cancellationToken).ConfigureAwait(false))
         {
-            var kept = Without(entry, ref groups);
+            var kept = Without(Edit is null ? entry : await Edit(entry).ConfigureAwait(false), ref groups);
             appending.Add(writer.AppendAsync(kept));
             if ((bytes += kept.Length) < StretchBytes)
                 continue;
@@ -52,7 +55,7 @@ internal sealed class LedgerRewrite(Journal journal, ExpiringGroups expired, Fun
             for (var groups = record.Groups; groups.Left > 0; number++)
             {
                 var group = groups.Next();
-                if (group.HasExpired || expired.Contains(number))
+                if (group.HasExpired || expired?.Contains(number) == true)
                     gaps.Add((cursor.BodyStart + group.EventsStart, group.Events.Length));
             }
         }
@@ -77,6 +80,6 @@ internal sealed class LedgerRewrite(Journal journal, ExpiringGroups expired, Fun
         if (next != end)
             throw new DaybookException(
                 ErrorCode.Corrupted,
-                $"Ledger {ledger}, to which ledger {link.Stored} was copied without its expired events, ends at offset {next}, not {end}.");
+                $"Ledger {ledger}, to which ledger {link.Stored} was rewritten, ends at offset {next}, not {end}.");
     }
 }

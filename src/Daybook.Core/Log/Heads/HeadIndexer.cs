@@ -72,6 +72,32 @@ internal sealed class HeadIndexer : IDisposable
         }
     }
 
+    /// <summary>Replaces a run if an editor changes any of its items.</summary>
+    /// <returns>False if the run is being merged, or was merged already.</returns>
+    public async ValueTask<bool> TryEditAsync(HeadRunReader open, HeadEditor editor, CancellationToken cancellationToken)
+    {
+        lock (_choosing)
+        {
+            if (!Open.Current.All.Contains(open) || !_merging.Add(open.Run))
+                return false;
+        }
+        try
+        {
+            var edit = new HeadRunEdit(open, editor);
+            if (await edit.ChangesAnyAsync(cancellationToken).ConfigureAwait(false))
+            {
+                await WriteAsync(Open.Current.Index!, open.Run, open.Run.Layout.Count, writer => edit.WriteAsync(writer, cancellationToken),
+                    cancellationToken).ConfigureAwait(false);
+            }
+            return true;
+        }
+        finally
+        {
+            lock (_choosing)
+                _merging.Remove(open.Run);
+        }
+    }
+
     /// <summary>The index with only the run in a ledger, from its last entry; null if the run was not finished.</summary>
     public static ValueTask<HeadIndex?> ReadSummaryAsync(ILedgerStore store, FoundLedger run, CancellationToken cancellationToken) =>
         RunReader.ReadSummaryAsync(store, run, JournalManifestJson.Default.HeadIndex, cancellationToken);

@@ -24,8 +24,16 @@ internal sealed class FreshEntries
         {
             _entries.Enqueue(copy);
             _bytes += copy.Data.Length;
-            if (_bytes <= MostBytes)
-                return;
+            if (_bytes > MostBytes)
+                Clear();
+        }
+    }
+
+    /// <summary>Sends the readers to the ledger.</summary>
+    public void Clear()
+    {
+        lock (_lock)
+        {
             _isWanted = false;
             _entries.Clear();
             _bytes = 0;

@@ -108,6 +108,15 @@ internal sealed class Journal(
         }
     }
 
+    /// <summary>Deletes the ledgers that were replaced, and whose deletion has failed or was interrupted.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: there is a later owner.</exception>
+    public async ValueTask DeleteReplacedAsync(CancellationToken cancellationToken)
+    {
+        using var turn = await _removing.EnterAsync(cancellationToken).ConfigureAwait(false);
+        await DeleteTruncatedAsync().ConfigureAwait(false);
+        await Side.DeleteAbandonedAsync().ConfigureAwait(false);
+    }
+
     /// <summary>Writes the runs of the command index.</summary>
     public CommandRunStore NewRunStore() => new(Side.Origin(LedgerPurpose.Commands), Side.WriteAsync, scheduler);
 

@@ -78,7 +78,8 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     public async ValueTask<List<JournalEntry>> ReadAsync(LedgerId ledger, uint first, uint last, CancellationToken cancellationToken)
     {
         await ExpectKeptAsync(ledger, cancellationToken).ConfigureAwait(false);
-        if (Replayed.Find(ledger, first, last) is { } replayed)
+        if (Replayed.Find(ledger, first, last) is { } replayed // a standby may have replayed a ledger before it was rewritten
+            && await StoredOfAsync(ledger, cancellationToken).ConfigureAwait(false) == ledger)
             return replayed;
         var reader = await OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
         try
@@ -153,6 +154,7 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
         _open.Close(ledger);
         _indexes.TryRemove(ledger, out _);
         Replayed.Clear(); // it may have events that have just expired
+        Fresh.Clear();
     }
 
     /// <summary>

@@ -6,7 +6,8 @@ namespace Daybook.Core.Log;
 
 /// <summary>Shows the relocated ledgers of a book under the ids by which its records refer to them (decision 54). They are all closed, so
 /// appends never pass through here.</summary>
-internal sealed class RelocatedLedgers(ILedgerStore store, LedgerRelocation relocation) : ILedgerStore, IReplicatedLedgers, ICopyChecker
+internal sealed class RelocatedLedgers(ILedgerStore store, LedgerRelocation relocation)
+    : ILedgerStore, IReplicatedLedgers, ICopyChecker, IPurgingStore
 {
     public ILedgerStore Store => store;
 
@@ -49,6 +50,8 @@ internal sealed class RelocatedLedgers(ILedgerStore store, LedgerRelocation relo
     public ValueTask<CopyCheck> CheckCopiesAsync(LedgerId ledger, bool readsAll, CancellationToken cancellationToken) =>
         store is ICopyChecker copies ? copies.CheckCopiesAsync(relocation.InStore(ledger), readsAll, cancellationToken)
             : new(CopyCheck.Complete);
+
+    public ValueTask PurgeAsync(CancellationToken cancellationToken) => (store as IPurgingStore)?.PurgeAsync(cancellationToken) ?? default;
 
     private static ILedgerReader Named(LedgerId ledger, ILedgerReader reader) => reader.Id == ledger ? reader : new Reader(ledger, reader);
 

@@ -106,6 +106,10 @@ internal sealed class SideLedgers(Journal journal, ILedgerStore ledgers, Journal
         await CollectLooseAsync(journal.Manifest.Loose ?? [], cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Deletes the loose ledgers that are not in use.</summary>
+    public async ValueTask DeleteAbandonedAsync() =>
+        await CollectLooseAsync(await FindAbandonedAsync([]).ConfigureAwait(false), CancellationToken.None).ConfigureAwait(false);
+
     /// <summary>Drops the ledgers that were deleted from a manifest that is about to be written.</summary>
     public JournalManifest WithoutDeleted(JournalManifest manifest)
     {
@@ -120,18 +124,9 @@ internal sealed class SideLedgers(Journal journal, ILedgerStore ledgers, Journal
     private static JournalManifest WithLoose(JournalManifest manifest, LedgerId[] loose) =>
         manifest with { Loose = loose.Length == 0 ? null : loose };
 
-    /// <summary>Notes a new ledger. That write also proves that no earlier one is still in doubt, so the loose ledgers that are not in use
-    /// can go.</summary>
     private async ValueTask NoteAsync(LedgerId ledger)
     {
-        LedgerId[] abandoned = [];
-        await journal.ChangeAsync(
-            (manifest, _) =>
-            {
-                abandoned = [.. (manifest.Loose ?? []).Where(each => !_inUse.ContainsKey(each) && !_deleted.ContainsKey(each))];
-                return new(WithLoose(manifest, [.. manifest.Loose ?? [], ledger]));
-            },
-            CancellationToken.None).ConfigureAwait(false);
+        var abandoned = await FindAbandonedAsync([ledger]).ConfigureAwait(false);
         try
         {
             await CollectLooseAsync(abandoned, CancellationToken.None).ConfigureAwait(false);
@@ -139,6 +134,21 @@ internal sealed class SideLedgers(Journal journal, ILedgerStore ledgers, Journal
         catch (DaybookException) // they stay loose
         {
         }
+    }
+
+    /// <summary>Notes new ledgers. That write also proves that no earlier one is still in doubt, so the loose ledgers that are not in use
+    /// can go.</summary>
+    private async ValueTask<LedgerId[]> FindAbandonedAsync(LedgerId[] added)
+    {
+        LedgerId[] abandoned = [];
+        await journal.ChangeAsync(
+            (manifest, _) =>
+            {
+                abandoned = [.. (manifest.Loose ?? []).Where(each => !_inUse.ContainsKey(each) && !_deleted.ContainsKey(each))];
+                return new(WithLoose(manifest, [.. manifest.Loose ?? [], .. added]));
+            },
+            CancellationToken.None).ConfigureAwait(false);
+        return abandoned;
     }
 
     private async ValueTask CollectLooseAsync(IEnumerable<LedgerId> loose, CancellationToken cancellationToken)

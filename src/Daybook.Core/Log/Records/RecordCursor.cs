@@ -1,21 +1,32 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Walks the records of one entry.</summary>
+/// <summary>Walks the records of one entry. It unwraps <see cref="RecordKind.Resized"/> records, and gives every record the place that it
+/// had when the entry was first written.</summary>
 internal ref struct RecordCursor(ReadOnlySpan<byte> entry)
 {
-    private readonly ReadOnlySpan<byte> _entry = entry;
-    private int _next = EntryFrame.HeaderBytes;
+    /// <summary>The length field and the kind.</summary>
+    public const int HeadBytes = 5;
 
-    /// <summary>Where the current record's length field stands in the entry.</summary>
+    private readonly ReadOnlySpan<byte> _entry = entry;
+    private int _shift; // the original place of the next record, minus its actual one
+
+    /// <summary>The place of the current record, as a <see cref="Location"/> has it. It is not an index into the entry.</summary>
     public int Start { get; private set; }
+
+    /// <summary>The place of the next record.</summary>
+    public readonly int NextStart => End + _shift;
+
+    /// <summary>Where the current record ends in the entry.</summary>
+    public int End { get; private set; } = EntryFrame.HeaderBytes;
 
     public RecordKind Kind { get; private set; }
 
     /// <summary>Where <see cref="Body"/> begins in the entry.</summary>
-    public readonly int BodyStart => Start + 5;
+    public readonly int BodyStart => End - Body.Length;
 
     /// <summary>The current record after its kind.</summary>
     public ReadOnlySpan<byte> Body { get; private set; }
@@ -25,24 +36,59 @@ internal ref struct RecordCursor(ReadOnlySpan<byte> entry)
 
     public bool MoveNext()
     {
-        if (_next == _entry.Length)
+        if (End == _entry.Length)
             return false;
-        MoveTo(_next);
+        Load(End);
         return true;
     }
 
     /// <summary>Goes to the record at a known place.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void MoveTo(int start)
     {
-        if (start < EntryFrame.HeaderBytes || start > _entry.Length - 5)
-            throw new DaybookException(ErrorCode.Corrupted, $"No journal record starts at byte {start} of its entry.");
-        var length = BinaryPrimitives.ReadInt32LittleEndian(_entry[start..]);
-        if (length < 1 || length > _entry.Length - start - 4)
-            throw new DaybookException(ErrorCode.Corrupted, $"The journal record at byte {start} claims {length} bytes.");
-        Start = start;
-        Kind = (RecordKind)_entry[start + 4];
-        Body = _entry.Slice(start + 5, length - 1);
-        _next = start + 4 + length;
+        if (_entry is [_, EntryFormat.Last, _, var high, ..] && ((EntryFeatures)(high << 8) & EntryFeatures.Resized) != 0)
+            Search(start);
+        else
+            Load(start);
     }
+
+    private void Search(int start)
+    {
+        (End, _shift) = (EntryFrame.HeaderBytes, 0);
+        while (MoveNext() && Start <= start)
+        {
+            if (Start == start)
+                return;
+        }
+        throw NoRecord(start);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Load(int at)
+    {
+        if (at < EntryFrame.HeaderBytes || at > _entry.Length - HeadBytes)
+            throw NoRecord(at);
+        var length = BinaryPrimitives.ReadInt32LittleEndian(_entry[at..]);
+        if (length < 1 || length > _entry.Length - at - 4)
+            throw new DaybookException(ErrorCode.Corrupted, $"The journal record at byte {at} claims {length} bytes.");
+        Start = at + _shift;
+        Kind = (RecordKind)_entry[at + 4];
+        Body = _entry.Slice(at + HeadBytes, length - 1);
+        End = at + 4 + length;
+        if (Kind == RecordKind.Resized)
+            Unwrap(length);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void Unwrap(int length)
+    {
+        var decoder = new RecordDecoder(Body);
+        var original = decoder.ReadCount();
+        if (original < 1 || (long)Start + 4 + original > int.MaxValue / 2)
+            throw new DaybookException(ErrorCode.Corrupted, $"The journal record at byte {Start} claims that it had {original} bytes.");
+        _shift += original - length;
+        Kind = (RecordKind)decoder.ReadByte();
+        Body = Body[decoder.Position..];
+    }
+
+    private static DaybookException NoRecord(int at) => new(ErrorCode.Corrupted, $"No journal record starts at byte {at} of its entry.");
 }

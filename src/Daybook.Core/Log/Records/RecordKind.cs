@@ -31,6 +31,9 @@ internal enum RecordKind : byte
     /// <summary>Reserved for a commit in one round. Nothing writes it, and a replay reports it as a newer format.</summary>
     Staged = 9,
 
+    /// <summary>Wraps a record whose length was changed by a removal. Only <see cref="RecordCursor"/> sees it.</summary>
+    Resized = 10,
+
     /// <summary>In a recovery point: remembered commands, oldest first.</summary>
     RecoveryCommands = 16,
 

@@ -44,6 +44,8 @@ internal static class BookKeys
     public const string DeadLetters = "dead-letters";
     public const string Offloaded = "offloaded";
     public const string Incomplete = "incomplete";
+    public const string Removals = "removals";
+    public const string RemovalProgress = "removal-progress";
     public const string FormerRoots = "former-roots";
     public const string RetentionChecks = "checks/retention";
     public const string TimerChecks = "checks/timers";
@@ -79,6 +81,7 @@ internal static class BookKeys
         (Naming, false, CopyKind.Backup | CopyKind.Promotion | CopyKind.Export),
         (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
         (SideEffectsOff, false, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
+        (Removals, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition), // without their progress: a copy starts over
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
         (Incomplete, true, CopyKind.Promotion), // every other copy builds its read models again
         (Journals, true, CopyKind.Rebuilt),

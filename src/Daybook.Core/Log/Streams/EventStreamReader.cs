@@ -12,6 +12,9 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     /// <summary>Is told of snapshots that other code has made; null if nobody needs to know.</summary>
     public IOutdatedSnapshots? Outdated { get; init; }
 
+    /// <summary>Returns the streams whose stored states are being replaced; null for none.</summary>
+    public Func<IStaleStates?> Stale { get; init; } = static () => null;
+
     /// <summary>Lets histories be read in batches; null to follow each stream's chain one record at a time.</summary>
     public IStreamPlaces? Places { get; set; }
 
@@ -52,8 +55,11 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
             && await FoldLastWriteAsync(stream, view, model, version, watch, cancellationToken).ConfigureAwait(false) is { } written)
             return written;
         var usesSnapshots = model.Dependency is null && model.Form.IsStored;
+        var stale = Stale(); // before the read: it is withdrawn when the snapshot has been replaced
         if (await SnapshotAsync(view, version, cancellationToken).ConfigureAwait(false) is not { } stored)
             return Report(await FoldFromAsync(null, 0).ConfigureAwait(false), 0);
+        if (stale?.IsStale(stream) == true)
+            stored = await stale.RenewAsync(stream, view, stored, cancellationToken).ConfigureAwait(false);
         var isTrusted = model.Trusts(stored.Fingerprint);
         if (isTrusted && usesSnapshots && Read(stream, model, stored, watch) is { } state)
             return Report(await FoldFromAsync(state, view.SnapshotVersion).ConfigureAwait(false), stored.State.Length);

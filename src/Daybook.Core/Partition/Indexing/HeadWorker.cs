@@ -121,6 +121,16 @@ internal sealed partial class HeadWorker : IDisposable
         }
     }
 
+    /// <inheritdoc cref="HeadIndexer.TryEditAsync"/>
+    public async ValueTask<bool> TryEditAsync(HeadRunReader run, HeadEditor editor, CancellationToken cancellationToken)
+    {
+        if (!await Indexer.TryEditAsync(run, editor, cancellationToken).ConfigureAwait(false))
+            return false;
+        Publish(flushed: null);
+        _merges.Wake();
+        return true;
+    }
+
     /// <summary>Completes when no background work is left, or what was cancelled has ended.</summary>
     public async Task IdleAsync()
     {

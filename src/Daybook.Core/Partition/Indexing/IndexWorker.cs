@@ -109,6 +109,13 @@ internal sealed partial class IndexWorker : IDisposable
         return result;
     }
 
+    /// <inheritdoc cref="CommandIndexer.EditOutcomesAsync"/>
+    public async ValueTask EditOutcomesAsync(IRecordEditor editor, CancellationToken cancellationToken)
+    {
+        await _indexer.EditOutcomesAsync(editor, cancellationToken).ConfigureAwait(false);
+        Publish();
+    }
+
     /// <summary>Completes when no background work is left, or what was cancelled has ended.</summary>
     public async Task IdleAsync()
     {

@@ -11,6 +11,9 @@ internal sealed class AdmissionLimit(int limit, Scheduler scheduler, TimeProvide
     private Counter _inside;
     private volatile bool _closed;
 
+    /// <summary>Whether no request is in flight.</summary>
+    public bool IsEmpty => Volatile.Read(ref _inside.Value) == 0;
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.Overloaded"/>, or <see cref="ErrorCode.Closed"/>.</exception>
     public void Enter()
     {

@@ -21,8 +21,11 @@ internal sealed class OwnerReads(
     public OwnerHeads Heads { get; } = new(heads, post);
 
     /// <summary>The events of single streams.</summary>
-    public EventStreamReader Streams { get; } =
-        new(partition, journal.Reader) { Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post) };
+    public EventStreamReader Streams { get; } = new(partition, journal.Reader)
+    {
+        Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post),
+        Stale = () => services.Stale.GetValueOrDefault(partition),
+    };
 
     /// <summary>The state of a stream after a number of events, in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">An event cannot be read or folded, or the code for that does not return; the message names

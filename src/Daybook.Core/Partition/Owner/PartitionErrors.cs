@@ -14,6 +14,9 @@ internal static class PartitionErrors
     /// <summary>The cause of an ownership that ends because another process is to have the partition.</summary>
     public static DaybookException Moves() => new(ErrorCode.NotOwner, "It moves to another process.");
 
+    /// <summary>The cause of an ownership that ends so that the next one begins without its caches.</summary>
+    public static DaybookException Restarts() => new(ErrorCode.NotOwner, "It restarts to drop removed data from memory.");
+
     /// <summary>The cause of an ownership that a handler ended.</summary>
     public static DaybookException HandlerStuck() =>
         new(ErrorCode.NotOwner, "A handler did not return; the partition recovers without it.");

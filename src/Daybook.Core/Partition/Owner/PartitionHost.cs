@@ -310,7 +310,8 @@ internal sealed partial class PartitionHost(
         }
         LastFailure = failure;
         down(id, journal.Epoch);
-        LogSteppedDown(id, journal.Epoch, failure);
+        if (!owner.IsRestarting)
+            LogSteppedDown(id, journal.Epoch, failure);
     }
 
     /// <summary>Garbage must not keep a partition from serving.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Scheduling;
@@ -46,6 +47,9 @@ internal sealed record PartitionServices
 
     /// <summary>Lets one partition at a time read its journal for missing summaries.</summary>
     public AsyncLock Backfilling => LazyInitializer.EnsureInitialized(ref _backfilling, () => new(Scheduler));
+
+    /// <summary>The stored states that a removal is replacing, by partition.</summary>
+    public ConcurrentDictionary<PartitionId, IStaleStates> Stale { get; } = new();
 
     /// <summary>The names of the program's projections, reactions and outlets, for their <see cref="CheckpointBounds"/>.</summary>
     public IReadOnlyCollection<string> Consumers { get; init; } = [];

@@ -29,6 +29,7 @@ internal sealed class StateLoader(
 
     private async Task LoadAsync(StateLoad[] loads)
     {
+        var stale = streams.Stale(); // before the read: it is withdrawn when the runs have been replaced
         StoredHead[] found;
         try
         {
@@ -42,6 +43,8 @@ internal sealed class StateLoader(
                 Array.ForEach(loads, load => _ = LoadAsync([load]));
             return;
         }
+        for (var i = 0; stale is not null && i < found.Length; i++)
+            found[i] = stale.IsStale(loads[i].Head.Name) ? found[i] with { State = null } : found[i];
         await FinishAsync(loads, found).ConfigureAwait(false);
     }
 

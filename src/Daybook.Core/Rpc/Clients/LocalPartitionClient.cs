@@ -33,6 +33,14 @@ internal sealed class LocalPartitionClient(
 
     public required IParkedLetters Parked { get; init; }
 
+    public required RequestPause Pause { get; init; }
+
+    /// <summary>Set by a feature before the book starts.</summary>
+    public IRemovals Removals { get; set; } = null!;
+
+    /// <inheritdoc cref="AdmissionLimit.IsEmpty"/>
+    public bool IsIdle => admission.IsEmpty;
+
     public JournalTruncation Truncation => truncation;
 
     public BookAgreement Agreement => agreement;
@@ -59,6 +67,7 @@ internal sealed class LocalPartitionClient(
 
     public async ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken)
     {
+        await Pause.PassAsync(cancellationToken).ConfigureAwait(false);
         var owner = router.OwnerOf(Map.Of(targets[0].Stream));
         var (states, unconfirmed) = await AskAsync(owner, new MomentRequest(targets), cancellationToken).ConfigureAwait(false);
         foreach (var (partition, epoch) in unconfirmed)
@@ -150,6 +159,7 @@ internal sealed class LocalPartitionClient(
         router.Closing.EndsAsync(
             async (request, token) =>
             {
+                await Pause.PassAsync(token).ConfigureAwait(false);
                 var owner = router.OwnerOf(partition);
                 request.Enter(admission);
                 return await StreamListing.PageAsync(owner, request, token).ConfigureAwait(false);
@@ -165,7 +175,7 @@ internal sealed class LocalPartitionClient(
     public ValueTask<TResponse> QueryAsync<TResponse>(RpcRequest<TResponse> query, CancellationToken cancellationToken)
     {
         RequestCheck.Partition(query.Partition, Map.Count);
-        return query.ExecuteAsync(this, cancellationToken);
+        return Pause.IsOn ? QueryLaterAsync(query, cancellationToken) : query.ExecuteAsync(this, cancellationToken);
     }
 
     /// <summary>Posts a request to the owner of a partition, and waits for its response.</summary>
@@ -188,8 +198,22 @@ internal sealed class LocalPartitionClient(
         router.Closing.Begin();
     }
 
+    private async ValueTask<TResponse> QueryLaterAsync<TResponse>(RpcRequest<TResponse> query, CancellationToken cancellationToken)
+    {
+        await Pause.PassAsync(cancellationToken).ConfigureAwait(false);
+        return await query.ExecuteAsync(this, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<Outcome> PostLaterAsync(WriteRequest request)
+    {
+        await Pause.PassAsync(CancellationToken.None).ConfigureAwait(false);
+        return await PostAsync(request).ConfigureAwait(false);
+    }
+
     private ValueTask<Outcome> PostAsync(WriteRequest request)
     {
+        if (Pause.IsOn)
+            return PostLaterAsync(request);
         request.Enter(admission);
         router.Post(Map.Of(request.First.Stream), request);
         return request.Task;
@@ -197,6 +221,8 @@ internal sealed class LocalPartitionClient(
 
     private async ValueTask<(PartitionOwner Owner, StreamView View)> LookAsync(ReadRequest request, CancellationToken cancellationToken)
     {
+        if (!request.SkipsLock) // a command in flight may need such a read
+            await Pause.PassAsync(cancellationToken).ConfigureAwait(false);
         var owner = router.OwnerOf(Map.Of(request.Stream));
         return (owner, await AskAsync(owner, request, cancellationToken).ConfigureAwait(false));
     }

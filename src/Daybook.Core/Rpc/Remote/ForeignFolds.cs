@@ -45,6 +45,9 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         }
     }
 
+    /// <summary>Drops the cached states, because events were changed.</summary>
+    public void Forget() => _cache.Clear();
+
     /// <summary>The same for a read, on which nothing is decided. A client may lack an event type or a <see cref="FoldDependency"/>. It
     /// then uses the owner's state if that has every member of its own type.</summary>
     public async ValueTask<object?> ReadAsync(

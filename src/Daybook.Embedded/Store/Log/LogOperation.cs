@@ -5,7 +5,7 @@ namespace Daybook.Embedded.Store.Log;
 
 /// <summary>A record on its way into the log; its task completes when it is durable.</summary>
 /// <param name="kind">Its kind.</param>
-/// <param name="ledger">The ledger it is about.</param>
+/// <param name="ledger">The ledger it is about; null for a footer, which ends the segment.</param>
 /// <param name="payload">Belongs to the log until the task completes.</param>
 /// <param name="payloadCrc">CRC-32C of the payload.</param>
 /// <param name="scheduler">Runs the caller when the record is durable.</param>

@@ -49,6 +49,12 @@ internal sealed class LogWriter(
     private int WriteGroup(List<LogOperation> operations, int from)
     {
         _group.Clear();
+        if (operations[from].Kind == RecordKind.Footer)
+        {
+            Roll();
+            operations[from].TrySetResult(EntryId.None);
+            return from + 1;
+        }
         if (!_active.Fits(operations[from].RecordSize))
             Roll();
         var start = _active.Position;
@@ -58,7 +64,8 @@ internal sealed class LogWriter(
             var operation = operations[to++];
             AddRecord(operation.Kind, operation.Ledger.Id.Value, operation.Entry.Value, operation.Payload, operation.PayloadCrc);
         }
-        while (to < operations.Count && _group.Length < MaxGroupBytes && _active.Fits(operations[to].RecordSize));
+        while (to < operations.Count && _group.Length < MaxGroupBytes && _active.Fits(operations[to].RecordSize)
+            && operations[to].Kind != RecordKind.Footer);
         Flush();
         Publish(operations, from, to, start);
         return to;

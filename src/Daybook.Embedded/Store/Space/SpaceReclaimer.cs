@@ -16,7 +16,7 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     private readonly Lock _oneAtATime = new();
     private Task _running = Task.CompletedTask;
     private bool _again;
-    private bool _ended;
+    private volatile bool _ended;
 
     /// <summary>Why a segment was last left as it is; null when nothing went wrong.</summary>
     public Exception? LastFailure { get; private set; }
@@ -35,11 +35,10 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     /// <summary>Begins nothing more; the task ends when what runs has ended.</summary>
     public Task EndAsync()
     {
+        _ended = true;
+        lock (_oneAtATime) // a purge may be rewriting a segment
         lock (_lock)
-        {
-            _ended = true;
             return _running;
-        }
     }
 
     /// <summary>Removes or rewrites one segment.</summary>
@@ -48,6 +47,32 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     {
         lock (_oneAtATime)
             return ReclaimFirst();
+    }
+
+    /// <summary>Rewrites every sealed segment that has anything but live entries. A footer does not list the entries of ledgers that were
+    /// deleted before the seal, so those cannot be told from other dead records.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.StoreFailed"/>: a segment could not be rewritten.</exception>
+    public async ValueTask PurgeAsync(CancellationToken cancellationToken)
+    {
+        var active = writer.DurableSegment;
+        foreach (var number in segments.Snapshot().Select(segment => segment.Number).Where(number => number < active))
+            await scheduler.RunAsync(() => Purge(number), cancellationToken);
+    }
+
+    private bool Purge(long number)
+    {
+        lock (_oneAtATime)
+        {
+            if (_ended)
+                throw StoreErrors.Disposed();
+            if (segments.Snapshot().FirstOrDefault(each => each.Number == number) is not { } segment
+                || LiveBytesOf(segment) == segment.TotalBytes)
+                return false;
+            _spoiled.Remove(segment);
+            TryReclaim(segment, LiveBytesOf(segment));
+            return !_spoiled.Contains(segment) ? true : throw new DaybookException(ErrorCode.StoreFailed,
+                $"Deleted data cannot be removed from '{segment.Path}': {LastFailure!.Message}", LastFailure);
+        }
     }
 
     private bool ReclaimFirst()

@@ -1,0 +1,32 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Features;
+
+/// <summary>What an order of some kind removes from one partition. <see cref="RemovalRun"/> has the order of the steps. Each may be
+/// repeated, by this instance or by that of a later owner.</summary>
+internal abstract class Removal : IRecordEditor, IStaleStates
+{
+    /// <summary>False if the partition has nothing to remove.</summary>
+    public virtual bool IsNeeded => true;
+
+    /// <summary>Runs before any record is edited.</summary>
+    public virtual ValueTask BeginAsync(CancellationToken cancellationToken) => default;
+
+    public virtual ValueTask PrepareAsync(JournalEntry entry, CancellationToken cancellationToken) => default;
+
+    /// <summary>Edits the records of the journal, the carried timers, and the outcomes in the command index.</summary>
+    /// <inheritdoc/>
+    public abstract bool TryEdit(RecordKind kind, ReadOnlySpan<byte> body, RecordEncoder edited);
+
+    /// <inheritdoc cref="HeadEditor"/>
+    public virtual HeadEdit EditHead(ReadOnlySpan<byte> stream) => HeadEdit.Keep;
+
+    public virtual bool IsStale(string stream) => false;
+
+    public virtual ValueTask<StoredSnapshot> RenewAsync(
+        string stream, StreamView view, StoredSnapshot snapshot, CancellationToken cancellationToken) => new(snapshot);
+
+    /// <summary>Runs after all ledgers are edited, and before the stores are purged.</summary>
+    public virtual ValueTask EndAsync(CancellationToken cancellationToken) => default;
+}

@@ -1,0 +1,68 @@
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+using Daybook.Projections;
+using Daybook.Reactions;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Features;
+
+/// <summary>The parts of a book that a removal works with.</summary>
+/// <param name="Storage">The stores.</param>
+/// <param name="Services">What the partitions share.</param>
+/// <param name="Local">The partitions of this process.</param>
+/// <param name="Partitions">All partitions.</param>
+/// <param name="Book">Records the engine's events.</param>
+/// <param name="Sink">Returns the sink of the read models, or throws if it is not open; null if the program has no timers.</param>
+internal sealed record RemovalHost(
+    Opening<StoredBook> Storage, PartitionServices Services, LocalPartitionClient Local, IPartitionClient Partitions, IReactingBook Book,
+    Func<IProjectionSink>? Sink)
+{
+    /// <summary>The clock for waits.</summary>
+    public TimeProvider Time => RemovalClient.ClockOf(Services.Scheduler, Services.Time);
+
+    public Scheduler Scheduler => Services.Scheduler;
+}
+
+/// <summary>One partition of a <see cref="RemovalHost"/>.</summary>
+internal sealed record RemovalContext(RemovalHost Host, PartitionId Partition)
+{
+    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan s_longestDrain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_longestTakeover = TimeSpan.FromSeconds(10);
+
+    /// <summary>The present owner. It throws if this process has none.</summary>
+    public PartitionOwner Owner => Host.Local.Router.OwnerOf(Partition);
+
+    /// <summary>Ends the ownership and waits for the next, which has none of its states, entries or readers. New requests to this process
+    /// wait meanwhile.</summary>
+    public async ValueTask<PartitionOwner> RestartAsync(CancellationToken cancellationToken)
+    {
+        var (owner, local) = (Owner, Host.Local);
+        await owner.PrepareToLeaveAsync().ConfigureAwait(false);
+        local.Pause.Begin();
+        try
+        {
+            await WaitAsync(() => local.IsIdle, s_longestDrain, cancellationToken).ConfigureAwait(false);
+            await owner.SettleAsync().ConfigureAwait(false);
+            owner.Restart();
+            await WaitAsync(HasNext, s_longestTakeover, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            local.Pause.End();
+        }
+        return Owner is var next && next != owner ? next : throw PartitionErrors.NoOwner(Partition, null);
+
+        bool HasNext() => !local.Router.IsStarted(Partition) || local.Router.Closing.HasBegun
+            || local.Router.Owners.Any(other => other.Id == Partition && other != owner);
+    }
+
+    private async ValueTask WaitAsync(Func<bool> condition, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        var start = Host.Time.GetTimestamp();
+        do
+            await Host.Scheduler.DelayAsync(s_look, Host.Time, cancellationToken).ConfigureAwait(false);
+        while (!condition() && Host.Time.GetElapsedTime(start) < limit);
+    }
+}

@@ -1,0 +1,108 @@
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Diagnostics;
+using Daybook.Ledgers;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Takes the partitions of this process as far as they get with an order. Used by one caller at a time.</summary>
+/// <param name="host">The book.</param>
+/// <param name="newRun">Starts an order in a partition.</param>
+internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, PartitionId, RemovalRun> newRun)
+{
+    private const int MostErrorChars = 1000;
+
+    private readonly ILogger _logger = host.Services.Logging.CreateLogger(LogCategories.Partitions);
+    private readonly ConditionLog<PartitionId> _failures = new(host.Services.Time);
+    private readonly Dictionary<PartitionId, RemovalRun> _runs = [];
+
+    /// <summary>Why a partition made no progress in the last pass; null if all did.</summary>
+    public string? Trouble { get; set; }
+
+    /// <returns>The progress of all partitions.</returns>
+    public async ValueTask<RemovalProgress[]> RunAsync(RemovalStore store, RemovalOrder order, CancellationToken cancellationToken)
+    {
+        var progress = await store.ProgressAsync(order, cancellationToken).ConfigureAwait(false);
+        var owned = host.Partitions.Map.All.Where(host.Local.Router.Owns).ToList();
+        foreach (var partition in owned.Where(each => progress[each.Value].Step < RemovalStep.Purge))
+            progress[partition.Value] = await EditAsync(store, order, partition, progress[partition.Value], cancellationToken)
+                .ConfigureAwait(false);
+        var purging = owned.FindAll(each => progress[each.Value].Step == RemovalStep.Purge);
+        var error = purging is [var first, ..] ? await TryAsync(order, first, PurgeAsync, cancellationToken).ConfigureAwait(false) : null;
+        foreach (var partition in purging)
+        {
+            progress[partition.Value] = progress[partition.Value] with
+            {
+                Step = error is null ? RemovalStep.Done : RemovalStep.Purge, Error = error,
+            };
+            await store.SaveAsync(order, partition, progress[partition.Value], cancellationToken).ConfigureAwait(false);
+        }
+        return progress;
+    }
+
+    /// <summary>Drops what is kept for orders that are gone.</summary>
+    public void KeepOnly(List<RemovalOrder> orders)
+    {
+        foreach (var (partition, _) in _runs.Where(each => !orders.Contains(each.Value.Order)).ToList())
+            Drop(partition);
+    }
+
+    private async ValueTask<RemovalProgress> EditAsync(
+        RemovalStore store, RemovalOrder order, PartitionId partition, RemovalProgress progress, CancellationToken cancellationToken)
+    {
+        if (_runs.GetValueOrDefault(partition) is { } other && other.Order != order)
+        {
+            if (other.Progress.Step < RemovalStep.Purge && string.CompareOrdinal(other.Order.Id, order.Id) < 0)
+                return progress; // one at a time, so that they do not restart the partition in turns
+            Drop(partition);
+        }
+        var error = await TryAsync(order, partition, RunAsync, cancellationToken).ConfigureAwait(false);
+        progress = _runs.GetValueOrDefault(partition)?.Progress ?? progress;
+        if (progress.Step >= RemovalStep.Purge)
+            Drop(partition);
+        else if (error is not null && error != progress.Error && host.Local.Router.Owns(partition))
+            await store.SaveAsync(order, partition, progress with { Error = error }, cancellationToken).ConfigureAwait(false);
+        return progress;
+
+        ValueTask RunAsync(CancellationToken token) =>
+            (_runs.GetValueOrDefault(partition) ?? (_runs[partition] = newRun(order, partition))).RunAsync(progress, token);
+    }
+
+    /// <returns>Why the work failed; null if it succeeded.</returns>
+    private async ValueTask<string?> TryAsync(
+        RemovalOrder order, PartitionId partition, Func<CancellationToken, ValueTask> work, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await work(cancellationToken).ConfigureAwait(false);
+            _failures.End(partition, out _);
+            return null;
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested) // a store may throw anything
+        {
+            var reason = e is OperationCanceledException ? PartitionErrors.NoOwner(partition, null).Message : ExceptionText.Of(e);
+            reason = reason.Length > MostErrorChars ? reason[..MostErrorChars] : reason;
+            Trouble = $"The {order.Kind} '{order.Id}' cannot continue in partition {partition}: {reason}";
+            if (_failures.Observe(partition, out _))
+                LogStuck(_logger, order.Kind, order.Id, partition, reason);
+            return reason;
+        }
+    }
+
+    private async ValueTask PurgeAsync(CancellationToken cancellationToken)
+    {
+        var storage = host.Storage.Value!;
+        foreach (var store in new object?[] { storage.Ledgers, storage.Coordinator, host.Sink?.Invoke() }.OfType<IPurgingStore>())
+            await store.PurgeAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private void Drop(PartitionId partition)
+    {
+        if (_runs.Remove(partition, out var run))
+            run.Dispose();
+    }
+
+    [LoggerMessage(1371, LogLevel.Warning, "The {Kind} {Id} cannot continue in partition {Partition}, and is tried again: {Reason}")]
+    private static partial void LogStuck(ILogger logger, string kind, string id, PartitionId partition, string reason);
+}

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Places an order through the owner of a partition. Without an order, it only wakes that owner's worker.</summary>
+internal sealed class PlaceRemovalQuery(PartitionId partition, RemovalOrder? order) : RpcRequest<bool>(Number, partition)
+{
+    public const RpcKind Number = (RpcKind)100;
+
+    public static PlaceRemovalQuery Read(ref RecordDecoder decoder) => new(
+        new PartitionId(decoder.ReadCount()),
+        decoder.ReadByte() == 0 ? null : new RemovalOrder(decoder.ReadText(), decoder.ReadText(), decoder.ReadText()));
+
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        encoder.WriteByte(order is null ? (byte)0 : (byte)1);
+        if (order is null)
+            return;
+        encoder.WriteText(order.Id);
+        encoder.WriteText(order.Kind);
+        encoder.WriteText(order.Content);
+    }
+
+    public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        owner.Router.OwnerOf(Partition); // if this process fails, the next owner finds the order
+        if (order is not null)
+            return await owner.Removals.TryPlaceAsync(order, cancellationToken).ConfigureAwait(false);
+        owner.Removals.Wake();
+        return true;
+    }
+
+    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() == 1;
+
+    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(response ? (byte)1 : (byte)0);
+}
+
+/// <summary>Lists the unfinished orders. Any process with access to the records can respond.</summary>
+internal sealed class RemovalsQuery(PartitionId partition) : RpcRequest<RemovalStatus[]>(Number, partition)
+{
+    public const RpcKind Number = (RpcKind)101;
+
+    public static RemovalsQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
+
+    public override ValueTask<RemovalStatus[]> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.Router.Closing.HasBegun ? throw BookClosing.Error() : owner.Removals.ListAsync(cancellationToken);
+
+    public override RemovalStatus[] ReadResponse(ref RecordDecoder decoder) =>
+        JsonSerializer.Deserialize(decoder.ReadBytes(), RemovalJson.Default.RemovalStatusArray)!;
+
+    protected override void WriteResponse(RecordEncoder encoder, RemovalStatus[] response) =>
+        encoder.WriteBytes(JsonSerializer.SerializeToUtf8Bytes(response, RemovalJson.Default.RemovalStatusArray));
+}

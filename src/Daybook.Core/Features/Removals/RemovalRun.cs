@@ -1,0 +1,128 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// Carries out an order in one partition, up to the purge. It rewrites the journal, restarts the owner, and then replaces all that the
+/// earlier owner may have derived from the old records. Until that is done, the new owner does not trust the affected stored states, so it
+/// cannot spread them. After a crash or a change of owner, the steps continue from the stored progress with another restart.
+/// </summary>
+/// <param name="order">The order.</param>
+/// <param name="removal">What it removes here.</param>
+/// <param name="context">The partition.</param>
+/// <param name="store">Keeps the progress.</param>
+internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalContext context, RemovalStore store) : IDisposable
+{
+    private static readonly TimeSpan s_mergePause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_stretch = TimeSpan.FromMilliseconds(50);
+
+    private readonly BackgroundPace _pace = new(context.Host.Scheduler, context.Host.Time);
+    private Epoch? _lastTrusting; // the last owner here that may have loaded stale states
+    private long _rested;
+
+    public RemovalOrder Order => order;
+
+    /// <summary>What was stored last.</summary>
+    public RemovalProgress Progress { get; private set; } = new(order.Token);
+
+    /// <inheritdoc cref="RemovalWorker.AfterRewrite"/>
+    public required Func<PartitionOwner, CancellationToken, ValueTask> AfterRewrite { get; init; }
+
+    public async ValueTask RunAsync(RemovalProgress stored, CancellationToken cancellationToken)
+    {
+        Progress = stored;
+        if (!removal.IsNeeded)
+            await SaveAsync(Progress with { Step = RemovalStep.Done }, cancellationToken).ConfigureAwait(false);
+        if (Progress.Step == RemovalStep.Journal)
+            await AsOwnerAsync(context.Owner, EditJournalAsync, cancellationToken).ConfigureAwait(false);
+        if (Progress.Step != RemovalStep.Derived)
+            return;
+        context.Host.Services.Stale[context.Partition] = removal;
+        var owner = context.Owner;
+        if (owner.Journal.Epoch <= (_lastTrusting ??= owner.Journal.Epoch))
+            owner = await context.RestartAsync(cancellationToken).ConfigureAwait(false);
+        await AsOwnerAsync(owner, EditDerivedAsync, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Has the stored states trusted again.</summary>
+    public void Dispose() => context.Host.Services.Stale.TryRemove(new(context.Partition, removal));
+
+    private static async ValueTask AsOwnerAsync(
+        PartitionOwner owner, Func<PartitionOwner, CancellationToken, ValueTask> step, CancellationToken cancellationToken)
+    {
+        using var owning = CancellationTokenSource.CreateLinkedTokenSource(owner.Ended, cancellationToken);
+        await step(owner, owning.Token).ConfigureAwait(false);
+    }
+
+    private async ValueTask EditJournalAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    {
+        if (owner.Journal.Manifest.WritesAt < BookLevels.V03)
+            throw new DaybookException(ErrorCode.Unavailable, $"Partition {owner.Id} has not been raised to level {BookLevels.V03} yet.");
+        await removal.BeginAsync(cancellationToken).ConfigureAwait(false);
+        var rolled = new ReadRequest(owner.OwnStream, null); // a roll holds all later requests back
+        owner.Post(new LedgerAged());
+        owner.Post(rolled);
+        await rolled.AnswerAsync(cancellationToken).ConfigureAwait(false);
+        await EditLedgersAsync(owner, cancellationToken).ConfigureAwait(false);
+        await SaveAsync(Progress with { Step = RemovalStep.Derived }, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask EditDerivedAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    {
+        await EditLedgersAsync(owner, cancellationToken).ConfigureAwait(false);
+        await EditHeadsAsync(owner, cancellationToken).ConfigureAwait(false);
+        await owner.Index.EditOutcomesAsync(removal, cancellationToken).ConfigureAwait(false); // waits for a truncation
+        await new TimerLedgerEdit(owner.Journal, removal).RunAsync(cancellationToken).ConfigureAwait(false);
+        await removal.EndAsync(cancellationToken).ConfigureAwait(false);
+        await AfterRewrite(owner, cancellationToken).ConfigureAwait(false);
+        await owner.Journal.DeleteReplacedAsync(cancellationToken).ConfigureAwait(false); // fails if there is a later owner
+        await SaveAsync(Progress with { Step = RemovalStep.Purge }, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Edits the closed ledgers that the progress has not passed.</summary>
+    private async ValueTask EditLedgersAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    {
+        var ledgers = (await owner.Journal.Reader.WholeAsync(cancellationToken).ConfigureAwait(false)).Ledgers;
+        var edit = new LedgerEdit(owner.Journal, removal, PaceAsync);
+        _pace.Begin();
+        _rested = context.Host.Time.GetTimestamp();
+        foreach (var (link, end) in ledgers.Zip(ledgers.Skip(1).Select(next => next.First)))
+        {
+            if (end.Value <= Progress.Next || end == link.First)
+                continue;
+            await edit.RunAsync(link, end, cancellationToken).ConfigureAwait(false);
+            await SaveAsync(Progress with { Next = end.Value, End = ledgers[^1].First.Value }, cancellationToken).ConfigureAwait(false);
+            await PaceAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Edits the runs with the flushes up to now. A run that is being merged is edited as part of the result.</summary>
+    private async ValueTask EditHeadsAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    {
+        var last = owner.Journal.Manifest.Heads?.Runs[^1].Last ?? 0;
+        for (var next = 1L; next <= last && owner.Heads.Indexer.Open.Current.All.LastOrDefault(open => open.Run.Last >= next) is { } run;)
+        {
+            if (await owner.Heads.TryEditAsync(run, removal.EditHead, cancellationToken).ConfigureAwait(false))
+                next = run.Run.Last + 1;
+            else
+                await context.Host.Scheduler.DelayAsync(s_mergePause, context.Host.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask PaceAsync(CancellationToken cancellationToken)
+    {
+        if (context.Host.Time.GetElapsedTime(_rested) < s_stretch)
+            return;
+        await _pace.RestAsync(cancellationToken).ConfigureAwait(false);
+        _rested = context.Host.Time.GetTimestamp();
+    }
+
+    private async ValueTask SaveAsync(RemovalProgress progress, CancellationToken cancellationToken)
+    {
+        await store.SaveAsync(order, context.Partition, progress with { Error = null }, cancellationToken).ConfigureAwait(false);
+        Progress = progress with { Error = null };
+    }
+}

@@ -1,0 +1,110 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Daybook.Coordination;
+
+namespace Daybook.Core.Log;
+
+/// <summary>The unfinished orders of a book, and the progress of each partition. Layout in docs/journal-format.md.</summary>
+internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
+{
+    /// <summary>Stores an order.</summary>
+    /// <returns>False if an unfinished order with other content has its id.</returns>
+    public async ValueTask<bool> TryPlaceAsync(RemovalOrder order, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            if (await ReadAsync(order.Id, cancellationToken).ConfigureAwait(false) is { } placed)
+                return placed.Kind == order.Kind && placed.Content == order.Content;
+            try
+            {
+                var bytes = JsonSerializer.SerializeToUtf8Bytes(order, RemovalJson.Default.RemovalOrder);
+                await SettledWrite.WriteAsync(coordinator, KeyOf(order.Id), bytes, null, cancellationToken).ConfigureAwait(false);
+                return true;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+            {
+                continue;
+            }
+        }
+    }
+
+    /// <summary>The unfinished orders, by id.</summary>
+    public async ValueTask<List<RemovalOrder>> ListAsync(CancellationToken cancellationToken)
+    {
+        var orders = new List<RemovalOrder>();
+        var keys = await coordinator.ListAsync(BookKeys.Removals, cancellationToken).ConfigureAwait(false);
+        foreach (var key in keys.Order(StringComparer.Ordinal))
+        {
+            if (await ReadAsync(key[(BookKeys.Removals.Length + 1)..], cancellationToken).ConfigureAwait(false) is { } order)
+                orders.Add(order);
+        }
+        return orders;
+    }
+
+    /// <returns>Null if no unfinished order has the id.</returns>
+    public async ValueTask<RemovalOrder?> ReadAsync(string id, CancellationToken cancellationToken) =>
+        Parse(await coordinator.ReadAsync(KeyOf(id), cancellationToken).ConfigureAwait(false), RemovalJson.Default.RemovalOrder);
+
+    /// <summary>The progress of all partitions, in their order.</summary>
+    public async ValueTask<RemovalProgress[]> ProgressAsync(RemovalOrder order, CancellationToken cancellationToken)
+    {
+        var records = await Task.WhenAll(map.All.Select(each => coordinator.ReadAsync(KeyOf(order, each), cancellationToken).AsTask()))
+            .ConfigureAwait(false);
+        return Array.ConvertAll(records, record =>
+            Parse(record, RemovalJson.Default.RemovalProgress) is { } found && found.Token == order.Token ? found : new(order.Token));
+    }
+
+    public async ValueTask<RemovalStatus> StatusAsync(RemovalOrder order, CancellationToken cancellationToken)
+    {
+        var all = await ProgressAsync(order, cancellationToken).ConfigureAwait(false);
+        return new(order.Id, order.Kind, all.Length, all.Count(each => each.Step == RemovalStep.Done),
+            all.Sum(each => Math.Max(each.End, each.Next)), all.Sum(each => each.Next),
+            all.Select(each => each.Error).FirstOrDefault(error => error is not null));
+    }
+
+    /// <summary>Stores progress. An earlier owner may overwrite it, which only makes the present one repeat some steps.</summary>
+    public async ValueTask SaveAsync(
+        RemovalOrder order, PartitionId partition, RemovalProgress progress, CancellationToken cancellationToken)
+    {
+        var (key, bytes) = (KeyOf(order, partition), JsonSerializer.SerializeToUtf8Bytes(progress, RemovalJson.Default.RemovalProgress));
+        var before = await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        await IgnoreRaceAsync(coordinator.PutAsync(key, bytes, before?.Version, cancellationToken).AsTask()).ConfigureAwait(false);
+    }
+
+    /// <summary>Deletes an order that all partitions have finished, and the progress of all orders that are gone.</summary>
+    public async ValueTask CompleteAsync(RemovalOrder order, CancellationToken cancellationToken)
+    {
+        var record = await coordinator.ReadAsync(KeyOf(order.Id), cancellationToken).ConfigureAwait(false);
+        if (Parse(record, RemovalJson.Default.RemovalOrder)?.Token == order.Token)
+            await DeleteAsync(record!, cancellationToken).ConfigureAwait(false);
+        var keys = await coordinator.ListAsync(BookKeys.RemovalProgress, cancellationToken).ConfigureAwait(false);
+        var orders = await ListAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var key in keys.Except(orders.SelectMany(other => map.All.Select(each => KeyOf(other, each))), StringComparer.Ordinal))
+        {
+            if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } progress)
+                await DeleteAsync(progress, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private Task DeleteAsync(CoordinationRecord record, CancellationToken cancellationToken) =>
+        IgnoreRaceAsync(coordinator.DeleteAsync(record.Key, record.Version, cancellationToken).AsTask());
+
+    private static async Task IgnoreRaceAsync(Task writing)
+    {
+        try
+        {
+            await writing.ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+        {
+            // Another process has written or deleted the record. The next pass reads it again.
+        }
+    }
+
+    private static T? Parse<T>(CoordinationRecord? record, JsonTypeInfo<T> type)
+        where T : class => record is null ? null : VersionedRecord.Parse(record.Key, record.Value.Span, RemovalOrder.NewestFormat, type);
+
+    private static string KeyOf(string id) => $"{BookKeys.Removals}/{id}";
+
+    private static string KeyOf(RemovalOrder order, PartitionId partition) => $"{BookKeys.RemovalProgress}/{order.Id}.{partition}";
+}
