@@ -16,6 +16,7 @@ using Daybook.Cli.Ledgers;
 using Daybook.Cli.Outcomes;
 using Daybook.Cli.Plugins;
 using Daybook.Cli.Projections;
+using Daybook.Cli.Redactions;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Status;
 using Daybook.Cli.Streams;
@@ -117,6 +118,7 @@ internal static class DaybookTool
             ProjectionCommands.Create(variable, time),
             ReactionCommands.Create(variable),
             DeadLetterCommands.Create(variable),
+            RedactCommand.Create(variable),
             BackupCommands.Backup(time ?? TimeProvider.System),
             BackupCommands.Restore(),
             BackupCommands.Verify(),

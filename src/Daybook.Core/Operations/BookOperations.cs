@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Daybook.Core.Consumers;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Reactions;
 using Daybook.Subjects;
@@ -127,6 +128,22 @@ internal abstract class BookOperations : IAsyncDisposable
     /// <inheritdoc cref="HostedOperations.AcceptIncompleteAsync"/>
     public Task AcceptIncompleteAsync(string projection, CancellationToken cancellationToken) =>
         ActAsync("accept", new() { ["projection"] = projection }, cancellationToken);
+
+    /// <inheritdoc cref="HostedOperations.RedactAsync"/>
+    /// <returns>The report as text; null if the fields already have the new values.</returns>
+    public Task<string?> RedactAsync(RedactionRequest request, string? tenant, bool isDryRun, CancellationToken cancellationToken) =>
+        ActAsync("redact", new()
+        {
+            ["stream"] = request.Stream.Value, ["versions"] = new JsonArray([.. request.Versions.Select(each => (JsonNode)each)]),
+            ["fields"] = new JsonArray(
+                [.. request.Fields.Select(each => new JsonObject { ["path"] = each.Path, ["replacement"] = each.Replacement })]),
+            ["reason"] = request.Reason, ["tenant"] = tenant, ["dryRun"] = isDryRun,
+        }, cancellationToken);
+
+    /// <summary>How far an unfinished redaction is; null if there is none.</summary>
+    public async Task<(int Partitions, int Done, string? Error)?> RedactionProgressAsync(CancellationToken cancellationToken) =>
+        Array.Find(await QueryAsync<RemovalStatus[]>(cancellationToken).ConfigureAwait(false), each => each.Kind == RedactionPlan.Kind)
+            is { } status ? (status.Partitions, status.PartitionsDone, status.Error) : null;
 
     /// <inheritdoc cref="HostedOperations.RebuildAsync"/>
     public Task RebuildAsync(string projection, CancellationToken cancellationToken) =>

@@ -33,6 +33,7 @@ internal static class Catalog
         RejectedReport.OfPartition,
         TransactionsReport.InDoubt,
         LetterQueries.List,
+        RemovalQuery.Unfinished,
         UpgradeQuery.Status,
         SideEffectsReport.Status,
     ];
@@ -56,5 +57,6 @@ internal static class Catalog
         OwnerQueries.Register(DropParkedQuery.Number, DropParkedQuery.Read);
         OwnerQueries.Register(PlaceRemovalQuery.Number, PlaceRemovalQuery.Read);
         OwnerQueries.Register(RemovalsQuery.Number, RemovalsQuery.Read);
+        OwnerQueries.Register(OutcomePartitionQuery.Number, OutcomePartitionQuery.Read);
     }
 }

@@ -73,6 +73,21 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
             .ConfigureAwait(false);
     }
 
+    /// <summary>Checks a redaction, and starts it unless this is a dry run. A request that is refused is not recorded.</summary>
+    /// <param name="request">The redaction, with its user.</param>
+    /// <param name="tenant">The tenant whose plain key the stream has; null for a stored name.</param>
+    /// <param name="isDryRun">Whether to change nothing.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task<RedactionReport> RedactAsync(
+        RedactionRequest request, string? tenant, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var redactions = (await _book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Redactions;
+        request = tenant is null ? request : request with { Stream = TenantScope.Named(tenant).Qualify(request.Stream) };
+        return await (isDryRun ? redactions.PreviewAsync(request, cancellationToken)
+            : redactions.StartAsync(request, () => RecordAsync(new(request.User!, "redact"), cancellationToken), cancellationToken))
+            .ConfigureAwait(false);
+    }
+
     /// <summary>Makes a partition ask the coordinators of its transactions in doubt for their outcomes.</summary>
     public async Task SettleAsync(string user, int partition, CancellationToken cancellationToken)
     {

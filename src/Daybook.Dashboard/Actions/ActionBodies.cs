@@ -14,6 +14,16 @@ internal sealed record Resumption(string Projection, int? Partition = null, long
 /// <param name="Before">The offset of the first record that is kept.</param>
 internal sealed record Truncation(int Partition, long Before);
 
+/// <summary>Which fields of stored events are to be replaced; see <see cref="RedactionRequest"/>.</summary>
+/// <param name="Stream">The stream of the events.</param>
+/// <param name="Versions">Their versions.</param>
+/// <param name="Fields">The fields.</param>
+/// <param name="Reason">Why.</param>
+/// <param name="Tenant">The tenant whose plain key the stream has; null for a stored name.</param>
+/// <param name="DryRun">Whether to report only.</param>
+internal sealed record Redaction(
+    string Stream, long[] Versions, RedactedField[] Fields, string Reason, string? Tenant = null, bool DryRun = false);
+
 /// <summary>Which projection is to be built anew.</summary>
 /// <param name="Projection">Its name.</param>
 internal sealed record Rebuild(string Projection);
@@ -48,6 +58,7 @@ internal sealed record ActionResult(string? Note = null);
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(Resumption))]
 [JsonSerializable(typeof(Truncation))]
+[JsonSerializable(typeof(Redaction))]
 [JsonSerializable(typeof(Rebuild))]
 [JsonSerializable(typeof(Acceptance))]
 [JsonSerializable(typeof(Move))]

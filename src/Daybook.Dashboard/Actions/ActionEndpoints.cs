@@ -37,6 +37,7 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
         endpoints.Map<Move>(group, "move", (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
         endpoints.Map<Finalization>(group, "finalize", (user, _, token) => book.FinalizeUpgradeAsync(user, token));
         endpoints.MapWithResult<Truncation>(group, "truncate", endpoints.TruncateAsync);
+        endpoints.MapWithResult<Redaction>(group, "redact", endpoints.RedactAsync);
         endpoints.MapWithResult<Letter>(group, "replay", endpoints.ReplayAsync);
         endpoints.MapWithResult<Letter>(group, "drop", endpoints.DropAsync);
     }
@@ -62,13 +63,20 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
             : $"Records from offset {kept.Value} were kept because recovery or the command window still needs them. Try again later.");
     }
 
+    private async Task<ActionResult> RedactAsync(string user, Redaction body, CancellationToken cancellationToken)
+    {
+        var request = new RedactionRequest(new StreamId(body.Stream), body.Versions, body.Fields, body.Reason) { User = user };
+        var report = await book.RedactAsync(request, body.Tenant, body.DryRun, cancellationToken).ConfigureAwait(false);
+        return new ActionResult(report.Streams.Count == 0 ? null : report.ToString());
+    }
+
     /// <summary>What the user may do and this process can, of what the page has buttons for.</summary>
     private async Task<IResult> PossibleAsync(HttpContext context)
     {
         var mayAct = await MayActAsync(context).ConfigureAwait(false);
         string[] possible =
         [
-            "resume", "truncate", "replay", "drop", "finalize",
+            "resume", "truncate", "replay", "drop", "finalize", "redact",
             .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : [],
         ];
         return TypedResults.Json(mayAct ? possible : [], ActionJson.Default.StringArray);

@@ -1,5 +1,6 @@
 import { changes } from './diff.js';
 import { ago, each, el, eventPath, fetchJson, number, oneLine, plural, text, when } from './dom.js';
+import { redactButton } from './redact.js';
 import { search } from './search.js';
 import { timersOfStream } from './timers.js';
 
@@ -12,12 +13,13 @@ const notesOf = event => [
   ...Object.entries(event.headers ?? {}).map(([key, value]) => `${key}: ${value}`),
 ].filter(Boolean).map(note => ` · ${note}`);
 
-const eventRow = (event, choose) => el('li', null,
+const eventRow = (name, event, choose) => el('li', null,
   el('button.pick', { type: 'button', click: () => choose(event.version), 'aria-label': `Version ${event.version}: ${event.type}` },
     el('span.n.soft', null, number(event.version)),
     el('span', null, event.type, el('span.mono.soft.wide', null, oneLine(event.body))),
     el('time.soft', { datetime: event.time, title: when(event.time) }, ago(event.time))),
-  el('div.detail', null, el('pre', null, event.body), el('p.soft', null, el('a', { href: eventPath(event) }, 'Show command'), notesOf(event))));
+  el('div.detail', null, el('pre', null, event.body), el('p.soft', null, el('a', { href: eventPath(event) }, 'Show command'), notesOf(event)),
+    redactButton(name, event)));
 
 function stream(main, name, wanted) {
   const [category, ...key] = name.split('/');
@@ -31,7 +33,7 @@ function stream(main, name, wanted) {
     el('div.stream', null, el('section', { 'aria-label': 'Events' }, list, more), panel));
 
   function show() {
-    each(list, events, event => event.version, event => eventRow(event, choose));
+    each(list, events, event => event.version, event => eventRow(name, event, choose));
     timers.show(events);
     for (const item of list.children) {
       const isChosen = Number(item.dataset.key) === chosen;

@@ -32,7 +32,7 @@ public sealed class GoldenBytesTests
                 found.Add(cursor.Kind);
         }
         var later = Enum.GetValues<RecordKind>()
-            .Where(kind => kind is RecordKind.RecoveryPackedCommands or >= RecordKind.RunItems); // other tests pin their bytes
+            .Where(kind => kind is RecordKind.Resized or RecordKind.RecoveryPackedCommands or >= RecordKind.RunItems); // pinned elsewhere
         Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. later]), found.Order());
     }
 

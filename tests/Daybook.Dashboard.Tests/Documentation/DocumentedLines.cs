@@ -10,7 +10,11 @@ internal static partial class DocumentedLines
     /// <summary>All, each once. Text that only names a command, such as <c>daybook keys copy</c>, is not among them.</summary>
     public static IReadOnlyList<string> All { get; } =
         [.. Directory.EnumerateFiles(Checkout.PathOf("docs"), "*.md", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
-            .Append(Checkout.PathOf("README.md")).SelectMany(page => In(File.ReadAllText(page))).Distinct()];
+            .Append(Checkout.PathOf("README.md")).Where(page => Path.GetFileName(page) != Correcting)
+            .SelectMany(page => In(File.ReadAllText(page))).Distinct()];
+
+    /// <summary>The runbook whose lines <c>RedactActionTests</c> runs in order, as a user who may act.</summary>
+    public static string Correcting => "correcting-an-event.md";
 
     /// <summary>The command lines of a page. <c>…</c> stands for what the last line with the same command had.</summary>
     internal static IEnumerable<string> In(string page)

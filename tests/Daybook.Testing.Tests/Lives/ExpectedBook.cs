@@ -26,6 +26,9 @@ internal sealed record ExpectedBook
     /// <summary>The earlier states of this book that it can be restored to, oldest first.</summary>
     public ImmutableList<Moment> Moments { get; set; } = [];
 
+    /// <summary>The cards that were redacted, each with its replacement. A restore to an earlier time does not bring them back.</summary>
+    public ImmutableDictionary<string, string> Redacted { get; set; } = [];
+
     /// <summary>Whether events were truncated or have expired.</summary>
     public bool HasLostEvents { get; set; }
 

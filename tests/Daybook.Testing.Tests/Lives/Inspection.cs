@@ -24,6 +24,9 @@ internal sealed class Inspection(Life life)
     /// <inheritdoc cref="ExpectedBook.HasLostEvents"/>
     public bool HasLostEvents => life.Expected.HasLostEvents;
 
+    /// <inheritdoc cref="ExpectedBook.Redacted"/>
+    public IReadOnlyDictionary<string, string> Redacted => life.Expected.Redacted;
+
     /// <summary>Waits until the book has done what the model expects.</summary>
     /// <exception cref="DifferenceException">It does not.</exception>
     public static async Task RunAsync(Life life)
@@ -36,6 +39,8 @@ internal sealed class Inspection(Life life)
         }
         if (inspection._differences.Count == 0)
             await inspection.CompareDocumentsAsync();
+        if (life.Expected.Redacted.Count > 0)
+            inspection.Expect(Redactions.Leak, "of redacted cards", "", await Redactions.SearchAsync(life, life.Expected.Redacted.Keys));
         if (inspection._differences.Count > 0)
             throw new DifferenceException(inspection._differences);
     }

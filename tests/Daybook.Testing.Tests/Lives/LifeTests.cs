@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using Daybook.Core.Partition;
+using Daybook.Memory;
 using Xunit.Abstractions;
 
 namespace Daybook.Testing.Tests.Lives;
@@ -24,6 +25,13 @@ public sealed class LifeTests(ITestOutputHelper output)
         Operation.Repartition, Operation.Retry, Operation.Wait, Operation.Repartition, Operation.ReplayDeadLetters, Operation.Retry,
     ];
 
+    private static readonly Operation[] s_redacting =
+    [
+        Operation.FinalizeUpgrade, Operation.Work, Operation.Work, Operation.Work, Operation.Offload, Operation.Redact, Operation.Work,
+        Operation.Truncate, Operation.Work, Operation.Redact, Operation.Redact, Operation.RestoreAtTime, Operation.Retry,
+        Operation.LoseSink, Operation.Redact, Operation.Repartition,
+    ];
+
     [Fact]
     public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(8, soak: 1_850), Step.OfShortLife);
 
@@ -41,6 +49,32 @@ public sealed class LifeTests(ITestOutputHelper output)
     [Fact]
     public void Lives_that_change_their_placement_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 150), seed =>
         [.. Step.OfScript(seed, s_regrouping), .. Step.OfShortLife(seed).Take(6)], expectsAllOperations: false);
+
+    /// <summary>Random lives seldom redact what was truncated, offloaded or copied.</summary>
+    [Fact]
+    public void Lives_with_redactions_match_the_model_and_keep_no_removed_value()
+    {
+        var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 200), seed => Step.OfScript(seed, s_redacting), false);
+        Assert.Contains(Operation.Redact, campaign.Effective.Keys);
+    }
+
+    [Fact]
+    public void Search_finds_a_redacted_value_in_a_ledger_that_the_store_did_not_delete()
+    {
+        var application = new Application
+        {
+            NewSite = (scheduler, layout) => new Site(scheduler, layout, ordersAcrossLedgers: false)
+            {
+                Ledgers = new HoardingLedgers(new MemoryLedgerStore { Scheduler = scheduler }),
+            },
+        };
+
+        var failure = Assert.Throws<DifferenceException>(() =>
+            new Life(seed: 2, application, trace: null).Run(Step.OfScript(seed: 2, [Operation.Work, Operation.Work, Operation.Redact])));
+
+        Assert.Equal(Redactions.Leak, failure.Subject);
+        Assert.Contains("Journal ledger", failure.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void Life_keeps_only_a_few_of_its_heads_in_memory()

@@ -46,6 +46,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <summary>Has stored bytes removed.</summary>
     public required RemovalClient Removals { get; init; }
 
+    public required RedactionClient Redactions { get; init; }
+
     /// <summary>Makes what a process of the book offers to its callers.</summary>
     /// <param name="models">What is registered.</param>
     /// <param name="partitions">Where requests go.</param>
@@ -69,6 +71,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry)
         {
             Transactions = transactions, Removals = new RemovalClient(partitions, scheduler, time),
+            Redactions = new RedactionClient(models, partitions, options.HandlerTimeout, scheduler, time),
         };
     }
 

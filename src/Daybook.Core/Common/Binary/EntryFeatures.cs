@@ -22,5 +22,5 @@ internal enum EntryFeatures : ushort
     Batches = 16,
 
     /// <summary>Records whose length changed after they were written.</summary>
-    Resized = 0x100,
+    Resized = 32,
 }

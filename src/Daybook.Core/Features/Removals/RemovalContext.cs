@@ -34,6 +34,15 @@ internal sealed record RemovalContext(RemovalHost Host, PartitionId Partition)
     /// <summary>The present owner. It throws if this process has none.</summary>
     public PartitionOwner Owner => Host.Local.Router.OwnerOf(Partition);
 
+    /// <summary>Records an event of the engine in the partition's own stream, once for a name.</summary>
+    public async ValueTask<Position> RecordAsync(object @event, string name, CancellationToken cancellationToken)
+    {
+        var id = CommandId.From("daybook.removal", $"{Host.Book.OwnStreamIn(Partition)}/{name}");
+        var outcome = await Host.Book.RecordAsync(Partition, @event, id, cancellationToken).ConfigureAwait(false);
+        return (outcome as Outcome.Accepted)?.Position
+            ?? throw new DaybookException(ErrorCode.Unavailable, $"Partition {Partition} has not recorded an event: {outcome}.");
+    }
+
     /// <summary>Ends the ownership and waits for the next, which has none of its states, entries or readers. New requests to this process
     /// wait meanwhile.</summary>
     public async ValueTask<PartitionOwner> RestartAsync(CancellationToken cancellationToken)

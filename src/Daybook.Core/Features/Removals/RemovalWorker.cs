@@ -73,7 +73,8 @@ internal sealed partial class RemovalWorker : IRemovals, IAsyncDisposable
         BookLevels.Require(stored.Level, BookLevels.V03, $"A {order.Kind}");
         try
         {
-            return await Store.TryPlaceAsync(order with { Token = _host.Scheduler.NewId() }, CancellationToken.None).ConfigureAwait(false);
+            var placed = order with { Token = _host.Scheduler.NewId(), Book = _host.Storage.Value!.Id };
+            return await Store.TryPlaceAsync(placed, CancellationToken.None).ConfigureAwait(false);
         }
         finally
         {

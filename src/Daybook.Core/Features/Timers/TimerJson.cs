@@ -8,5 +8,6 @@ namespace Daybook.Core.Features;
 [JsonSerializable(typeof(TimersEnded))]
 [JsonSerializable(typeof(TimerAdopted))]
 [JsonSerializable(typeof(TimersLost))]
+[JsonSerializable(typeof(TimerRedacted))]
 [JsonSerializable(typeof(TimerRow))]
 internal sealed partial class TimerJson : JsonSerializerContext;

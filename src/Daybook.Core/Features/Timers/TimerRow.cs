@@ -17,4 +17,8 @@ internal sealed record TimerRow(Guid Timer, DateTimeOffset At, long Version, Sto
     /// <summary>The row of a <see cref="TimerAdopted"/>, which <see cref="TimerTable"/> must not mention; null for other events.</summary>
     public static TimerRow? AdoptedBy(ProjectedEvent projected) =>
         projected.Body is TimerAdopted e ? new(e.Timer, e.At, projected.Recorded.Version.Value, e.Command) : null;
+
+    /// <summary>The same for a <see cref="TimerRedacted"/>.</summary>
+    public static TimerRow? RedactedBy(ProjectedEvent projected) =>
+        projected.Body is TimerRedacted e ? new(e.Timer.Timer, e.Timer.At, e.Timer.Version, e.Command) : null;
 }

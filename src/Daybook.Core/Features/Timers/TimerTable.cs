@@ -27,6 +27,7 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
             CommandScheduled e => RowsOf(new EndedTimer(TimerOf(recorded, e.Name), e.At, recorded.Version.Value)),
             CancelledCommand e => [KeyOf(TimerOf(recorded, e.Name))],
             TimersEnded e => e.Timers.SelectMany(RowsOf),
+            _ when TimerRow.RedactedBy(projected) is { } redacted => [PlaceOf(recorded.Position.Partition, redacted.Ended)],
             _ => TimerRow.AdoptedBy(projected) is { } adopted ? RowsOf(adopted.Ended) : [],
         };
 
@@ -41,6 +42,7 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
         // it was replaced meanwhile
         TimersEnded e when key[0] != Queue && document is not null && e.Timers.BinarySearch(document.Ended) < 0 => document,
         _ when TimerRow.AdoptedBy(projected) is { } adopted => key[0] == Queue ? adopted : adopted with { Command = null },
+        _ when document is not null => TimerRow.RedactedBy(projected),
         _ => null,
     };
 

@@ -17,6 +17,7 @@ internal sealed class TimersFeature : IModelFeature
         types.Add(typeof(TimersEnded), isIdentity: false);
         types.Add(typeof(TimerAdopted), isIdentity: false);
         types.Add(typeof(TimersLost), isIdentity: true);
+        types.Add(typeof(TimerRedacted), isIdentity: false);
     }
 
     /// <summary>The events are always known, so that streams stay readable in a book that has stopped running timers.</summary>
@@ -27,6 +28,7 @@ internal sealed class TimersFeature : IModelFeature
         model.AddEvent(typeof(TimersEnded));
         model.AddEvent(typeof(TimerAdopted));
         model.AddEvent(typeof(TimersLost));
+        model.AddEvent(typeof(TimerRedacted));
     }
 
     public void Compile(BookModelBuilder model, EventCodec codec)

@@ -70,6 +70,29 @@ internal sealed class LetterStore(ICoordinator coordinator)
         await SettledWrite.WriteAsync(coordinator, key.Head, letter.ToBytes(), record.Version, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Replaces the copy of the event and the error of a letter, unless it is gone. Only records that differ are written.
+    /// </summary>
+    public async ValueTask ReplaceAsync(
+        LetterEntry entry, IReadOnlyList<string> parts, Func<string, string> error, CancellationToken cancellationToken)
+    {
+        var key = entry.Key;
+        if (await coordinator.ReadAsync(key.Head, cancellationToken).ConfigureAwait(false) is not { } head)
+            return;
+        for (var number = 1; number < parts.Count; number++)
+        {
+            var part = await coordinator.ReadAsync(key.Part(number), cancellationToken).ConfigureAwait(false);
+            await ReplaceAsync(key.Part(number), part, LetterPart.ToBytes(parts[number]), cancellationToken).ConfigureAwait(false);
+        }
+        var letter = LetterRecord.Parse(head);
+        letter = letter with { Parts = parts.Count, Content = parts[0], Error = error(letter.Error) };
+        await ReplaceAsync(key.Head, head, letter.ToBytes(), cancellationToken).ConfigureAwait(false);
+        foreach (var surplus in Enumerable.Range(parts.Count, entry.Records.Count).Select(key.Part).Intersect(entry.Records))
+        {
+            if (await coordinator.ReadAsync(surplus, cancellationToken).ConfigureAwait(false) is { } record)
+                await coordinator.DeleteAsync(surplus, record.Version, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Ends a letter, but keeps its records for a restore to a time before the replay.</summary>
     public ValueTask MarkReplayedAsync(LetterKey key, DateTimeOffset at, CancellationToken cancellationToken) =>
         EnsureAsync(key.Replayed(at), LetterPart.ToBytes(""), cancellationToken);
@@ -81,6 +104,12 @@ internal sealed class LetterStore(ICoordinator coordinator)
             if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
                 await coordinator.DeleteAsync(key, record.Version, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private async ValueTask ReplaceAsync(string key, CoordinationRecord? record, byte[] value, CancellationToken cancellationToken)
+    {
+        if (record?.Value.Span.SequenceEqual(value) != true)
+            await SettledWrite.WriteAsync(coordinator, key, value, record?.Version, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask EnsureAsync(string key, byte[] value, CancellationToken cancellationToken)

@@ -27,8 +27,9 @@ internal static class HeadKeys
 
     public static bool IsHead(ReadOnlySpan<byte> key) => key[0] != PlacesMark;
 
-    /// <summary>The name in a key of either kind.</summary>
-    public static ReadOnlySpan<byte> StreamOf(ReadOnlySpan<byte> key) => IsHead(key) ? key : key[1..^(1 + sizeof(long))];
+    /// <summary>The name in a key of any kind.</summary>
+    public static ReadOnlySpan<byte> StreamOf(ReadOnlySpan<byte> key) =>
+        IsHead(key) ? key : key[..key.IndexOf((byte)0)].TrimStart(PlacesMark);
 
     /// <returns>The part of the buffer that has the key.</returns>
     public static ReadOnlySpan<byte> OfHead(string name, Span<byte> buffer) => buffer[..Encoding.UTF8.GetBytes(name, buffer)];

@@ -24,10 +24,8 @@ internal sealed class HeadRunEdit(HeadRunReader run, HeadEditor editor)
             var edit = EditOf(items);
             if (edit == HeadEdit.DropState)
                 writer.Add(items.Key, items.Head with { State = null });
-            else if (edit == HeadEdit.Keep && HeadKeys.IsHead(items.Key))
-                writer.AddHead(items.Key, items.Current[0].Value.Span);
             else if (edit == HeadEdit.Keep)
-                writer.AddPlaces(items.Key, items.Current[0].Value.Span);
+                writer.Copy(items.Key, items.Current[0].Value.Span);
             await writer.PaceAsync(cancellationToken).ConfigureAwait(false);
         }
     }

@@ -37,6 +37,10 @@ internal sealed class HeadRunWriter(RunWriter run, long seed) : IDisposable
         _list.WriteRaw(stored);
     }
 
+    /// <summary>Adds an item of any kind as another run has it. Do not mix it with the methods that join lists.</summary>
+    public void Copy(ReadOnlySpan<byte> key, ReadOnlySpan<byte> stored) =>
+        _items.Add(key, stored, HeadKeys.IsHead(key) ? HeadKeys.Hash(key, seed) : null);
+
     /// <summary>Waits if many entries are in flight. Call it after each item.</summary>
     public ValueTask PaceAsync(CancellationToken cancellationToken) => run.IsBusy ? run.DrainAsync(cancellationToken) : default;
 

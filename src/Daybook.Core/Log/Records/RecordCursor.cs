@@ -45,7 +45,7 @@ internal ref struct RecordCursor(ReadOnlySpan<byte> entry)
     /// <summary>Goes to the record at a known place.</summary>
     public void MoveTo(int start)
     {
-        if (_entry is [_, EntryFormat.Last, _, var high, ..] && ((EntryFeatures)(high << 8) & EntryFeatures.Resized) != 0)
+        if (_entry is [_, EntryFormat.Last, var features, ..] && ((EntryFeatures)features & EntryFeatures.Resized) != 0)
             Search(start);
         else
             Load(start);

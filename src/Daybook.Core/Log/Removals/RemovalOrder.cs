@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
@@ -14,6 +16,13 @@ internal sealed record RemovalOrder(string Id, string Kind, string Content)
 
     /// <summary>Tells it from an earlier order with the same id. It is set when the order is placed.</summary>
     public Guid Token { get; init; }
+
+    /// <summary>The id of the book in which it was placed.</summary>
+    public Guid Book { get; init; }
+
+    /// <summary>Whether it is small enough for a coordination record.</summary>
+    public bool Fits() =>
+        JsonSerializer.SerializeToUtf8Bytes(this, RemovalJson.Default.RemovalOrder).Length <= CoordinationKey.MaxValueBytes;
 }
 
 /// <summary>How far a partition is with an order.</summary>
@@ -22,7 +31,8 @@ internal sealed record RemovalOrder(string Id, string Kind, string Content)
 /// <param name="Next">The records before this offset are edited.</param>
 /// <param name="End">The end of the journal when this was last noted.</param>
 /// <param name="Error">Why the last attempt failed; null if it has made progress since.</param>
-internal sealed record RemovalProgress(Guid Token, RemovalStep Step = RemovalStep.Journal, long Next = 0, long End = 0, string? Error = null)
+internal sealed record RemovalProgress(
+    Guid Token, RemovalStep Step = RemovalStep.Journal, long Next = 0, long End = 0, string? Error = null)
 {
     public int Format { get; set; } = RemovalOrder.NewestFormat;
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Coordination;
@@ -76,7 +77,13 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
     {
         var record = await coordinator.ReadAsync(KeyOf(order.Id), cancellationToken).ConfigureAwait(false);
         if (Parse(record, RemovalJson.Default.RemovalOrder)?.Token == order.Token)
+        {
+            var last = await coordinator.ReadAsync(BookKeys.LastRemoval, cancellationToken).ConfigureAwait(false);
+            var token = Encoding.ASCII.GetBytes(order.Token.ToString());
+            await IgnoreRaceAsync(coordinator.PutAsync(BookKeys.LastRemoval, token, last?.Version, cancellationToken).AsTask())
+                .ConfigureAwait(false);
             await DeleteAsync(record!, cancellationToken).ConfigureAwait(false);
+        }
         var keys = await coordinator.ListAsync(BookKeys.RemovalProgress, cancellationToken).ConfigureAwait(false);
         var orders = await ListAsync(cancellationToken).ConfigureAwait(false);
         foreach (var key in keys.Except(orders.SelectMany(other => map.All.Select(each => KeyOf(other, each))), StringComparer.Ordinal))

@@ -36,6 +36,7 @@ internal sealed class RepartitionAttempt(
     {
         var earlier = await Book.FindEarlierAsync(cancellationToken).ConfigureAwait(false);
         await Book.ClaimAsync(earlier, cancellationToken).ConfigureAwait(false);
+        var removals = await RemovalWatch.StartAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
         var epoch = await PrepareAsync(cancellationToken).ConfigureAwait(false);
         var naming = await from.ReadNamingAsync(cancellationToken).ConfigureAwait(false);
         var level = (await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level;
@@ -50,6 +51,7 @@ internal sealed class RepartitionAttempt(
         var merge = new JournalMerge(_sources, targets, maps, epoch);
         await using var closing = merge.ConfigureAwait(false);
         await CopyWhileRunningAsync(merge, targets, cancellationToken).ConfigureAwait(false);
+        await removals.ExpectNoneAsync(cancellationToken).ConfigureAwait(false);
 
         var succession = await BookSuccession.PrepareAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
         await using var ending = succession.ConfigureAwait(false);
@@ -64,6 +66,7 @@ internal sealed class RepartitionAttempt(
             Placement = maps.Before.Rule.ToStored(), NewPlacement = maps.After.Rule.ToStored(),
         };
         await WriteRecordsAsync(naming, former, merge.Starts, reactions, cancellationToken).ConfigureAwait(false);
+        await removals.ExpectNoneAsync(cancellationToken).ConfigureAwait(false);
         await Finish().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // the last chance: the next step ends the old book
         await Book.ReplaceAsync(succession).ConfigureAwait(false);

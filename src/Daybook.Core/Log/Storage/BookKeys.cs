@@ -30,6 +30,9 @@ internal static class BookKeys
     /// <summary>Exists while a copy is being made a separate book, and has the id for it.</summary>
     public const string Separating = "separating";
 
+    /// <summary>The token of the last removal that was completed.</summary>
+    public const string LastRemoval = "last-removal";
+
     public const string KeysCheck = "checks/subject-keys";
     public const string UniqueCheck = "checks/unique-values";
 
@@ -81,7 +84,7 @@ internal static class BookKeys
         (Naming, false, CopyKind.Backup | CopyKind.Promotion | CopyKind.Export),
         (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
         (SideEffectsOff, false, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
-        (Removals, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition), // without their progress: a copy starts over
+        (Removals, true, CopyKind.Backup | CopyKind.Promotion | CopyKind.Repartition), // without their progress: a copy starts over
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
         (Incomplete, true, CopyKind.Promotion), // every other copy builds its read models again
         (Journals, true, CopyKind.Rebuilt),

@@ -15,13 +15,16 @@ internal static class EngineEvents
     public const string Ended = "daybook.timers-ended.v1";
     public const string Adopted = "daybook.timer-adopted.v1";
     public const string Lost = "daybook.timers-lost.v1";
+    public const string TimerRedacted = "daybook.timer-redacted.v1";
+    public const string Redacted = "daybook.event-redacted.v1";
 
     private static readonly FrozenSet<string> s_types = FrozenSet.Create(StringComparer.Ordinal,
-        Scheduled, Cancelled, Ended, Adopted, Lost, OperatorAction.Type, "daybook.value-taken.v1", "daybook.value-freed.v1");
+        Scheduled, Cancelled, Ended, Adopted, Lost, TimerRedacted, Redacted, OperatorAction.Type, "daybook.value-taken.v1",
+        "daybook.value-freed.v1");
 
-    /// <summary>The stored names of the events that set, cancel and end timers.</summary>
+    /// <summary>The stored names of the events that set, change, cancel and end timers.</summary>
     public static IReadOnlySet<string> OfTimers { get; } =
-        FrozenSet.Create(StringComparer.Ordinal, Scheduled, Cancelled, Ended, Adopted, Lost);
+        FrozenSet.Create(StringComparer.Ordinal, Scheduled, Cancelled, Ended, Adopted, Lost, TimerRedacted);
 
     /// <summary>Whether a stored name is that of an engine event.</summary>
     public static bool Has(string type) => type.StartsWith("daybook.", StringComparison.Ordinal) && s_types.Contains(type);

@@ -14,6 +14,7 @@ internal abstract class Feature
     [
         new Accounts(), new Tenants(_ => new Shelves()), new Tenants(scope => new Customers(scope)), new Tenants(_ => new Alarms()),
         new Sensors(), new Tenants(scope => new Orders(scope)), new Scores(),
+        new Tenants(scope => new Cards(scope)),
     ];
 
     public abstract void AddHandlers(DaybookBuilder book, int release);

@@ -38,6 +38,7 @@ internal sealed class Orders(Scope scope) : Feature
     public override async Task CompareAsync(Inspection inspection)
     {
         var letters = (await inspection.Book.DeadLetters.ListAsync())
+            .Where(letter => letter.Reaction != "fraud")
             .Where(letter => Scope.Of(letter.Stream) == scope).Select(letter => letter.Stream.Value).ToHashSet();
         var effects = inspection.Outside.Effects;
         foreach (var (order, receipt) in _orders)

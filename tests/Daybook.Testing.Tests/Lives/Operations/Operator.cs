@@ -46,6 +46,7 @@ internal sealed class Operator(Life life)
             Operation.LoseBrokerTail => LoseBrokerTailAsync(random),
             Operation.FinalizeUpgrade => new Levels(life).FinalizeAsync(random),
             Operation.Import => Always(_imports.RunAsync(random)),
+            Operation.Redact => new Redactions(life).RunAsync(random),
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
         };
     }

@@ -1,0 +1,54 @@
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+
+namespace Daybook;
+
+/// <summary>Replaces fields of stored events. It works in every process of a book, and in a tenant's scope.</summary>
+public static class RedactionExtensions
+{
+    /// <summary>Checks a redaction and reports what it would change, without changing anything.</summary>
+    /// <inheritdoc cref="RedactAsync" path="/param"/>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an event or field does not exist, the events could not
+    /// be read or folded afterwards, or a unique value would change. <see cref="ErrorCode.Truncated"/>: an event was deleted.</exception>
+    public static ValueTask<RedactionReport> PreviewRedactionAsync(
+        this BookAdmin admin, RedactionRequest request, CancellationToken cancellationToken = default) =>
+        InScopeAsync(admin, request, (client, stored) => client.PreviewAsync(stored, cancellationToken), cancellationToken);
+
+    /// <summary>
+    /// Replaces fields of stored events, and waits until the old values have left the book's stores. It cannot be undone. Versions and
+    /// positions stay, states are folded again, and an <see cref="EventRedacted"/> is recorded. Earlier backups and the application's read
+    /// models keep the old values; see docs/redaction.md.
+    /// </summary>
+    /// <param name="admin">The administration of the book.</param>
+    /// <param name="request">The events and their fields.</param>
+    /// <param name="cancellationToken">Stops waiting. A redaction that has started continues, even after a crash. Call this method again
+    /// to wait for it.</param>
+    /// <exception cref="DaybookException">As for <see cref="PreviewRedactionAsync"/>, or the book's upgrade is not finalized
+    /// (<see cref="ErrorCode.InvalidArgument"/>). Nothing has changed then.</exception>
+    public static ValueTask<RedactionReport> RedactAsync(
+        this BookAdmin admin, RedactionRequest request, CancellationToken cancellationToken = default) =>
+        InScopeAsync(admin, request, (client, stored) => client.RunAsync(stored, cancellationToken), cancellationToken);
+
+    private static async ValueTask<RedactionReport> InScopeAsync(
+        BookAdmin admin, RedactionRequest request, Func<RedactionClient, RedactionRequest, ValueTask<RedactionReport>> run,
+        CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(admin);
+        ArgumentNullException.ThrowIfNull(request);
+        var tenant = admin.Book as TenantBook;
+        var host = (tenant?.Host ?? ITenantHost.Behind(admin.Book)) as IBookHost ?? throw new DaybookException(ErrorCode.InvalidArgument,
+            "This IDaybook is not backed by a book. Call it on the book that was opened or injected.");
+        var scope = tenant?.Scope ?? host.Ambient.Scope;
+        var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+        if (scope.IsNone)
+            return await run(client.Redactions, request).ConfigureAwait(false);
+        RequestCheck.Stream(request.Stream);
+        var report = await run(client.Redactions, request with { Stream = scope.Qualify(request.Stream) }).ConfigureAwait(false);
+        return Local(report, scope);
+    }
+
+    private static RedactionReport Local(RedactionReport report, TenantScope scope) => new(
+        [.. report.Streams.Select(each => each with { Stream = scope.Local(each.Stream) })],
+        [.. report.Remains.Select(place => place.Replace(scope.Prefix, "", StringComparison.Ordinal))]);
+}

@@ -1,0 +1,24 @@
+using Daybook.Core.Model;
+using Daybook.Projections;
+
+namespace Daybook;
+
+/// <summary>
+/// Records that fields of a stored event were replaced. It follows the event in its partition, once for each stream that stores the
+/// event. A projection or reaction gets it only if its code mentions this type.
+/// </summary>
+/// <param name="Stream">The stream of the event.</param>
+/// <param name="Version">The version of the event.</param>
+/// <param name="Fields">The JSON of each new value, by its JSON Pointer in the stored body.</param>
+/// <param name="Reason">Why the fields were replaced.</param>
+/// <param name="User">Who was responsible; null if nobody was named.</param>
+/// <param name="At">When the redaction was started.</param>
+[EventType(EngineEvents.Redacted, ChangesState = false)]
+public sealed record EventRedacted(
+    string Stream, long Version, IReadOnlyDictionary<string, string> Fields, string Reason, string? User, DateTimeOffset At)
+    : IAboutName
+{
+    StreamId IAboutName.Name() => new(Stream);
+
+    object IAboutName.About(StreamId name) => this with { Stream = name.Value };
+}

@@ -1,0 +1,124 @@
+using System.Text;
+using System.Text.Json;
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+using Daybook.Servers.Leaks;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>Redacts the card of a charge while the shop is busy, and while its process crashes or the book is moved.</summary>
+internal sealed class Redactions(Life life)
+{
+    public const string Leak = "leak";
+
+    private static readonly string?[] s_replacements = [null, "", "removed at the request of the card's holder"];
+
+    private Deployment Deployment => life.Deployment;
+
+    /// <summary>The places in the book's stores that have any of some values.</summary>
+    public static async Task<string> SearchAsync(Life life, IEnumerable<string> values)
+    {
+        var (search, deployment) = (new LeakSearch(values), life.Deployment);
+        await search.InLedgersAsync(deployment.Book.Storage.Value!.Ledgers);
+        await search.InRecordsAsync(deployment.Site.Records);
+        if (await new OffloadedLedgers(deployment.Site.Records).ReadRootAsync(default) is var (root, _))
+            await search.InObjectsAsync(deployment.Under, root);
+        foreach (var (_, rows) in deployment.Sink.Now.Documents.Where(each => each.Key.Name == TimerTable.Name))
+            search.In("timer table", JsonSerializer.SerializeToUtf8Bytes(rows.Values));
+        await deployment.Scheduler.YieldAsync();
+        return string.Join(", ", search.Places);
+    }
+
+    public async Task<bool> RunAsync(Random random)
+    {
+        await life.Clients.WorkAsync(random);
+        var charges = life.Expected.Features.OfType<Tenants>().SelectMany(tenants => tenants.Models).OfType<Cards>()
+            .OrderBy(cards => cards.Scope.Tenant, StringComparer.Ordinal)
+            .SelectMany(cards => cards.Charges.Select(charge => (cards.Scope, Charge: charge)))
+            .Where(each => !life.Expected.Redacted.ContainsKey(each.Charge.Card)).ToList();
+        if (charges.Count == 0)
+            return false;
+        var (scope, chosen) = charges[random.Next(charges.Count)];
+        var stream = random.Next(2) == 0 ? StreamId.For("payer", scope.Stored(chosen.Payer))
+            : StreamId.For("merchant", scope.Stored(chosen.Merchant));
+        if (await VersionOfAsync(stream, chosen.Card) is not { } version)
+            return false;
+        if (await SearchAsync(life, [chosen.Card]) == "")
+            throw new DifferenceException([new Difference("search", $"for {chosen.Card}", "its ledger", "nothing")]);
+        var replacement = s_replacements[random.Next(s_replacements.Length)];
+        if (!await TryStartAsync(new RedactionRequest(stream, [version], [new("card", replacement)], "PCI")))
+            return false;
+        life.Expected.Redacted = life.Expected.Redacted.Add(chosen.Card, replacement ?? "[redacted]");
+        for (var left = random.Next(3); left > 0; left--)
+            await InterruptAsync(random);
+        await FinishAsync(random);
+        return true;
+    }
+
+    private async Task<bool> TryStartAsync(RedactionRequest request)
+    {
+        life.Log.Note($"  redacts {request.Stream} at {request.Versions[0]}");
+        try
+        {
+            await Deployment.Book.Client.Redactions.StartAsync(request, () => Task.CompletedTask, default);
+            return true;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument && !life.Expected.IsFinalized)
+        {
+            return false;
+        }
+        finally
+        {
+            await Deployment.Scheduler.YieldAsync();
+        }
+    }
+
+    /// <summary>The steps of a redaction follow each other within microseconds, with pauses of a few milliseconds at each restart.
+    /// </summary>
+    private async Task InterruptAsync(Random random)
+    {
+        await Deployment.PauseAsync(TimeSpan.FromMilliseconds(random.Next(2) * random.Next(8) * 5));
+        var (processes, choice) = (new Processes(life), random.Next(10));
+        life.Log.Note($"  interrupted ({choice})");
+        await (choice switch
+        {
+            < 5 => processes.CrashAsync(random),
+            < 7 => processes.TakeOverAsync(random),
+            7 => processes.RestartAsync(random),
+            8 => new Copies(life).PromoteAsync(random),
+            _ => new Repartitions(life).RunAsync(random),
+        });
+    }
+
+    /// <summary>Clients keep copying the card from its states for as long as those have it.</summary>
+    private async Task FinishAsync(Random random)
+    {
+        for (var round = 0; await Deployment.Book.Client.Removals.ListAsync(default) is [_, ..]; round++)
+        {
+            await Deployment.Scheduler.YieldAsync();
+            if (round < 2)
+                await life.Clients.WorkAsync(random);
+            await Deployment.PauseAsync(TimeSpan.FromMilliseconds(Math.Min(5 << Math.Min(round, 10), 500)));
+        }
+        await Deployment.Scheduler.YieldAsync();
+    }
+
+    /// <returns>Null if the event was truncated.</returns>
+    private async Task<long?> VersionOfAsync(StreamId stream, string card)
+    {
+        try
+        {
+            var found = await Deployment.Book.Streams.ReadAsync(stream, direction: ReadDirection.Backwards)
+                .FirstAsync(e => Encoding.UTF8.GetString(e.Data.Span).Contains(card, StringComparison.Ordinal));
+            return found.Version.Value;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            return null;
+        }
+        finally
+        {
+            await Deployment.Scheduler.YieldAsync();
+        }
+    }
+}
