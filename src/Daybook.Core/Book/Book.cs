@@ -117,7 +117,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <inheritdoc/>
     ValueTask<Outcome> IReactingBook.RecordAsync(PartitionId partition, object @event, CommandId id, CancellationToken cancellationToken)
     {
-        var tenant = @event is TimersEnded ended ? ended.Failed?.Tenant : TenantEvents.ScopeOfNotice(@event, Model.Codec.Reserved).Tenant;
+        var tenant = @event is TimersEnded ended ? ended.Failed?.Tenant : @event is TimerRedacted redacted ? redacted.Command.Tenant
+            : TenantEvents.ScopeOfNotice(@event, Model.Codec.Reserved).Tenant;
         return _client.Streams.AppendAsync(_engine.Router.Map.OwnStreamOf(partition), ExpectedVersion.Any,
             new[] { Model.Codec.Encode(@event) }, id, tenant is null ? null : new CommandOptions { Tenant = tenant }, cancellationToken);
     }

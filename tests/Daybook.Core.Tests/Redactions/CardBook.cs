@@ -3,6 +3,7 @@ using Daybook.Coordination;
 using Daybook.Core.Tests.Engine;
 using Daybook.Ledgers;
 using Daybook.Memory;
+using Daybook.Servers;
 using Daybook.Servers.Leaks;
 using Daybook.Subjects;
 
@@ -24,6 +25,8 @@ internal sealed class CardBook : IAsyncDisposable
 
     public Action<DaybookBuilder> Configure { get; init; } = _ => { };
 
+    public TimeProvider? Time { get; init; }
+
     public Book Book => _book!;
 
     public async Task<CardBook> OpenAsync(ILedgerStore? ledgers = null, ICoordinator? coordinator = null)
@@ -33,7 +36,7 @@ internal sealed class CardBook : IAsyncDisposable
             .UseSubjectKeys(_keys).AddHandlers(typeof(CardHandlers)).AddTimers().AddReaction<FraudCheck>()
             .Configure(options => (options.Partitions, options.SnapshotEvery) = (4, 2));
         Configure(builder);
-        _book = await builder.OpenAsync();
+        _book = await builder.OpenAsync(time: Time);
         return this;
     }
 

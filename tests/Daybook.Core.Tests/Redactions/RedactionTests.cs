@@ -2,7 +2,9 @@ using System.Text;
 using Daybook.Core.Features;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Expiry;
+using Daybook.Servers;
 using Daybook.Servers.Leaks;
+using Daybook.Testing.Time;
 using static Daybook.Core.Tests.Redactions.CardBook;
 
 namespace Daybook.Core.Tests.Redactions;
@@ -183,6 +185,17 @@ public sealed class RedactionTests
     }
 
     [Fact]
+    public async Task Stopped_clock_of_a_test_holds_nothing_up()
+    {
+        await using var cards = await new CardBook { Time = new ManualTime() }.OpenAsync();
+        await cards.Book.Send(new ChargeCard("ann", "inn", Card, 1));
+
+        await cards.Book.Admin.RedactAsync(Request).AsTask().WaitAsync(Wait.Limit);
+
+        Assert.Empty(await cards.SearchAsync());
+    }
+
+    [Fact]
     public async Task Timer_table_gets_the_new_command()
     {
         await using var cards = await new CardBook().OpenAsync();
@@ -192,7 +205,7 @@ public sealed class RedactionTests
 
         var table = cards.Book.ReadModels.Opened().Sink.ReadModel(new TimerTable());
         var rows = await table.QueryAsync("q").Where(row => row.Value.Command is not null).ToListAsync();
-        Assert.StartsWith("""{"payer":"ann","card":"[redacted]",""", Encoding.UTF8.GetString(Assert.Single(rows).Value.Command!.Body),
+        Assert.StartsWith("""{"payer":"ann","card":"[redacted]""", Encoding.UTF8.GetString(Assert.Single(rows).Value.Command!.Body),
             StringComparison.Ordinal);
     }
 }

@@ -47,8 +47,8 @@ public static class CardHandlers
     public static DateTimeOffset Renewal { get; } = new(2200, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     public static Decision<CardSlip> Handle(ChargeCard c, Payer? payer, Merchant? merchant) =>
-        Decision.Emit(new CardCharged(c.Payer, c.Merchant, c.Card, c.Amount)).Schedule(new RenewCard(c.Payer, c.Card), Renewal, "renew")
-            .Return(new CardSlip(c.Card));
+        Decision.Emit(new CardCharged(c.Payer, c.Merchant, c.Card, c.Amount))
+            .On(c.Payer).Schedule(new RenewCard(c.Payer, c.Card), Renewal, "renew").Return(new CardSlip(c.Card));
 
     public static Decision<CardSlip> Handle(ShowCard c, Payer payer) => Decision.Emit(new CardShown()).Return(new CardSlip(payer.Card));
 

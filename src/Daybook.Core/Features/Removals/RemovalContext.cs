@@ -54,7 +54,7 @@ internal sealed record RemovalContext(RemovalHost Host, PartitionId Partition)
         {
             await WaitAsync(() => local.IsIdle, s_longestDrain, cancellationToken).ConfigureAwait(false);
             await owner.SettleAsync().ConfigureAwait(false);
-            owner.Restart();
+            owner.Stop(PartitionErrors.Restarts());
             await WaitAsync(HasNext, s_longestTakeover, cancellationToken).ConfigureAwait(false);
         }
         finally

@@ -15,7 +15,11 @@ internal static class PartitionErrors
     public static DaybookException Moves() => new(ErrorCode.NotOwner, "It moves to another process.");
 
     /// <summary>The cause of an ownership that ends so that the next one begins without its caches.</summary>
-    public static DaybookException Restarts() => new(ErrorCode.NotOwner, "It restarts to drop removed data from memory.");
+    public static DaybookException Restarts() =>
+        new(ErrorCode.NotOwner, "It restarts to drop removed data from memory.") { Data = { [nameof(Restarts)] = true } };
+
+    /// <summary>Whether an ownership ended with <see cref="Restarts"/>, which is no failure.</summary>
+    public static bool IsRestart(DaybookException? why) => why?.Data.Contains(nameof(Restarts)) == true;
 
     /// <summary>The cause of an ownership that a handler ended.</summary>
     public static DaybookException HandlerStuck() =>

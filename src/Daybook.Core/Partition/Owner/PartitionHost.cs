@@ -171,7 +171,8 @@ internal sealed partial class PartitionHost(
                 lease = await ReleaseAsync(lease).ConfigureAwait(false);
             if (services.Readiness.Refusal is not null)
                 lease = await YieldAsync(lease).ConfigureAwait(false);
-            var pause = new Backoff(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2)).After(1 + retries);
+            var pause = PartitionErrors.IsRestart(LastFailure) ? TimeSpan.Zero
+                : new Backoff(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2)).After(1 + retries);
             await services.Scheduler.DelayAsync(pause, services.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         _firstOwner.TrySetException(new OperationCanceledException());
@@ -310,7 +311,7 @@ internal sealed partial class PartitionHost(
         }
         LastFailure = failure;
         down(id, journal.Epoch);
-        if (!owner.IsRestarting)
+        if (!PartitionErrors.IsRestart(failure))
             LogSteppedDown(id, journal.Epoch, failure);
     }
 

@@ -157,16 +157,6 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// <summary>Stops: everything pending is answered with <paramref name="why"/> or as in doubt.</summary>
     public void Stop(DaybookException why) => Post(new OwnershipEnding(why));
 
-    /// <summary>Whether it was stopped by <see cref="Restart"/>, which is no failure.</summary>
-    public bool IsRestarting { get; private set; }
-
-    /// <summary>Stops, so that this process takes the partition over again.</summary>
-    public void Restart()
-    {
-        IsRestarting = true;
-        Stop(PartitionErrors.Restarts());
-    }
-
     /// <summary>Ends the ownership if its thread is stuck in a handler: that command failed,
     /// the others are answered as for any failure.</summary>
     public void EndIfStuck() => EndIfInside(_services.Limits.HandlerTimeout, PartitionErrors.HandlerStuck(), stuck =>

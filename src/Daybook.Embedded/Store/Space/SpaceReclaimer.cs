@@ -15,8 +15,9 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     private readonly Lock _lock = new();
     private readonly Lock _oneAtATime = new();
     private Task _running = Task.CompletedTask;
+    private Task _purging = Task.CompletedTask;
     private bool _again;
-    private volatile bool _ended;
+    private bool _ended;
 
     /// <summary>Why a segment was last left as it is; null when nothing went wrong.</summary>
     public Exception? LastFailure { get; private set; }
@@ -35,10 +36,11 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     /// <summary>Begins nothing more; the task ends when what runs has ended.</summary>
     public Task EndAsync()
     {
-        _ended = true;
-        lock (_oneAtATime) // a purge may be rewriting a segment
         lock (_lock)
-            return _running;
+        {
+            _ended = true;
+            return _purging.IsCompleted ? _running : Task.WhenAll(_running, _purging);
+        }
     }
 
     /// <summary>Removes or rewrites one segment.</summary>
@@ -52,7 +54,17 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     /// <summary>Rewrites every sealed segment that has anything but live entries. A footer does not list the entries of ledgers that were
     /// deleted before the seal, so those cannot be told from other dead records.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StoreFailed"/>: a segment could not be rewritten.</exception>
-    public async ValueTask PurgeAsync(CancellationToken cancellationToken)
+    public Task PurgeAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            var purge = _ended ? throw StoreErrors.Disposed() : RunPurgeAsync(cancellationToken);
+            _purging = Task.WhenAll(_purging, Task.WhenAny(purge));
+            return purge;
+        }
+    }
+
+    private async Task RunPurgeAsync(CancellationToken cancellationToken)
     {
         var active = writer.DurableSegment;
         foreach (var number in segments.Snapshot().Select(segment => segment.Number).Where(number => number < active))

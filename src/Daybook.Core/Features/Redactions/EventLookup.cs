@@ -5,7 +5,7 @@ using Daybook.Core.Rpc;
 namespace Daybook.Core.Features;
 
 /// <summary>Looks single events up.</summary>
-internal static class StoredEvents
+internal static class EventLookup
 {
     /// <returns>Null if the stream has no such version.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: the event was deleted.</exception>
