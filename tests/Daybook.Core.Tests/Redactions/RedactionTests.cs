@@ -86,7 +86,7 @@ public sealed class RedactionTests
         var redacting = cards.Book.Admin.RedactAsync(Request).AsTask();
         await Task.WhenAll(Enumerable.Range(0, 3).Select(async client =>
         {
-            for (; !redacting.IsCompleted; await Task.Yield())
+            for (var round = 0; round < 1_000 && !redacting.IsCompleted; round++)
             {
                 Assert.IsType<Outcome.Accepted>(await cards.Book.Send(new ShowCard("ann")));
                 Assert.IsType<Outcome.Accepted>(await cards.Book.Send(new ChargeCard($"p{client}", "pub", "other", 1)));

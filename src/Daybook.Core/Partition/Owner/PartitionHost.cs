@@ -155,6 +155,8 @@ internal sealed partial class PartitionHost(
                 _former.Leased(lease);
                 await OwnAsync(book, lease, standby, taking, stopping).ConfigureAwait(false);
                 retries = 0;
+                if (PartitionErrors.IsRestart(LastFailure))
+                    continue;
             }
             catch (Exception e)
             {
@@ -171,8 +173,7 @@ internal sealed partial class PartitionHost(
                 lease = await ReleaseAsync(lease).ConfigureAwait(false);
             if (services.Readiness.Refusal is not null)
                 lease = await YieldAsync(lease).ConfigureAwait(false);
-            var pause = PartitionErrors.IsRestart(LastFailure) ? TimeSpan.Zero
-                : new Backoff(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2)).After(1 + retries);
+            var pause = new Backoff(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2)).After(1 + retries);
             await services.Scheduler.DelayAsync(pause, services.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         _firstOwner.TrySetException(new OperationCanceledException());
