@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Core.Log;
@@ -16,8 +17,6 @@ internal sealed record RedactionPlan(
     IReadOnlyList<string> Streams, IReadOnlyList<EventPatch> Events, OldValues Old, string Reason, string? User, DateTimeOffset At)
 {
     public const string Kind = "redaction";
-
-    private static readonly EventMetadata s_noMetadata = new() { CommandId = default, Time = default };
 
     /// <summary>The partitions that have the streams, or the outcomes of the events' commands. In a copy of the book, whose partitions
     /// may differ, all are searched.</summary>
@@ -46,9 +45,15 @@ internal sealed record RedactionPlan(
     public RecordedEvent Redact(RecordedEvent e) =>
         Redact(e.Stream.Value, e.Version.Value, e.Metadata.CommandId, e.Type, e.Data.Span) is { } body ? e with { Data = body } : e;
 
-    /// <summary>Whether one of the streams has scheduled a command, at a version.</summary>
-    public bool HasScheduled(Guid command, long version) => Streams.Any(stream => command == TimerTable.CommandIdOf(
-        new RecordedEvent(new(stream), new(version), default, EngineEvents.Scheduled, default, s_noMetadata)));
+    /// <summary>The body of a timer's command after the redaction; null if it stays as it is.</summary>
+    public byte[]? Redact(StoredCommand command, long version) =>
+        Guid.TryParse(command.CausationId, out var cause) && HasScheduled(command.Id, version, cause)
+            ? Old.Mask(command.Body, HasCommand(cause))
+            : null;
+
+    /// <summary>Whether one of the streams has scheduled a command. Its id follows from the stream, the version and its cause.</summary>
+    private bool HasScheduled(Guid command, long version, Guid cause) => Streams.Any(stream => command == TimerTable.CommandIdOf(
+        new(new(stream), new(version), default, EngineEvents.Scheduled, default, new() { CommandId = new(cause), Time = default })));
 
     private byte[]? RedactTimer(string stream, CommandId command, ReadOnlySpan<byte> body)
     {
@@ -58,8 +63,9 @@ internal sealed record RedactionPlan(
         // The partition's own stream has copies of commands, for timers that have failed or were redacted before.
         if (body.IndexOf("\"causationId\""u8) < 0 || JsonValues.Read(body) is not { } tokens)
             return null;
-        return Guid.TryParse(Find("id"), out var id) && long.TryParse(Find("version"), out var version) && HasScheduled(id, version)
-            ? Old.Mask(body, Guid.TryParse(Find("causationId"), out var cause) && HasCommand(cause), below: "body")
+        return Guid.TryParse(Find("id"), out var id) && long.TryParse(Find("version"), CultureInfo.InvariantCulture, out var version)
+            && Guid.TryParse(Find("causationId"), out var cause) && HasScheduled(id, version, cause)
+            ? Old.Mask(body, HasCommand(cause), below: "body")
             : null;
 
         string? Find(string name) => tokens.Find(token => token.IsValue && token.Member == name && !token.Path.Contains("body"))?.Text;

@@ -17,7 +17,7 @@ internal sealed class TimerRedaction(RedactionPlan plan, RemovalContext context)
         var queue = new TimerQueue(sink().ReadModel(new TimerTable()), context.Partition);
         await foreach (var page in queue.PagesAsync(cancellationToken).ConfigureAwait(false))
         {
-            foreach (var row in page.Where(row => plan.HasScheduled(row.Command!.Id, row.Version)))
+            foreach (var row in page)
                 await RedactAsync(row.Ended, row.Command!, cancellationToken).ConfigureAwait(false);
         }
         await CatchUpAsync(cancellationToken).ConfigureAwait(false);
@@ -25,7 +25,7 @@ internal sealed class TimerRedaction(RedactionPlan plan, RemovalContext context)
 
     private async ValueTask RedactAsync(EndedTimer timer, StoredCommand command, CancellationToken cancellationToken)
     {
-        if (plan.Old.Mask(command.Body, Guid.TryParse(command.CausationId, out var cause) && plan.HasCommand(cause)) is not { } masked)
+        if (plan.Redact(command, timer.Version) is not { } masked)
             return;
         var name = $"{plan.Old.Salt}/{command.Id}/{Convert.ToHexString(SHA256.HashData(masked))}";
         await context.RecordAsync(new TimerRedacted(timer, command with { Body = masked }), name, cancellationToken).ConfigureAwait(false);
