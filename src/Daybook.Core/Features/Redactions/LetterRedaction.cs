@@ -31,8 +31,16 @@ internal sealed class LetterRedaction(RedactionPlan plan, RemovalContext context
         // The records of a large letter are replaced one by one. The journal has the whole event after a crash in between.
         var recorded = letter.Parts > 1 ? await FindAsync(letter, cancellationToken).ConfigureAwait(false) : null;
         recorded ??= await _store.ReadEventAsync(entry.Key, letter, cancellationToken).ConfigureAwait(false);
-        await _store.ReplaceAsync(entry, LetterContent.Split(plan.Redact(recorded)), plan.Old.Mask, cancellationToken)
-            .ConfigureAwait(false);
+        await _store.ReplaceAsync(entry, LetterContent.Split(Redact(recorded)), plan.Old.Mask, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>A letter outlives its event's copy in its own stream, while the plan has only the copies that are still stored.</summary>
+    private RecordedEvent Redact(RecordedEvent e)
+    {
+        var patches = plan.Events.Where(patch => patch.Command == e.Metadata.CommandId.Value && patch.Type == e.Type).ToList();
+        if (patches.Count == 0 || patches.Exists(patch => patch.Stream == e.Stream.Value))
+            return plan.Redact(e);
+        return plan.Old.Mask(e.Data.Span, alsoShort: true) is { } body ? e with { Data = body } : e;
     }
 
     private async ValueTask<RecordedEvent?> FindAsync(LetterRecord letter, CancellationToken cancellationToken)
