@@ -155,7 +155,8 @@ public sealed class RedactionTests
         EventData[] events =
         [
             new("note",
-                """{ "a.b": 1.50, "lines": [{"pin":"1","n":7}, {"pin":null}], "to": {"$type":"x","city":"Bonn","vip":true} }"""u8.ToArray()),
+                """{ "a.b": 1.50, "lines": [{"pin":"1","n":7}, {"pin":null}], "to": {"$type":"x","city":"Bonn","vip":true} }"""u8
+                    .ToArray()),
             new("note", """{"lines":[{"pin":"2"}]}"""u8.ToArray()),
         ];
         await cards.Book.Streams.AppendAsync(new("raw/1"), ExpectedVersion.Any, events, Books.NewId());
