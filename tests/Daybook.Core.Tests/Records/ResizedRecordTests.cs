@@ -58,11 +58,11 @@ public sealed class ResizedRecordTests
     {
         public ValueTask PrepareAsync(JournalEntry entry, CancellationToken cancellationToken) => default;
 
-        public bool TryEdit(RecordKind kind, ReadOnlySpan<byte> body, RecordEncoder edited)
+        public bool TryEdit(in JournalRecord record, RecordEncoder edited)
         {
-            edited.WriteByte((byte)kind);
+            edited.WriteByte((byte)record.Kind);
             RecordBodies.WriteEnd(edited, Array.ConvertAll(replacement, Id));
-            return new JournalRecord(kind, body).Transaction.Number == number;
+            return record.Transaction.Number == number;
         }
     }
 }

@@ -46,16 +46,16 @@ internal sealed class PartitionRedaction(RedactionPlan plan, Guid plannedIn, Rem
         }
     }
 
-    public override bool TryEdit(RecordKind kind, ReadOnlySpan<byte> body, RecordEncoder edited)
+    public override bool TryEdit(in JournalRecord record, RecordEncoder edited)
     {
-        if (kind != RecordKind.Snapshot)
-            return _records.TryEdit(kind, body, edited);
-        var snapshot = SnapshotRecord.Read(body);
+        if (!record.IsSnapshot)
+            return _records.TryEdit(record, edited);
+        var snapshot = record.Snapshot;
         if (!_records.Has(snapshot.Stream))
             return false;
         var stream = Encoding.UTF8.GetString(snapshot.Stream);
         var renewed = _snapshots[(stream, snapshot.Version)];
-        edited.WriteByte((byte)kind);
+        edited.WriteByte((byte)record.Kind);
         var state = SnapshotRecord.Begin(edited, stream, snapshot.Version, renewed.Fingerprint);
         edited.WriteRaw(renewed.State.Span);
         SnapshotRecord.End(edited, state);

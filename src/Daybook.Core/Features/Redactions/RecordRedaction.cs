@@ -33,16 +33,16 @@ internal sealed class RecordRedaction(RedactionPlan plan)
     }
 
     /// <inheritdoc cref="IRecordEditor.TryEdit"/>
-    public bool TryEdit(RecordKind kind, ReadOnlySpan<byte> body, RecordEncoder edited)
+    public bool TryEdit(in JournalRecord record, RecordEncoder edited)
     {
-        var record = new JournalRecord(kind, body);
+        var body = record.Body;
         if (!body.Overlaps(record.Command.Bytes, out var header))
             return false;
-        edited.WriteByte((byte)kind);
+        edited.WriteByte((byte)record.Kind);
         edited.WriteRaw(body[..header]);
         var isChanged = WriteHeader(record, edited);
         var at = header + record.Command.Bytes.Length;
-        if (kind == RecordKind.Rejected)
+        if (record.IsRejected)
             return WriteRejection(record, body[at..], edited);
         for (var groups = record.Groups; groups.Left > 0;)
         {

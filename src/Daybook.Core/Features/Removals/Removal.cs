@@ -17,7 +17,7 @@ internal abstract class Removal : IRecordEditor, IStaleStates
 
     /// <summary>Edits the records of the journal, the carried timers, and the outcomes in the command index.</summary>
     /// <inheritdoc/>
-    public abstract bool TryEdit(RecordKind kind, ReadOnlySpan<byte> body, RecordEncoder edited);
+    public abstract bool TryEdit(in JournalRecord record, RecordEncoder edited);
 
     /// <inheritdoc cref="HeadEditor"/>
     public virtual HeadEdit EditHead(ReadOnlySpan<byte> stream) => HeadEdit.Keep;

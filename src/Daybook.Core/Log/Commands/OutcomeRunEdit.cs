@@ -35,7 +35,7 @@ internal sealed class OutcomeRunEdit(OpenRun open, IRecordEditor editor)
         for (; block.TryRead(out var item); edited.Rewind(0))
         {
             var value = item.Value.Span;
-            var isEdited = !value.IsEmpty && editor.TryEdit(KeptOutcome.KindOf(value), KeptOutcome.BodyOf(value), edited);
+            var isEdited = !value.IsEmpty && editor.TryEdit(new(KeptOutcome.KindOf(value), KeptOutcome.BodyOf(value)), edited);
             isChanged |= isEdited;
             if (open.Run.Includes(item.Offset) && !(isEdited && (RecordKind)edited.WrittenSpan[0] == EntryEdit.Removed))
                 items.Add(isEdited ? item with { Value = (byte[])[value[0], .. edited.WrittenSpan] } : item);

@@ -20,7 +20,7 @@ internal static class EntryEdit
         for (var from = cursor.End; cursor.MoveNext(); from = cursor.End)
         {
             edited.Rewind(0);
-            if (editor.TryEdit(cursor.Kind, cursor.Body, edited))
+            if (editor.TryEdit(new(cursor.Kind, cursor.Body), edited))
             {
                 Write(written, edited, cursor.NextStart - cursor.Start - sizeof(int));
                 isChanged = true;

@@ -10,5 +10,5 @@ internal interface IRecordEditor
 
     /// <summary>Writes the kind and the body that replace those of a record. The length may differ.</summary>
     /// <returns>False if the record stays as it is. What was written is then ignored.</returns>
-    bool TryEdit(RecordKind kind, ReadOnlySpan<byte> body, RecordEncoder edited);
+    bool TryEdit(in JournalRecord record, RecordEncoder edited);
 }

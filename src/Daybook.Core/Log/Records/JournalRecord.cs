@@ -48,6 +48,13 @@ internal readonly ref struct JournalRecord
         }
     }
 
+    /// <summary>With <see cref="Body"/>, what an <see cref="IRecordEditor"/> copies.</summary>
+    public RecordKind Kind => _kind;
+
+    public ReadOnlySpan<byte> Body => _body;
+
+    public bool IsRejected => _kind == RecordKind.Rejected;
+
     /// <summary>The command's header; only if <see cref="Time"/> is not null.</summary>
     public RecordedCommand Command { get; }
 

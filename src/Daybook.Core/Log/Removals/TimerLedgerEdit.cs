@@ -54,7 +54,7 @@ internal sealed class TimerLedgerEdit(Journal journal, IRecordEditor editor)
         using var edited = new RecordEncoder();
         for (var cursor = entry.Records; cursor.MoveNext(); edited.Rewind(0))
         {
-            var isEdited = editor.TryEdit(cursor.Kind, cursor.Body, edited);
+            var isEdited = editor.TryEdit(new(cursor.Kind, cursor.Body), edited);
             isChanged |= isEdited;
             if (isEdited && (RecordKind)edited.WrittenSpan[0] == EntryEdit.Removed)
                 continue;

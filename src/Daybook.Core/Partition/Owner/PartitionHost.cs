@@ -272,8 +272,7 @@ internal sealed partial class PartitionHost(
             id, lease, journal, state, index, heads, services, send, e => ended.TrySetResult(e), RecoveryPointFailed);
         _takeoverFails.End(out _); // the next line in the log is its end
         _former.Keep(null);
-        LastFailure = null;
-        _permanentFailure = null;
+        (LastFailure, _permanentFailure) = (null, null);
         if (!_firstOwner.IsSettled)
             BeganEmpty = journal.RecoveredNext.Value == 0;
         _owner = owner;
