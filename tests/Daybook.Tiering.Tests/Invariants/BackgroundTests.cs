@@ -97,7 +97,7 @@ public sealed class BackgroundTests
     /// <summary>Creates the next ledger of the journal, as its owner does.</summary>
     private async Task<TieredLedgerStore> OwnAsync(Epoch epoch, params LedgerId[] earlier)
     {
-        var tiers = _attic.Open();
+        var tiers = _attic.Open(hasDisk: false); // these tests advance to the next timer, and a disk tier has one of its own
         var writer = await tiers.CreateAsync(s_journal.Link(epoch, default, null).ToBytes());
         await WriteManifestAsync(epoch, [.. earlier, writer.Id]);
         return tiers;

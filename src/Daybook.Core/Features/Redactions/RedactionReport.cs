@@ -11,7 +11,7 @@ public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IRea
     public bool ChangesState => Streams.Any(stream => stream.ChangedMembers.Count > 0);
 
     /// <summary>The report as lines of text.</summary>
-    public override string ToString() => Streams.Count == 0 ? "The fields already have these values."
+    public override string ToString() => Streams is not { Count: > 0 } ? "The fields already have these values."
         : string.Join('\n', Streams.SelectMany(stream => stream.Describe()).Concat(Remains.Select(place => $"Not changed: {place}")));
 }
 
