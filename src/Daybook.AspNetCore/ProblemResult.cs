@@ -35,7 +35,8 @@ public static class ProblemResult
     {
         ErrorCode.InvalidArgument => StatusCodes.Status400BadRequest,
         ErrorCode.UnknownType => StatusCodes.Status404NotFound,
-        ErrorCode.Truncated => StatusCodes.Status410Gone,
+        ErrorCode.TenantSuspended => StatusCodes.Status403Forbidden,
+        ErrorCode.Truncated or ErrorCode.TenantDeleted => StatusCodes.Status410Gone,
         ErrorCode.TooLarge => StatusCodes.Status413PayloadTooLarge,
         ErrorCode.CommandIdReused => StatusCodes.Status422UnprocessableEntity,
         ErrorCode.Overloaded => StatusCodes.Status429TooManyRequests,
@@ -46,7 +47,13 @@ public static class ProblemResult
     private static IResult Problem(DaybookException e, int status, bool showsCause, bool showsKeys)
     {
         var isClients = status < StatusCodes.Status500InternalServerError;
-        var title = e.Code == ErrorCode.Overloaded ? "Too many requests" : isClients ? "The request is not valid" : "The book failed";
+        var title = e.Code switch
+        {
+            ErrorCode.Overloaded => "Too many requests",
+            ErrorCode.TenantSuspended => "The tenant is suspended",
+            ErrorCode.TenantDeleted => "The tenant was deleted",
+            _ => isClients ? "The request is not valid" : "The book failed",
+        };
         var detail = isClients ? (showsKeys ? e.Message : ClientText.Of(e)) : (showsCause ? e.Message : WithoutCause(e));
         var problem = Problem(status, title, detail, ("code", e.Code.ToString()));
         return e.IsTransient || e is InDoubtException ? new Later(problem) : problem;

@@ -19,6 +19,7 @@ using Daybook.Cli.Projections;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Status;
 using Daybook.Cli.Streams;
+using Daybook.Cli.Tenants;
 using Daybook.Cli.Transactions;
 using Daybook.Cli.Upgrades;
 using Daybook.Files;
@@ -117,6 +118,7 @@ internal static class DaybookTool
             ProjectionCommands.Create(variable, time),
             ReactionCommands.Create(variable),
             DeadLetterCommands.Create(variable),
+            TenantCommands.Create(variable),
             BackupCommands.Backup(time ?? TimeProvider.System),
             BackupCommands.Restore(),
             BackupCommands.Verify(),

@@ -22,7 +22,7 @@ namespace Daybook.Postgres;
 /// </summary>
 public sealed class PostgresProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ILevelAwareSink, IVersionedSink,
-        IAsyncDisposable
+        ITenantSink, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<BuildKey, PostgresProjectionWriter> _builds = new();
@@ -59,6 +59,10 @@ public sealed class PostgresProjections
     public void Bind(Guid book) => Database.Book = book.ToString();
 
     void ILevelAwareSink.Follow(Func<Version> level) => Database.Level = level;
+
+    async ValueTask ITenantSink.SweepAsync(string prefix, CancellationToken cancellationToken) => await Database.InTransactionAsync(
+        isDurable: true, connection => TenantRows.SweepAsync(connection, Database.Schema, prefix, cancellationToken), cancellationToken)
+        .ConfigureAwait(false);
 
     /// <inheritdoc/>
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)

@@ -27,6 +27,12 @@ public enum ErrorCode
     /// <summary>The command id belongs to another command, or to the same one with other content. Nothing was written.</summary>
     CommandIdReused = 8,
 
+    /// <summary>An operator has suspended the tenant. Nothing was written; send the command again after the tenant is resumed.</summary>
+    TenantSuspended = 9,
+
+    /// <summary>An operator has deleted the tenant, and its name cannot be used again. Nothing was written.</summary>
+    TenantDeleted = 10,
+
     /// <summary>A ledger was fenced by a later owner; this writer must stop for good.</summary>
     LedgerFenced = 20,
 

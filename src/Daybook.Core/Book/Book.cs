@@ -239,6 +239,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     AmbientTenant IReactingBook.Ambient => Ambient;
 
+    ClosedTenants IReactingBook.Tenants => _client.Models.Tenants;
+
     IDaybook IReactingBook.In(TenantScope scope) => new TenantBook(this, this, scope);
 
     StreamId IReactingBook.OwnStreamIn(PartitionId partition) => _engine.Router.Map.OwnStreamOf(partition);

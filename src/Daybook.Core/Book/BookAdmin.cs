@@ -6,9 +6,9 @@ namespace Daybook;
 /// <summary>The administration of a book. Get it from <c>book.Admin</c>, in any process that opens the book's store.</summary>
 public sealed class BookAdmin
 {
-    private readonly IDaybook _book;
+    internal BookAdmin(IDaybook book) => Book = book;
 
-    internal BookAdmin(IDaybook book) => _book = book;
+    internal IDaybook Book { get; }
 
     /// <summary>Reads the book's level, the older processes that still run on it, and the progress of its upgrade steps.</summary>
     /// <param name="cancellationToken">Stops waiting for the store.</param>
@@ -16,7 +16,7 @@ public sealed class BookAdmin
     /// limited to a tenant.</exception>
     public async ValueTask<UpgradeStatus> GetUpgradeStatusAsync(CancellationToken cancellationToken = default)
     {
-        var hosted = await HostedStorage.OfAsync(_book, cancellationToken).ConfigureAwait(false);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
         return await UpgradeSteps.ReadStatusAsync(hosted.Storage, cancellationToken).ConfigureAwait(false);
     }
 
@@ -29,7 +29,7 @@ public sealed class BookAdmin
     /// silos, or the book is limited to a tenant.</exception>
     public async ValueTask FinalizeUpgradeAsync(CancellationToken cancellationToken = default)
     {
-        var hosted = await HostedStorage.OfAsync(_book, cancellationToken).ConfigureAwait(false);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
         await new LevelRaise(hosted.Storage, hosted.Scheduler, hosted.Time).RunAsync(cancellationToken).ConfigureAwait(false);
         await hosted.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -38,7 +38,7 @@ public sealed class BookAdmin
     /// <inheritdoc cref="GetUpgradeStatusAsync"/>
     public async ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken = default)
     {
-        var hosted = await HostedStorage.OfAsync(_book, cancellationToken).ConfigureAwait(false);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
         return await hosted.Storage.AreSideEffectsOffAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -47,7 +47,7 @@ public sealed class BookAdmin
     /// <inheritdoc cref="GetUpgradeStatusAsync"/>
     public async ValueTask TurnOnSideEffectsAsync(CancellationToken cancellationToken = default)
     {
-        var hosted = await HostedStorage.OfAsync(_book, cancellationToken).ConfigureAwait(false);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
         await hosted.TurnOnSideEffectsAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -6,7 +6,7 @@ namespace Daybook.Core.Features;
 internal static class ModelFactory
 {
     public static BookModelBuilder NewBuilder() =>
-        new(new TagsFeature(), new TimersFeature(), new PersonalDataFeature(), new UniqueValuesFeature());
+        new(new TagsFeature(), new TimersFeature(), new PersonalDataFeature(), new UniqueValuesFeature(), new OffboardingFeature());
 
     /// <summary>Builds a model from registrations.</summary>
     /// <exception cref="DaybookException">One is wrong, or they do not fit together; the message names type, member or method.</exception>

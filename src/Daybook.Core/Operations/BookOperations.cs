@@ -136,6 +136,10 @@ internal abstract class BookOperations : IAsyncDisposable
     public async Task<bool> ReplayAsync(DeadLetter letter, CancellationToken cancellationToken) =>
         await ActAsync("replay", AddressOf(letter), cancellationToken).ConfigureAwait(false) is null;
 
+    /// <summary>Starts to <c>suspend</c>, <c>resume</c> or <c>delete</c> a tenant, as the verb says.</summary>
+    public Task ChangeTenantAsync(string verb, string tenant, CancellationToken cancellationToken) =>
+        ActAsync($"{verb}-tenant", new() { ["tenant"] = tenant }, cancellationToken);
+
     /// <summary>Deletes a dead letter.</summary>
     public Task DropAsync(DeadLetter letter, CancellationToken cancellationToken) => ActAsync("drop", AddressOf(letter), cancellationToken);
 

@@ -32,6 +32,7 @@ internal static class Catalog
         RejectedReport.OfPartition,
         TransactionsReport.InDoubt,
         LetterQueries.List,
+        TenantOperations.List,
         UpgradeQuery.Status,
         SideEffectsReport.Status,
     ];
@@ -46,6 +47,9 @@ internal static class Catalog
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
         OwnerQueries.Register(RejectedQuery.Number, RejectedQuery.Read);
+        OwnerQueries.Register(TenantOrderQuery.Number, TenantOrderQuery.Read);
+        OwnerQueries.Register(TenantStepQuery.Number, TenantStepQuery.Read);
+        OwnerQueries.Register(TenantNamesQuery.Number, TenantNamesQuery.Read);
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);
         OwnerQueries.Register(ReplayLetterQuery.Number, ReplayLetterQuery.Read);
         OwnerQueries.Register(DropLetterQuery.Number, DropLetterQuery.Read);

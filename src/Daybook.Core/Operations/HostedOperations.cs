@@ -119,6 +119,18 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
         }
     }
 
+    /// <summary>Starts to suspend or delete a tenant, or resumes it. Its status shows the progress.</summary>
+    /// <param name="user">Who does it.</param>
+    /// <param name="verb"><c>suspend</c>, <c>resume</c> or <c>delete</c>.</param>
+    /// <param name="tenant">The tenant's name.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task ChangeTenantAsync(string user, string verb, string tenant, CancellationToken cancellationToken)
+    {
+        await _book.Admin.GetTenantAsync(tenant ?? "", cancellationToken).ConfigureAwait(false); // a wrong name is not recorded
+        await RecordAsync(new OperatorAction(user, $"{verb}-tenant") { Tenant = tenant }, cancellationToken).ConfigureAwait(false);
+        await _book.Admin.OrderAsync(Enum.Parse<TenantOrder>(verb, ignoreCase: true), tenant, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Deletes a dead letter, and tells whether there was one.</summary>
     public async Task<bool> DropAsync(
         string user, string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken)

@@ -37,6 +37,10 @@ internal sealed record Settlement(int Partition);
 /// <param name="Version">The version of the event there.</param>
 internal sealed record Letter(string Reaction, string Stream, long Version);
 
+/// <summary>Which tenant is to be suspended, resumed or deleted.</summary>
+/// <param name="Tenant">Its name.</param>
+internal sealed record TenantChange(string Tenant);
+
 /// <summary>A request to finalize an upgrade. It has no arguments.</summary>
 internal sealed record Finalization;
 
@@ -53,6 +57,7 @@ internal sealed record ActionResult(string? Note = null);
 [JsonSerializable(typeof(Move))]
 [JsonSerializable(typeof(Settlement))]
 [JsonSerializable(typeof(Letter))]
+[JsonSerializable(typeof(TenantChange))]
 [JsonSerializable(typeof(Finalization))]
 [JsonSerializable(typeof(ActionResult))]
 internal sealed partial class ActionJson : JsonSerializerContext;

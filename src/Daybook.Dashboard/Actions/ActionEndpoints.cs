@@ -39,6 +39,9 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
         endpoints.MapWithResult<Truncation>(group, "truncate", endpoints.TruncateAsync);
         endpoints.MapWithResult<Letter>(group, "replay", endpoints.ReplayAsync);
         endpoints.MapWithResult<Letter>(group, "drop", endpoints.DropAsync);
+        foreach (var verb in (string[])["suspend", "resume", "delete"])
+            endpoints.Map<TenantChange>(group, $"{verb}-tenant",
+                (user, body, token) => book.ChangeTenantAsync(user, verb, body.Tenant, token));
     }
 
     private async Task<ActionResult> ReplayAsync(string user, Letter body, CancellationToken cancellationToken)
@@ -69,6 +72,7 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
         string[] possible =
         [
             "resume", "truncate", "replay", "drop", "finalize",
+            "suspend-tenant", "resume-tenant", "delete-tenant",
             .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : [],
         ];
         return TypedResults.Json(mayAct ? possible : [], ActionJson.Default.StringArray);

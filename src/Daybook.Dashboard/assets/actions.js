@@ -6,7 +6,7 @@ let known = null;
 export const possibleActions = async () => known ??= new Set(await fetchJson('api/actions'));
 
 /** Asks once, and then does it: posts what `body` returns. A note of the server stays to be read. */
-function ask({ name, title, about, button, isDanger, choice, body, refresh }) {
+export function ask({ name, title, about, button, isDanger, choice, body, refresh }) {
   const problem = el('p.bad', { role: 'alert' }), close = () => dialog.remove();
   const act = el(isDanger ? 'button.danger' : 'button.main', null, button), cancel = el('button', { type: 'button', click: close }, 'Cancel');
   const go = async event => {

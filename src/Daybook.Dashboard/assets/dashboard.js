@@ -3,10 +3,11 @@ import { letters } from './letters.js';
 import { overview } from './overview.js';
 import { partition } from './partition.js';
 import { streams } from './streams.js';
+import { tenants } from './tenants.js';
 import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
-const pages = { '': overview, partitions: partition, streams, commands, timers, 'dead-letters': letters };
+const pages = { '': overview, partitions: partition, streams, commands, timers, tenants, 'dead-letters': letters };
 let refresh = null, timer = 0;
 
 function show() {

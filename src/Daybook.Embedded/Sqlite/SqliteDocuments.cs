@@ -101,6 +101,8 @@ internal sealed class SqliteDocuments<TDocument>
                 session[_delete].Bind(1, key).Run();
         }
         SqliteContents.Add(session, _table, documents, sum);
+        foreach (var prefix in _fold.DeletedPrefixes)
+            SqliteTenants.DeleteDocuments(session, _table, prefix);
     }
 
     internal void Clear()

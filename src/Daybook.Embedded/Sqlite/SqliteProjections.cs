@@ -12,7 +12,7 @@ namespace Daybook.Embedded.Sqlite;
 /// version of a projection fills tables of its own from the first event, and the lower one's are dropped when it has caught up.
 /// </summary>
 public sealed class SqliteProjections
-    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IAsyncDisposable
+    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, ITenantSink, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
@@ -56,6 +56,15 @@ public sealed class SqliteProjections
         {
             Database.Return(session);
         }
+    }
+
+    async ValueTask ITenantSink.SweepAsync(string prefix, CancellationToken cancellationToken)
+    {
+        if (IsMissing)
+            return;
+        await Database.Writes.RunAsync(scope => SqliteTenants.Sweep(scope.Session, prefix), cancellationToken).ConfigureAwait(false);
+        await Database.FlushAsync().ConfigureAwait(false);
+        await Database.ScrubAsync(isNeeded: true, rewrites: true).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

@@ -17,6 +17,8 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
     private const int Listed = 1000;
     private const int NeedsRollback = 776; // SQLITE_READONLY_ROLLBACK
     private const string Columns = "SELECT subject, key, forgotten_at FROM subject_keys";
+    private const string Create =
+        "CREATE TABLE IF NOT EXISTS subject_keys (subject TEXT PRIMARY KEY, key BLOB, forgotten_at INTEGER, number INTEGER UNIQUE) STRICT";
 
     private readonly string _path = Path.GetFullPath(path);
     private readonly Lock _writing = new();
@@ -60,6 +62,24 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
                 $"SET key = NULL, forgotten_at = $2, number = {Next} WHERE forgotten_at IS NULL", subject, at.UtcTicks);
             return Find(connection, [subject])[0];
         }));
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DeleteAsync(IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default)
+    {
+        const string Named = "subject IN (SELECT value FROM json_each($1))";
+        ArgumentNullException.ThrowIfNull(subjects);
+        var names = JsonSerializer.Serialize([.. subjects], SubjectsJson.Default.StringArray);
+        Write(connection =>
+        {
+            Execute(connection, $"DELETE FROM subject_keys WHERE number IS NULL AND {Named}", names);
+            Execute(connection, $"UPDATE subject_keys SET subject = $2 || number WHERE {Named}", names, SubjectKey.DeletedPrefix);
+            // Splitting a page leaves copies of rows in its unused part. Pages that are freed as a whole are overwritten.
+            Execute(connection, "CREATE TABLE kept AS SELECT * FROM subject_keys; DROP TABLE subject_keys");
+            Execute(connection, $"{Create}; INSERT INTO subject_keys SELECT * FROM kept; DROP TABLE kept");
+            return true;
+        });
+        return default;
     }
 
     /// <inheritdoc/>
@@ -139,8 +159,7 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
             Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
             return Run("BEGIN IMMEDIATE", (connection, _) =>
             {
-                Execute(connection, "CREATE TABLE IF NOT EXISTS subject_keys (subject TEXT PRIMARY KEY, key BLOB, forgotten_at INTEGER, " +
-                    "number INTEGER UNIQUE) STRICT");
+                Execute(connection, Create);
                 Execute(connection, $"PRAGMA user_version = {Format}");
                 return write(connection);
             });

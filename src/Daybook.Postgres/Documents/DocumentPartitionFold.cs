@@ -74,6 +74,8 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
             command.Parameters.Add(ShadowEvents.Values(changed.Select(s => s.ChangedBy!)));
             yield return command;
         }
+        foreach (var delete in fold.DeletedPrefixes.SelectMany(target.DeletesOf))
+            yield return delete;
     }
 
     /// <summary>The server does not name the row that it refused, so each document is written alone, and rolled back.</summary>

@@ -80,6 +80,9 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
 
     public IProjectionTarget Of(BuildKey other) => new DocumentTarget<TDocument>(_database, other, _code);
 
+    /// <summary>The statements that remove the documents of a deleted tenant.</summary>
+    internal IEnumerable<NpgsqlBatchCommand> DeletesOf(string prefix) => TenantRows.Deletes(_database.Schema, Build, prefix);
+
     /// <summary>The stored form of a document, written by way of a buffer that the caller reuses.</summary>
     internal byte[] Write(TDocument document, ArrayBufferWriter<byte> json)
     {

@@ -94,6 +94,18 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     }
 
     /// <inheritdoc/>
+    public async ValueTask DeleteAsync(
+        IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(subjects);
+        await WriteAsync([], connection => DeleteAsync(connection, [.. subjects], cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        if (!RewritesTable)
+            await RunAsync(connection => connection.ExecuteAsync($"vacuum {Table}", cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
         await ReadAsync(
             connection => connection.QueryAsync(
@@ -141,6 +153,19 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         if (RewritesTable)
             await KeyTableRewrite.RunAsync(connection, Table, cancellationToken).ConfigureAwait(false);
         return true;
+    }
+
+    private async Task DeleteAsync(NpgsqlConnection connection, string[] subjects, CancellationToken cancellationToken)
+    {
+        await connection.LockAsync(Table, cancellationToken).ConfigureAwait(false);
+        if (RewritesTable)
+            await KeyTableRewrite.LockAsync(connection, Table, cancellationToken).ConfigureAwait(false);
+        await connection.ExecuteAsync($"delete from {Table} where number is null and subject = any($1)", cancellationToken, (object)subjects)
+            .ConfigureAwait(false);
+        await connection.ExecuteAsync($"update {Table} set subject = $2 || number where subject = any($1)", cancellationToken,
+            subjects, SubjectKey.DeletedPrefix).ConfigureAwait(false);
+        if (RewritesTable)
+            await KeyTableRewrite.RunAsync(connection, Table, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Commits a change durably, on synchronous standbys too, and returns what the subjects have then.</summary>

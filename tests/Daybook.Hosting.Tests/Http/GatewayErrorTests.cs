@@ -13,6 +13,7 @@ public sealed class GatewayErrorTests
     {
         [ErrorCode.InvalidArgument] = 400, [ErrorCode.UnknownType] = 404, [ErrorCode.Truncated] = 410, [ErrorCode.TooLarge] = 413,
         [ErrorCode.CommandIdReused] = 422, [ErrorCode.Overloaded] = 429, [ErrorCode.HandlerFailed] = 500, [ErrorCode.Corrupted] = 500,
+        [ErrorCode.TenantSuspended] = 403, [ErrorCode.TenantDeleted] = 410,
     };
 
     [Fact]

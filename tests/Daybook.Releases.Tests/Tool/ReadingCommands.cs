@@ -22,6 +22,7 @@ internal static class ReadingCommands
         ["transactions", "show", "0.1.1"],
         ["dead-letters", "list"],
         ["ledgers", "list"],
+        ["tenants", "list"],
         ["upgrade", "status"], ["side-effects", "status"],
         ["doctor"],
         ["repair"],

@@ -66,6 +66,8 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         LoadNeededException needed, StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id,
         CommandOptions? options, CancellationToken cancellationToken)
     {
+        if (models.Tenants.IsDeleted(stream)) // the load would create a key for it
+            throw ClosedTenants.Deleted();
         await LoadNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
         return await AppendPlainAsync(stream, expected, events, id, options, cancellationToken).ConfigureAwait(false);
     }

@@ -38,7 +38,8 @@ internal sealed class BookEngine
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
         Services = NewServices(new HeadMemory(Plan.Memory, Plan.Scheduler));
         Leaks = new LeakSweeper(Storage, Services);
-        Router = Parts.Own(new PartitionRouter(Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned + Leaks.Owned));
+        Router = Parts.Own(new PartitionRouter(Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned + Leaks.Owned
+            + (owner => Tenants?.Owned(owner))));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
@@ -82,6 +83,9 @@ internal sealed class BookEngine
     public LocalPartitionClient Local { get; }
 
     public LocalDeadLetters DeadLetters { get; }
+
+    /// <summary>Set before the book starts.</summary>
+    public TenantDesk? Tenants { get; set; }
 
     public BookFeeds Feeds { get; }
 
@@ -129,7 +133,9 @@ internal sealed class BookEngine
         Logging = Plan.Logging,
         Pace = Plan.Options.WarmStandby ? new StandbyPace(Plan.Scheduler, Plan.Time) : null,
         Consumers = Plan.ReadModels.Names,
-        Arriving = (partition, epoch, end, token) => Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
+        Arriving = (partition, epoch, end, token) => Task.WhenAll(
+            Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
+            new TenantRecords(Storage.Value!.Coordinator).RefreshAsync(Plan.Models.Tenants, token)),
         Replayed = Upgrade.ReplayedAsync,
         Leaving = Progress.LeaveAsync,
     };

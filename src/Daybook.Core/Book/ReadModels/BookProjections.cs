@@ -23,6 +23,8 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     public BookProgress Progress => progress;
 
+    public IReadOnlyList<ProjectionSet> Sets => _sets;
+
     public IReadOnlyList<ProjectionId> Registered => [.. _sets.SelectMany(set => set.Host?.Registered ?? [])];
 
     public IReadOnlyList<ProjectionStatus> Status =>

@@ -23,7 +23,9 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedact
 
     public string Redact(RecordedEvent? recorded, string text) => models.Now.Codec.Transform.Redact(recorded, text);
 
-    public bool Ignores(RecordedEvent recorded) => models.Now.Codec.IsIgnored(recorded.Type);
+    public bool Ignores(RecordedEvent recorded) => models.Now.Codec.IsIgnored(recorded.Type) || models.Tenants.IsDeleted(recorded.Stream);
+
+    bool IEventDecoder.IsDeleted(RecordedEvent recorded) => models.Tenants.IsDeleted(recorded.Stream);
 
     bool IEventDecoder.IsForeign(RecordedEvent recorded) =>
         !models.Now.Codec.IsKnown(recorded.Type) && models.Now.AggregateOf(recorded.Stream) is null;

@@ -20,4 +20,7 @@ internal enum EntryFeatures : ushort
 
     /// <summary>Several prepared transactions on one stream, or one end for several transactions.</summary>
     Batches = 16,
+
+    /// <summary>Records of a deleted tenant were removed.</summary>
+    Removed = 0x200,
 }

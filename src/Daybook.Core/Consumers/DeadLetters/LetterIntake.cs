@@ -19,6 +19,8 @@ internal sealed class LetterIntake(LetterContext context, LetterIndex index)
 
         async ValueTask StoreAsync(ListedLetters letters)
         {
+            if (context.Decoder.IsDeleted(recorded))
+                return;
             if (letters.UsedBy(reaction) + parts.Length > Limit) // another process may have made room
                 letters = await index.RecentAsync(cancellationToken).ConfigureAwait(false);
             var known = await FindAsync(letters, key, letter, cancellationToken).ConfigureAwait(false);

@@ -21,10 +21,15 @@ public sealed partial class DocumentFold<TDocument>(
     private readonly List<(RecordedEvent Recorded, ProjectedEvent Local, int PrefixLength, int End)> _events = [];
     private readonly List<DocumentSlot<TDocument>> _touches = [];
     private readonly bool _separatesTenants = id.Name != TimerLedger.Table; // one queue holds the timers of all tenants
+    private readonly List<string> _deleted = [];
     private int _planned;
 
     /// <summary>Every document that was planned since the last <see cref="Clear"/>.</summary>
     public IReadOnlyCollection<DocumentSlot<TDocument>> Slots => _slots.Values;
+
+    /// <summary>The key prefixes of the tenants that the planned events delete. Remove their documents after writing the slots.</summary>
+    [Experimental("DAYBOOK900")]
+    public IReadOnlyList<string> DeletedPrefixes => _deleted;
 
     /// <summary>Asks the projection which documents a batch changes.</summary>
     /// <param name="batch">The batch.</param>
@@ -43,7 +48,10 @@ public sealed partial class DocumentFold<TDocument>(
         {
             if (projected.Recorded.Position.Offset < checkpoint)
                 continue;
-            PlanEvent(projected, added);
+            if (DeletedBy(projected) is { } prefix)
+                _deleted.Add(prefix);
+            else
+                PlanEvent(projected, added);
         }
         return added;
     }
@@ -79,6 +87,7 @@ public sealed partial class DocumentFold<TDocument>(
     public void Clear()
     {
         _slots.Clear();
+        _deleted.Clear();
         _events.Clear();
         _touches.Clear();
     }
@@ -89,8 +98,14 @@ public sealed partial class DocumentFold<TDocument>(
     {
         ArgumentNullException.ThrowIfNull(projection);
         ArgumentNullException.ThrowIfNull(projected.Recorded, nameof(projected));
-        return projection.KeysOf(_separatesTenants ? TenantEvents.Open(projected).Local : projected).Any();
+        return DeletedBy(projected) is not null
+            || projection.KeysOf(_separatesTenants ? TenantEvents.Open(projected).Local : projected).Any();
     }
+
+    /// <summary>Only the engine's own notice counts: any stream can hold an event of that type.</summary>
+    private static string? DeletedBy(ProjectedEvent projected) =>
+        projected.Body is TenantDeleted { Tenant: var tenant } && EngineEvents.IsPartitionStream(projected.Recorded.Stream)
+        && TenantScope.IsName(tenant) ? TenantScope.Named(tenant).Prefix : null;
 
     /// <summary>A key from outside a scope must not name a tenant's document. It is escaped, since an error would park everyone.</summary>
     private static string? StoredKey(string? key, TenantScope scope, ReservedKeys reserved) =>

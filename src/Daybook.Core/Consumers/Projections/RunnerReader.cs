@@ -71,7 +71,7 @@ internal sealed class RunnerReader(
             && (ranges is null || head <= from || machine.State == ProjectionState.Running)
             && await tail.ReadAsync(from, records, stop).ConfigureAwait(false) is { } shared)
         {
-            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded));
+            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded) || context.Decoder.IsDeleted(projected.Recorded));
             return shared;
         }
         var batch = _audience.Narrow(ranges is null

@@ -26,7 +26,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
         await reacting.DeadLetters.LoadAsync(run.Feed.Partition, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Returns when progress may pass the event: it was handled or skipped, or its dead letter is durable.</summary>
+    /// <summary>Returns when progress may pass the event: it was handled, skipped or deleted, or its dead letter is durable.</summary>
     /// <param name="projected">The event.</param>
     /// <param name="hasWaited">Whether it has waited for other events since it was decoded.</param>
     /// <exception cref="Exception">The run is ending.</exception>
@@ -37,13 +37,12 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
             await _attempts.BeginAsync(recorded, delivery).ConfigureAwait(false);
         if (delivery.Crashes >= MostCrashes || (delivery.Crashes >= FewestCrashes && IsAtLimit(delivery)))
             delivery.GaveUpWith = Crashed(delivery);
-        for (; ; hasWaited = true)
+        for (; !run.Context.Decoder.IsDeleted(recorded); hasWaited = true)
         {
             try
             {
                 await TryAsync(hasWaited ? await DecodeAgainAsync(projected).ConfigureAwait(false) : projected, delivery)
                     .ConfigureAwait(false);
-                run.Obstacles.Clear(delivery);
                 break;
             }
             catch (Exception error) when (!run.Ending.IsCancellationRequested)
@@ -54,6 +53,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
                     break;
             }
         }
+        run.Obstacles.Clear(delivery);
         _attempts?.End(recorded, delivery);
     }
 
@@ -72,7 +72,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
             delivery.Crashes = 0;
             _attempts?.Forget(projected.Recorded); // a restart gives a parked event all its attempts again
         }
-        if (delivery.GaveUpWith is { } error)
+        if (delivery.GaveUpWith is { } error && !run.Context.Decoder.IsDeleted(projected.Recorded))
             await GiveUpAsync(projected.Recorded, delivery, error).ConfigureAwait(false);
     }
 

@@ -15,6 +15,9 @@ internal interface IReactingBook : IDaybook
     /// <summary>The scope in which the calling code uses the book.</summary>
     AmbientTenant Ambient { get; }
 
+    /// <summary>The tenants that are suspended or deleted.</summary>
+    ClosedTenants Tenants { get; }
+
     /// <summary>The book as the reactions to a tenant's events see it.</summary>
     IDaybook In(TenantScope scope);
 

@@ -64,7 +64,7 @@ internal sealed class EventSelection
     {
         if ((_prefix is not null && !IsInCategory(recorded)) || !(_scope.Contains(recorded.Stream) || LocalNotice(recorded) is not null))
             return false;
-        if (_group?.Contains(recorded.Stream) == false && !IsNoticeOfScope(recorded))
+        if ((_group?.Contains(recorded.Stream) == false && !IsNoticeOfScope(recorded)) || _models.Tenants.IsDeleted(recorded.Stream))
             return false;
         if (_types is not null)
             return Expanded(_types).Contains(recorded.Type);

@@ -42,7 +42,7 @@ internal sealed class EffectReader(EffectRun run, TailReader? tail)
         if (tail is not null && !skipsAny && (ranges is null || hasCaughtUp)
             && await tail.ReadAsync(from, _records, stop).ConfigureAwait(false) is { } shared)
         {
-            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded));
+            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded) || run.Context.Decoder.IsDeleted(projected.Recorded));
             return shared;
         }
         var batch = _audience.Narrow(ranges is null

@@ -12,8 +12,7 @@ internal sealed class TenantStreams(ITenantHost host, TenantScope scope) : IEven
 
     private IEventStore All => host.AllStreams;
 
-    /// <summary>Starts the stored names of its subscriptions. It is a hash, since those names are short and allow few characters.</summary>
-    private string NamePrefix => field ??= $"tenant-{NameBasedId.Of(TenantScope.Header, scope.Prefix):N}-";
+    private string NamePrefix => field ??= scope.SubscriptionPrefix;
 
     public async ValueTask<Outcome> AppendAsync(
         StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options = null,
@@ -69,7 +68,8 @@ internal sealed class TenantStreams(ITenantHost host, TenantScope scope) : IEven
     {
         foreach (var e in events)
         {
-            if (EngineEvents.IsPartitionStream(stream) || EngineEvents.Has(e.Type ?? "") || e.Type == DataSubjectForgotten.Type)
+            if (EngineEvents.IsPartitionStream(stream) || EngineEvents.Has(e.Type ?? "")
+                || e.Type is DataSubjectForgotten.Type or TenantDeleted.Type)
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"A tenant cannot append '{e.Type}' to '{stream}', because Daybook reserves that type or stream. Choose another name.");
         }

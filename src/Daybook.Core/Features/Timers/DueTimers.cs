@@ -9,6 +9,9 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
     private readonly string _queue = TimerTable.QueueOf(context.Feed.Partition);
     private volatile bool _hasRolledBack;
 
+    /// <summary>The due timers of suspended tenants.</summary>
+    public HeldTimers Held { get; } = new(context.Feed.Partition, context.Book.Tenants);
+
     /// <summary>The table has lost commits, so a round in progress must not act on what it has read.</summary>
     public void RolledBack() => _hasRolledBack = true;
 
@@ -19,9 +22,10 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
         var now = context.Time.GetUtcNow();
         sends.ForgetRecorded();
         _hasRolledBack = false;
+        var start = Held.BeginRound();
         var head = context.Feed.Head;
         await WaitForTableAsync(head, cancellationToken).ConfigureAwait(false);
-        for (var (from, again) = (_queue, DateTimeOffset.MaxValue); ; sends.ForgetRecorded())
+        for (var (from, again) = (start, DateTimeOffset.MaxValue); ; sends.ForgetRecorded())
         {
             var (due, last, next) = await ReadAsync(from, now, cancellationToken).ConfigureAwait(false);
             again = Earlier(again, await SendAsync(due, now, head, cancellationToken).ConfigureAwait(false));
@@ -70,8 +74,8 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
         await WaitForTableAsync(head, cancellationToken).ConfigureAwait(false);
         if (_hasRolledBack)
             return now;
-        var (started, before, again) = sends.Take(
-            due, row => named.GetValueOrDefault(TimerTable.KeyOf(row.Timer))?.Version == row.Version, now);
+        var (started, before, again) = sends.Take(Held.Without(due), row => !context.Book.Tenants.IsDeleted(row.Command?.Scope())
+            && named.GetValueOrDefault(TimerTable.KeyOf(row.Timer))?.Version == row.Version, now);
         sender.Send(started, cancellationToken);
         if (due.Count == TimerSends.Page)
             await sends.DrainAsync(before, cancellationToken).ConfigureAwait(false);

@@ -36,7 +36,7 @@ internal sealed class FailedTimers : IReaction
     public static bool IsPermanent(Exception error) => !TransientErrors.Is(error);
 
     /// <summary>Sends the command of a timer. It returns only if the book has recorded an outcome.</summary>
-    /// <returns>Null when the command was sent before and is written differently now, since its type has changed.</returns>
+    /// <returns>Null if its tenant was deleted, or if it was sent before and its type has changed since.</returns>
     public static async ValueTask<Outcome?> SendAsync(StoredCommand command, IDaybook book, CancellationToken cancellationToken)
     {
         AmbientTenant.LeaveAll(); // the stored command has its scope and its recorded id
@@ -45,7 +45,7 @@ internal sealed class FailedTimers : IReaction
         {
             outcome = await command.SendAsync(book, cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused)
+        catch (DaybookException e) when (e.Code is ErrorCode.CommandIdReused or ErrorCode.TenantDeleted)
         {
             return null;
         }

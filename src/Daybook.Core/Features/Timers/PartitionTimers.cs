@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Features;
@@ -12,6 +13,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly TimerSends _sends;
     private readonly DueTimers _due;
+    private readonly ClosedTenants _tenants;
     private readonly TimerTrouble _trouble;
     private readonly TimeProvider _time;
     private readonly Scheduler _scheduler;
@@ -31,6 +33,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
         _timer = _time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var sender = new TimerSender(_sends, context, Expect);
         _due = new DueTimers(_sends, sender, context);
+        (_tenants = context.Book.Tenants).Changed += TenantsChanged;
         _sending = SendAsync(_stop.Token);
         _ending = EndAsync(sender, new TimerEnds(_sends, context), _stop.Token);
     }
@@ -40,6 +43,16 @@ internal sealed class PartitionTimers : IAsyncDisposable
 
     /// <inheritdoc cref="TimerTrouble.Lasting"/>
     public TimeSpan LateFor => _trouble.Lasting;
+
+    /// <inheritdoc cref="TimerSends.IsSending"/>
+    public bool IsSending(string tenant) => _sends.IsSending(tenant);
+
+    /// <summary>The queue has a new timer, or gets it before it is read next.</summary>
+    public void Scheduled(DateTimeOffset at)
+    {
+        _due.Held.Reconsider(at);
+        Expect(at);
+    }
 
     /// <summary>Has the queue read at a time, if nothing is expected earlier.</summary>
     public void Expect(DateTimeOffset at)
@@ -57,11 +70,12 @@ internal sealed class PartitionTimers : IAsyncDisposable
     public void RolledBack()
     {
         _due.RolledBack();
-        Expect(DateTimeOffset.MinValue);
+        Scheduled(DateTimeOffset.MinValue);
     }
 
     public async ValueTask DisposeAsync()
     {
+        _tenants.Changed -= TenantsChanged;
         await _scheduler.CancelAsync(_stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _sending.ConfigureAwait(false);
         await _ending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -115,6 +129,8 @@ internal sealed class PartitionTimers : IAsyncDisposable
                 await _scheduler.DelayAsync(TimerSends.PauseAfter(Math.Min(failures, 4)), _time, stop).ConfigureAwait(false);
         }
     }
+
+    private void TenantsChanged() => Scheduled(DateTimeOffset.MinValue);
 
     private TimeSpan Left()
     {

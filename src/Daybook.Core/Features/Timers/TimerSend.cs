@@ -8,6 +8,9 @@ internal sealed class TimerSend(TimerRow row)
 
     public string Type { get; } = row.Command!.Type;
 
+    /// <inheritdoc cref="StoredCommand.Scope"/>
+    public string? Scope { get; } = row.Command!.Scope();
+
     public Guid CommandId { get; } = row.Command!.Id;
 
     /// <summary>The command while it is in flight, and after a permanent failure; else null, since millions may wait for a retry.</summary>

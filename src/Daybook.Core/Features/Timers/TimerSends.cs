@@ -43,6 +43,13 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler)
         }
     }
 
+    /// <summary>Whether a tenant has a command in flight, or a failure that is not recorded yet.</summary>
+    public bool IsSending(string tenant)
+    {
+        lock (_lock)
+            return _known.Values.Except(_recorded).Any(send => send.Command is not null && send.Scope == tenant);
+    }
+
     /// <summary>The pause after a number of failures in a row: 100 ms, doubling up to 30 s.</summary>
     public static TimeSpan PauseAfter(int failures) =>
         new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(30)).After(failures);

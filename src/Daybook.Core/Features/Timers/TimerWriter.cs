@@ -25,6 +25,9 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
 
     public override void Bind(IReactingBook book) => _book.TrySetResult(book);
 
+    /// <inheritdoc cref="TimerSends.IsSending"/>
+    public bool IsSending(PartitionId partition, string tenant) => _partitions.GetValueOrDefault(partition)?.IsSending(tenant) == true;
+
     public void RolledBack(ProjectionId projection, PartitionId partition)
     {
         if (projection.Name == TimerTable.Name && _partitions.TryGetValue(partition, out var timers))
@@ -67,7 +70,7 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
         public override ValueTask TakeAsync(ProjectionBatch batch, CancellationToken cancellationToken)
         {
             foreach (var scheduled in batch.Events.Select(projected => projected.Body).OfType<CommandScheduled>())
-                _timers!.Expect(scheduled.At);
+                _timers!.Scheduled(scheduled.At);
             run.Progress.Finish(batch.Next);
             return ValueTask.CompletedTask;
         }

@@ -34,6 +34,9 @@ internal sealed record StoredCommand(
     string? Tenant,
     IReadOnlyDictionary<string, string>? Headers)
 {
+    /// <summary>The tenant in whose scope it is sent; null for none.</summary>
+    public string? Scope() => Headers?.GetValueOrDefault(TenantScope.Header);
+
     /// <summary>Sends it. The same timer always sends the same id.</summary>
     public ValueTask<Outcome> SendAsync(IDaybook book, CancellationToken cancellationToken)
     {

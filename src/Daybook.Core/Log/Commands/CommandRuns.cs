@@ -62,7 +62,7 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
             foreach (var item in await open.Reader.FindAsync(key.Hash, cancellationToken).ConfigureAwait(false))
             {
                 if (open.Run.Includes(item.Offset)
-                    && await ReadAsync(journal, partition, item, cancellationToken).ConfigureAwait(false) is var found
+                    && await ReadAsync(journal, partition, item, cancellationToken).ConfigureAwait(false) is { } found
                     && found.Header.CommandId == id)
                     return found;
             }
@@ -70,7 +70,7 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
         return null;
     }
 
-    private static async ValueTask<FoundCommand> ReadAsync(
+    private static async ValueTask<FoundCommand?> ReadAsync(
         JournalReader journal, PartitionId partition, RunItem item, CancellationToken cancellationToken)
     {
         var position = new Position(partition, item.Offset);
@@ -81,6 +81,6 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
         throw new DaybookException(ErrorCode.Unavailable, $"The record at {position} cannot be read yet.");
     }
 
-    private static FoundCommand Of(in JournalRecord record, Position position) =>
-        new(record.Outcome(position), CommandHeader.Of(record.Command));
+    private static FoundCommand? Of(in JournalRecord record, Position position) =>
+        record.IsRemoved ? null : new(record.Outcome(position), CommandHeader.Of(record.Command));
 }

@@ -93,8 +93,12 @@ internal sealed class OpenHeads(ILedgerStore ledgers, Func<HeadIndex?> index, He
     }
 
     /// <summary>The streams of the runs and of a table that nobody changes, in the order of their names.</summary>
+    public IAsyncEnumerable<NamedHead> ListAsync(StreamTable table, string prefix, CancellationToken cancellationToken) =>
+        ListAsync(table, prefix, static last => last, cancellationToken);
+
+    /// <summary>The same, but each page begins after the name that a function makes of the last one.</summary>
     public async IAsyncEnumerable<NamedHead> ListAsync(
-        StreamTable table, string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
+        StreamTable table, string prefix, Func<string, string> after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var newer = table.Unstored(new NameRange(prefix, null, int.MaxValue));
         for (var (range, taken) = (new NameRange(prefix, null), 0); ;)
@@ -105,7 +109,7 @@ internal sealed class OpenHeads(ILedgerStore ledgers, Func<HeadIndex?> index, He
                 yield return stream;
             if (page.Count < range.Most)
                 yield break;
-            for (range = range with { After = page[^1].Name }; taken < newer.Count && !range.Includes(newer[taken].Name);)
+            for (range = range with { After = after(page[^1].Name) }; taken < newer.Count && !range.Includes(newer[taken].Name);)
                 taken++;
         }
     }

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Model;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
@@ -20,6 +21,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     private readonly List<ImportedJournal> _journals = [];
     private readonly Queue<(Task Durable, int Bytes)> _inFlight = [];
     private readonly List<TransactionId> _unended = [];
+    private readonly ClosedTenants _tenants = new();
     private PartitionMap _map = new(1);
     private long _bytesInFlight;
     private long _number;
@@ -32,6 +34,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     public async ValueTask TakeOverAsync(bool hasPreviewNames, Scheduler scheduler, CancellationToken cancellationToken)
     {
         _map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
+        await new TenantRecords(book.Coordinator).RefreshAsync(_tenants, cancellationToken).ConfigureAwait(false);
         var shares = MemoryShares.Of(new DaybookOptions { Partitions = _map.Count });
         var memory = new HeadMemory(shares, scheduler);
         for (var partition = new PartitionId(0); partition.Value < _map.Count; partition = new PartitionId(partition.Value + 1))
@@ -59,6 +62,10 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     public async ValueTask AppendAsync(IReadOnlyList<RecordedEvent> events, PartitionId? coordinator, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (events.FirstOrDefault(recorded => _tenants.IsDeleted(recorded.Stream)) is { } refused)
+            throw new DaybookException(ErrorCode.TenantDeleted,
+                $"Tenant '{TenantScope.Of(refused.Stream).Tenant}' was deleted from this book, and its name cannot be used again. None " +
+                "of its events were imported. Import them into another book.");
         var branches = ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow());
         foreach (var branch in branches)
             await JournalOf(branch).ResolveAsync(branch.Streams.Select(each => each[0].Stream), cancellationToken).ConfigureAwait(false);

@@ -18,7 +18,7 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
     private const EntryFeatures Numbered = EntryFeatures.Sparse | Format8;
 
     /// <summary>The features that this release can read.</summary>
-    private const EntryFeatures Known = Numbered;
+    private const EntryFeatures Known = Numbered | EntryFeatures.Removed;
 
     private const EntryFeatures Format4 = EntryFeatures.Headers | EntryFeatures.Results;
     private const EntryFeatures Format6 = Format4 | EntryFeatures.SealedValues;

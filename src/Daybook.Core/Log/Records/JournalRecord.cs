@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
 
@@ -17,7 +18,7 @@ internal readonly ref struct JournalRecord
         _kind = kind;
         _body = body;
         var decoder = new RecordDecoder(body);
-        switch (kind)
+        switch (kind == RecordKind.Removed ? (RecordKind)decoder.ReadByte() : kind)
         {
             case RecordKind.Decision:
                 (Transaction, Step) = (decoder.ReadTransaction(), TransactionStep.Decided);
@@ -81,6 +82,12 @@ internal readonly ref struct JournalRecord
     /// <summary>The prepared record that this one commits or aborts.</summary>
     public Location PreparedAt { get; }
 
+    /// <summary>Whether it belonged to a deleted tenant. It then has no events and no outcome, but keeps its time and its step.</summary>
+    public bool IsRemoved => _kind == RecordKind.Removed;
+
+    /// <summary>Whether the record puts its command's id into the command window.</summary>
+    public bool HasCommandId => HasOutcome || (IsRemoved && Step != TransactionStep.Prepared && !Command.Bytes.IsEmpty);
+
     public bool IsSnapshot => _kind == RecordKind.Snapshot;
 
     /// <summary>The snapshot; only if <see cref="IsSnapshot"/>.</summary>
@@ -102,7 +109,8 @@ internal readonly ref struct JournalRecord
 
     /// <summary>The command's outcome.</summary>
     /// <param name="position">The record's position.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the record has none.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the record has none.
+    /// <see cref="ErrorCode.TenantDeleted"/>: it was removed.</exception>
     public Outcome Outcome(Position position)
     {
         if (IsAccepted)
@@ -114,6 +122,7 @@ internal readonly ref struct JournalRecord
             RecordKind.Rejected =>
                 new Outcome.Rejected(Command.Id, decoder.ReadText(), decoder.ReadByte() == 1 ? decoder.ReadText() : null),
             RecordKind.Conflict => new Outcome.Conflict(Command.Id, decoder.ReadStream(), new StreamVersion(decoder.ReadVarint())),
+            RecordKind.Removed => throw ClosedTenants.Deleted(),
             _ => throw new DaybookException(ErrorCode.Corrupted, $"The record at {position} is of kind {_kind} and holds no outcome."),
         };
     }
@@ -122,7 +131,7 @@ internal readonly ref struct JournalRecord
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/> or <see cref="ErrorCode.Corrupted"/>.</exception>
     public void ThrowIfUnknown(LedgerId ledger)
     {
-        if (!HasOutcome && Step == TransactionStep.None && !IsSnapshot)
+        if (!HasOutcome && Step == TransactionStep.None && !IsSnapshot && !IsRemoved)
             throw Unknown(ledger);
     }
 

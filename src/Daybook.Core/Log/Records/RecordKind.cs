@@ -31,6 +31,9 @@ internal enum RecordKind : byte
     /// <summary>Reserved for a commit in one round. Nothing writes it, and a replay reports it as a newer format.</summary>
     Staged = 9,
 
+    /// <summary>What stays of a record of a deleted tenant; see <see cref="RemovedRecord"/>.</summary>
+    Removed = 12,
+
     /// <summary>In a recovery point: remembered commands, oldest first.</summary>
     RecoveryCommands = 16,
 

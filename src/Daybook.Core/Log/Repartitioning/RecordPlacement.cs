@@ -134,6 +134,9 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
         record.ThrowIfUnknown(from.Entry.Ledger);
         if (from.MayLackTimers && TimerHistory.EventsIn(record, default) is not null)
             throw NotAdopted(from.Partition);
+        _routing.IsTruncated |= record.IsRemoved; // later events of its streams may still be there, until the deletion continues
+        if (record.IsRemoved && record.Step == TransactionStep.Prepared)
+            return;
         if (record.IsAccepted)
             Accept(from, record, features, from.Remembers(record.Command));
         else if (record.HasOutcome && from.Remembers(record.Command))

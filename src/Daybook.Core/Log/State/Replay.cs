@@ -52,7 +52,7 @@ internal sealed class Replay(PartitionState state)
     {
         var record = cursor.Read();
         record.ThrowIfUnknown(at.Ledger);
-        if (record.HasOutcome)
+        if (record.HasCommandId)
             state.Commands.Add(record.Command.Id, at);
         if (record.IsAccepted)
             Advance(record.Groups, at, record.Command);

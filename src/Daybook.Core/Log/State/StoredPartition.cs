@@ -55,6 +55,11 @@ internal sealed class StoredPartition : IStreamPlaces
     public IAsyncEnumerable<NamedHead> StreamsAsync(string prefix, CancellationToken cancellationToken) =>
         _heads.ListAsync(_state.Streams, prefix, cancellationToken);
 
+    /// <summary>The tenants that have streams, each at least once.</summary>
+    public IAsyncEnumerable<string> TenantsAsync(CancellationToken cancellationToken) =>
+        _heads.ListAsync(_state.Streams, "", TenantScan.After, cancellationToken).Select(stream => TenantScan.TenantOf(stream, default))
+            .OfType<string>();
+
     public async ValueTask<StreamView> ViewOfAsync(StreamId stream, CancellationToken cancellationToken)
     {
         var replayed = _state.Streams.Find(stream.Value)?.Stored ?? default;
@@ -72,7 +77,16 @@ internal sealed class StoredPartition : IStreamPlaces
     {
         if (_state.Commands.Find(command) is { } at
             && await _journal.FindLinkAsync(at.Ledger, cancellationToken).ConfigureAwait(false) is not null)
-            return (await new RecordReader(_journal).ReadCommandAsync(Id, at, cancellationToken).ConfigureAwait(false)).Outcome;
+        {
+            try
+            {
+                return (await new RecordReader(_journal).ReadCommandAsync(Id, at, cancellationToken).ConfigureAwait(false)).Outcome;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted)
+            {
+                return null;
+            }
+        }
         var runs = CommandRuns.WithoutFilters(_journal);
         return (await runs.FindAsync(_journal, Id, command, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false))?.Outcome;
     }

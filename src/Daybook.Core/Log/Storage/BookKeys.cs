@@ -40,6 +40,7 @@ internal static class BookKeys
     public const string Subscriptions = "subscriptions";
     public const string SubscriptionProgress = "subscription-progress";
     public const string Reactions = "reactions";
+    public const string Tenants = "tenants";
     public const string Attempts = "attempts";
     public const string DeadLetters = "dead-letters";
     public const string Offloaded = "offloaded";
@@ -68,6 +69,8 @@ internal static class BookKeys
     /// </summary>
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [
+        // First: a copy must not record a step of a deletion as done while it has data from before that step.
+        (Tenants, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (Subscriptions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (SubscriptionProgress, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (Reactions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),

@@ -123,6 +123,8 @@ internal sealed class RecordReader(JournalReader journal)
         if (record.Step != TransactionStep.Prepared)
             throw new DaybookException(ErrorCode.Corrupted,
                 $"A transaction points to byte {at.Byte} of entry {entry.Entry}, where nothing was prepared.");
+        if (record.IsRemoved)
+            return [];
         return previous.Length == 0 || previous.Length == record.Groups.Left
             ? Slices(entry.Data[cursor.BodyStart..], record, previous, offset)
             : throw new DaybookException(ErrorCode.Corrupted,

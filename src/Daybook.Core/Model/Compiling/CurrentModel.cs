@@ -19,6 +19,9 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     /// <summary>The scope in which the calling code uses the book.</summary>
     public AmbientTenant Ambient { get; init; } = new();
 
+    /// <summary>The tenants that are suspended or deleted.</summary>
+    public ClosedTenants Tenants { get; } = new();
+
     public BookModel Now
     {
         get => _now;

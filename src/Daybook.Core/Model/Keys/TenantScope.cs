@@ -28,6 +28,9 @@ internal readonly record struct TenantScope
     /// <summary>What the stored keys of the scope start with; empty for none.</summary>
     public string Prefix => _prefix ?? "";
 
+    /// <summary>Starts the stored names of its subscriptions. It is a hash, since those names are short and allow few characters.</summary>
+    public string SubscriptionPrefix => $"tenant-{NameBasedId.Of(Header, Prefix):N}-";
+
     public string? Tenant => _prefix?[Mark.Length..^1];
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text cannot name a tenant.</exception>

@@ -21,6 +21,9 @@ internal sealed record OperatorAction(string User, string Action)
     /// <summary>The event that was skipped, or the first record that was to be kept; null for neither.</summary>
     public string? Position { get; init; }
 
+    /// <summary>The tenant that was suspended, resumed or deleted; null for none.</summary>
+    public string? Tenant { get; init; }
+
     /// <summary>The process that was to own the partition; null where it was not moved.</summary>
     public string? Process { get; init; }
 

@@ -26,6 +26,9 @@ internal interface IBookSource
     /// <summary>The reactions that run or have recorded progress, named with their prefix; null if the book cannot tell.</summary>
     Task<IEnumerable<string>?> ReactionsAsync(CancellationToken cancellationToken);
 
+    /// <summary>The status of one tenant, or of all if the name is null.</summary>
+    ValueTask<IReadOnlyList<TenantStatus>> TenantsAsync(string? tenant, CancellationToken cancellationToken);
+
     /// <inheritdoc cref="BookAdmin.GetUpgradeStatusAsync"/>
     Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken);
 

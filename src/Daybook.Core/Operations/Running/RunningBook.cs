@@ -120,6 +120,9 @@ internal sealed class RunningBook : IBookSource, IDisposable
 
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => Admin.AreSideEffectsOffAsync(cancellationToken);
 
+    public ValueTask<IReadOnlyList<TenantStatus>> TenantsAsync(string? tenant, CancellationToken cancellationToken) =>
+        Admin.OrderAsync(TenantOrder.Look, tenant, cancellationToken);
+
     public Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken) =>
         Admin.GetUpgradeStatusAsync(cancellationToken).AsTask();
 

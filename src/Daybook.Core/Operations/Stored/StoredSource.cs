@@ -69,6 +69,11 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
 
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => book.AreSideEffectsOffAsync(cancellationToken);
 
+    public ValueTask<IReadOnlyList<TenantStatus>> TenantsAsync(string? tenant, CancellationToken cancellationToken) =>
+        new TenantRecords(book.Coordinator).DescribeAsync(tenant, async () => await ReplayAllAsync(cancellationToken)
+            .SelectMany(partition => partition.TenantsAsync(cancellationToken)).ToHashSetAsync(null, cancellationToken)
+            .ConfigureAwait(false), cancellationToken);
+
     public Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken) =>
         UpgradeSteps.ReadStatusAsync(book, cancellationToken);
 

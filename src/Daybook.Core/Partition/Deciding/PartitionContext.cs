@@ -37,6 +37,9 @@ internal sealed class PartitionContext
     /// <summary>How the book spells the keys that events hold.</summary>
     public BookNaming Naming { get; init; } = BookNaming.Exact;
 
+    /// <summary>The tenants whose commands are refused.</summary>
+    public ClosedTenants Tenants { get; init; } = new();
+
     public HandlerWatch Watch { get; }
 
     public PartitionState State { get; }

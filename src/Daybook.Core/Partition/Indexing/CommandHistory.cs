@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
@@ -32,9 +33,14 @@ internal sealed class CommandHistory(PartitionContext context)
     /// <summary>The requests that wait for a load outside the queue of a stream.</summary>
     public IEnumerable<Request> Parked => _loads.Values.Where(load => load.IsParked).Select(load => load.Request);
 
-    /// <summary>Answers a retry, or rejects a command for which there is no room.</summary>
+    /// <summary>Answers a retry, or refuses a command whose tenant is closed or for which there is no room.</summary>
     public IdCheck Check(WriteRequest request)
     {
+        if (context.Tenants.IsDeleted(request.First.Stream)) // its outcomes are deleted too
+        {
+            Fail(request, ClosedTenants.Deleted());
+            return IdCheck.Answered;
+        }
         if (AnswerFromWindow(request))
             return IdCheck.Answered;
         if (request.CheckedAt == Loading && Collect(request) is var loaded and not IdCheck.New)
@@ -45,9 +51,13 @@ internal sealed class CommandHistory(PartitionContext context)
             request.CheckedAt = Loading;
             return IdCheck.Pending;
         }
-        if (_window.Held < (long)_window.Capacity + context.Limits.MaxIndexLag || request is RetryProbe)
+        if (request is RetryProbe)
             return IdCheck.New;
-        context.Outbox.Fail(request, PartitionErrors.IndexLags(context.Id));
+        var refusal = context.Tenants.Refuse(request.First.Stream, request.Options)
+            ?? (_window.Held < (long)_window.Capacity + context.Limits.MaxIndexLag ? null : PartitionErrors.IndexLags(context.Id));
+        if (refusal is null)
+            return IdCheck.New;
+        context.Outbox.Fail(request, refusal);
         return IdCheck.Answered;
     }
 

@@ -1,12 +1,14 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
 /// <summary>Reads that combine an owner's table with its runs. The table is asked first, so a flush in between hides nothing.</summary>
 /// <param name="worker">Has the runs.</param>
 /// <param name="post">Gives the owner a request.</param>
-internal sealed class OwnerHeads(HeadWorker worker, Action<Request> post) : IStreamPlaces
+/// <param name="tenants">The streams of deleted tenants are not listed, even while the runs still have them.</param>
+internal sealed class OwnerHeads(HeadWorker worker, Action<Request> post, ClosedTenants tenants) : IStreamPlaces
 {
     /// <summary>One page of the streams. It has a cursor for the next.</summary>
     public async ValueTask<(List<NamedHead> Streams, ListCursor Next)> ListAsync(ListRequest request, CancellationToken cancellationToken)
@@ -17,7 +19,9 @@ internal sealed class OwnerHeads(HeadWorker worker, Action<Request> post) : IStr
             return (newer, place);
         var streams = await worker.ReadAsync(newer, (runs, heads, token) => runs.ListAsync(request.Range, heads, token), cancellationToken)
             .ConfigureAwait(false);
-        return (streams, streams.Count < request.Range.Most ? default : new ListCursor(0, streams[^1].Name));
+        var after = streams.Count < request.Range.Most ? default : new ListCursor(0, streams[^1].Name);
+        streams.RemoveAll(stream => tenants.HasDeleted(stream.Name));
+        return (streams, after);
     }
 
     /// <summary>Has all streams visited, a page at a time. Those that are created meanwhile may be left out.</summary>

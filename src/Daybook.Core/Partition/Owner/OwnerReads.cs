@@ -18,11 +18,14 @@ internal sealed class OwnerReads(
     private StateLoader? _states;
 
     /// <summary>Lists the streams.</summary>
-    public OwnerHeads Heads { get; } = new(heads, post);
+    public OwnerHeads Heads { get; } = new(heads, post, services.Models.Tenants);
 
     /// <summary>The events of single streams.</summary>
     public EventStreamReader Streams { get; } =
-        new(partition, journal.Reader) { Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post) };
+        new(partition, journal.Reader)
+        {
+            Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post, services.Models.Tenants),
+        };
 
     /// <summary>The state of a stream after a number of events, in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">An event cannot be read or folded, or the code for that does not return; the message names
@@ -82,6 +85,10 @@ internal sealed class OwnerReads(
                 ? retry.ReplyWith(new Outcome.InDoubt(retry.Id,
                     $"Partition {partition} lost its owner while the command's record was read."))
                 : new Reply(lookup.Request, PartitionErrors.NoOwner(partition, null));
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted)
+        {
+            return (Request)lookup.Request is OutcomeRequest asked ? asked.ReplyWith(null) : new Reply(lookup.Request, e);
         }
         catch (Exception e)
         {

@@ -61,7 +61,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _watch = new HandlerWatch();
         _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)
         {
-            Naming = services.Models.Naming ?? BookNaming.Exact,
+            Naming = services.Models.Naming ?? BookNaming.Exact, Tenants = services.Models.Tenants,
         });
         _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler)
         {

@@ -33,6 +33,9 @@ internal sealed class LocalPartitionClient(
 
     public required IParkedLetters Parked { get; init; }
 
+    /// <summary>Set before the book starts.</summary>
+    public ITenantDesk Tenants { get; set; } = null!;
+
     public JournalTruncation Truncation => truncation;
 
     public BookAgreement Agreement => agreement;

@@ -154,6 +154,8 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
                 else
                     changed[slot.Key] = slot.Document;
             }
+            foreach (var prefix in _fold.DeletedPrefixes)
+                changed.RemoveRange([.. changed.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal))]);
             Volatile.Write(ref _documents, changed.ToImmutable());
         }
         finally

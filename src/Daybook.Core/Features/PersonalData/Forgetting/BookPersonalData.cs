@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Reactions;
 using Daybook.Subjects;
@@ -19,6 +21,10 @@ internal sealed class BookPersonalData(CheckedBook book, IEventStore streams, IR
     public async ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default)
     {
         RequestCheck.Stream(subject);
+        if (TenantScope.Of(subject).Tenant is { } tenant // the key store and the notices would keep its name
+            && await new TenantRecords(await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false))
+                .ReadAsync(tenant, cancellationToken).ConfigureAwait(false) is { Deletes: true })
+            throw ClosedTenants.Deleted();
         var forgotten = await Keys.EraseAsync(subject.Value, book.Time.GetUtcNow(), cancellationToken).ConfigureAwait(false);
         Keys.Forget([forgotten]);
         router.Invalidate();

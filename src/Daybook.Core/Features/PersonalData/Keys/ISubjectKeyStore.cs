@@ -24,6 +24,18 @@ public interface ISubjectKeyStore
     /// <returns>The subject; one that was forgotten before has the time of then.</returns>
     ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default);
 
+    /// <summary>Deletes the keys of subjects together with their names, when their tenant is deleted. It is durable when this returns.
+    /// A forgotten subject keeps its place in <see cref="ForgottenAsync"/>, under a new name that starts with <c>daybook.keys/</c>. The
+    /// default erases the keys one by one, and so keeps the names.</summary>
+    /// <param name="subjects">The subjects. Those that the store does not have are ignored.</param>
+    /// <param name="at">When the tenant was deleted.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    async ValueTask DeleteAsync(IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default)
+    {
+        foreach (var key in await FindAsync(subjects, cancellationToken).ConfigureAwait(false))
+            await EraseAsync(key.Subject, at, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Lists subjects in some order of their names that stays, erased ones included,
     /// so that they can be copied to another store.</summary>
     /// <param name="after">The name after which to go on; empty for the first.</param>
@@ -49,6 +61,9 @@ public interface ISubjectKeyStore
 /// <param name="ForgottenAt">When it was erased; null while it is there.</param>
 public sealed record SubjectKey(string Subject, ReadOnlyMemory<byte> Key, DateTimeOffset? ForgottenAt = null)
 {
+    /// <summary>Begins the new name of a forgotten subject that was deleted. Its number among the forgotten ones follows.</summary>
+    internal const string DeletedPrefix = "daybook.keys/deleted-";
+
     /// <summary>False when the store has neither a key nor a note that it was erased.</summary>
     internal bool IsThere => !Key.IsEmpty || ForgottenAt is not null;
 }

@@ -47,6 +47,24 @@ public sealed class MemorySubjectKeyStore : ISubjectKeyStore
     }
 
     /// <inheritdoc/>
+    public ValueTask DeleteAsync(IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(subjects);
+        lock (_lock)
+        {
+            foreach (var subject in subjects)
+            {
+                if (!_keys.Remove(subject, out var key) || key.ForgottenAt is null)
+                    continue;
+                var place = _forgotten.IndexOf(key);
+                var renamed = _forgotten[place] = key with { Subject = $"{SubjectKey.DeletedPrefix}{place + 1}" };
+                _keys[renamed.Subject] = renamed;
+            }
+        }
+        return default;
+    }
+
+    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default)
     {
         lock (_lock)

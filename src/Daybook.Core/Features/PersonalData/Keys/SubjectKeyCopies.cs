@@ -7,7 +7,8 @@ public static class SubjectKeyCopies
 {
     /// <summary>
     /// Copies all keys as they are stored, so those that are encrypted themselves stay so. A subject that either store knows as forgotten
-    /// is forgotten in the written one. Both may be in use. What comes during the call may be missing; the next call copies it.
+    /// is forgotten in the written one, and the subjects of deleted tenants are deleted there. Both may be in use.
+    /// What comes during the call may be missing; the next call copies it.
     /// </summary>
     /// <param name="from">Is read.</param>
     /// <param name="to">Is written.</param>
@@ -31,8 +32,12 @@ public static class SubjectKeyCopies
             cancellationToken).ConfigureAwait(false) is { Count: > 0 } forgotten; done += forgotten.Count)
         {
             foreach (var key in forgotten)
-                await to.EraseAsync(key.Subject, key.ForgottenAt!.Value, cancellationToken).ConfigureAwait(false);
+            {
+                if (!key.Subject.StartsWith(SubjectKey.DeletedPrefix, StringComparison.Ordinal)) // each store numbers its own
+                    await to.EraseAsync(key.Subject, key.ForgottenAt!.Value, cancellationToken).ConfigureAwait(false);
+            }
         }
+        await TenantSubjects.DeleteMarkedAsync(to, cancellationToken).ConfigureAwait(false);
         return count;
     }
 

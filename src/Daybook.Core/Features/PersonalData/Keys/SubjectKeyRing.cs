@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
+using Daybook.Core.Model;
 using Daybook.Scheduling;
 using Daybook.Subjects;
 
@@ -114,6 +115,13 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
         return forgotten;
     }
 
+    /// <summary>Marks a tenant as deleted in the store (<see cref="TenantSubjects"/>).</summary>
+    public async ValueTask NoteDeletedAsync(TenantScope scope, DateTimeOffset at, CancellationToken cancellationToken)
+    {
+        var mark = await store.EraseAsync(TenantSubjects.MarkOf(scope), at, cancellationToken).ConfigureAwait(false);
+        await (_guard?.NoteAsync([mark]) ?? Task.CompletedTask).ConfigureAwait(false);
+    }
+
     /// <summary>Notes subjects whose keys were erased from the store. Nothing that was read there before comes back after this.</summary>
     public void Forget(IEnumerable<SubjectKey> forgotten)
     {
@@ -122,6 +130,8 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
             _changes++;
             foreach (var subject in forgotten)
             {
+                if (!TenantSubjects.MarkedBy(subject.Subject).IsNone)
+                    Clear();
                 _guard?.Forgotten(subject.Subject);
                 if (_young.ContainsKey(subject.Subject) || _old.ContainsKey(subject.Subject))
                     _young[subject.Subject] = subject;

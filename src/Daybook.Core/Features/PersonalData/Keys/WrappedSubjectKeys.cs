@@ -29,6 +29,9 @@ internal sealed class WrappedSubjectKeys(ISubjectKeyStore store, IKeyProvider pr
     public ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default) =>
         store.EraseAsync(subject, at, cancellationToken);
 
+    public ValueTask DeleteAsync(IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default) =>
+        store.DeleteAsync(subjects, at, cancellationToken);
+
     public async ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
         await UnwrapAsync(await store.ListAsync(after, cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
 

@@ -121,9 +121,21 @@ internal sealed class ClaimWriter(CheckedBook book, BookModel model, AggregateMo
     /// <returns>False if the claim has changed since it was read, or if the outcome is in doubt.</returns>
     private async Task<bool> TryClaimAsync(StreamId claim, StreamVersion read, StreamId owner, CancellationToken cancellationToken)
     {
-        var request = AppendRequest.For(model, claim, ExpectedVersion.Exactly(read), [model.Codec.Encode(new ValueTaken(owner.Value))],
-            new CommandId(book.Scheduler.NewId()), new CommandOptions { Tenant = model.Codec.Reserved.ScopeOf(claim).Tenant });
-        return await book.Partitions.SendAsync(request).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
+        var options = new CommandOptions { Tenant = model.Codec.Reserved.ScopeOf(claim).Tenant };
+        try
+        {
+            return await SendAsync(options).ConfigureAwait(false) is Outcome.Accepted;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.TenantSuspended)
+        {
+            // Its values must be protected when it is resumed. Sent like the command of a reaction, the claim is accepted.
+            var caused = options with { CausedAt = Math.Max(1, book.Time.GetUtcNow().ToUnixTimeSeconds()) };
+            return await SendAsync(caused).ConfigureAwait(false) is Outcome.Accepted;
+        }
+
+        Task<Outcome> SendAsync(CommandOptions given) => book.Partitions.SendAsync(AppendRequest.For(
+            model, claim, ExpectedVersion.Exactly(read), [model.Codec.Encode(new ValueTaken(owner.Value))],
+            new CommandId(book.Scheduler.NewId()), given)).AsTask().WaitAsync(cancellationToken);
     }
 
     /// <summary>Forgotten people all have the same replacement, which is not a conflict.</summary>

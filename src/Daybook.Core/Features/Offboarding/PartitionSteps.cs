@@ -1,0 +1,79 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+
+namespace Daybook.Core.Features;
+
+/// <summary>What the owner of a partition does when a tenant is listed, suspended, resumed or deleted.</summary>
+internal sealed class PartitionSteps(OffboardingBook book)
+{
+    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>A step that takes longer fails, so that the tenant's status shows what it waits for.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+
+    /// <inheritdoc cref="ITenantDesk.NamesAsync"/>
+    public async ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    {
+        var (tenants, next, reserved) = (new HashSet<string>(), default(ListCursor), book.Book.Models.Now.Codec.Reserved);
+        do
+        {
+            (var page, next) = await owner.Reads.Heads.ListAsync(new ListRequest("", next), cancellationToken).ConfigureAwait(false);
+            tenants.UnionWith(page.Select(stream => TenantScan.TenantOf(stream, reserved)).OfType<string>());
+            if (next.After is { } name)
+                next = new ListCursor(0, TenantScan.After(name));
+        }
+        while (next != default);
+        return tenants;
+    }
+
+    /// <inheritdoc cref="ITenantDesk.StepAsync"/>
+    public async ValueTask<long> TakeAsync(PartitionOwner owner, TenantStep step, TenantScope scope, CancellationToken cancellationToken)
+    {
+        await book.Records.RefreshAsync(book.Closed, cancellationToken).ConfigureAwait(false);
+        var mark = (owner.Journal.Epoch.Value << 32) ^ book.Closed.Admitted(scope.Tenant!);
+        await IsBusyAsync(owner, scope, cancellationToken).ConfigureAwait(false); // fails unless this is still the owner
+        if (step is TenantStep.Drain or TenantStep.Settle)
+            await WithinAsync(owner, "a command or timer of the tenant", DrainAsync, cancellationToken).ConfigureAwait(false);
+        if (owner.Feed.Head.Value == 0)
+            return mark;
+        var last = new Position(owner.Id, owner.Feed.Head.Plus(-1));
+        if (step == TenantStep.Settle)
+            await WithinAsync(owner, "a reaction or outlet", token => book.Consumers.SettleReactionsAsync(last, token), cancellationToken)
+                .ConfigureAwait(false);
+        if (step == TenantStep.Sweep && book.Closed.IsDeleted(scope.Tenant))
+            await book.Consumers.SweepReadModelsAsync(last, scope, cancellationToken).ConfigureAwait(false);
+        return mark;
+
+        async ValueTask DrainAsync(CancellationToken token)
+        {
+            while (book.Consumers.IsSendingTimers(owner.Id, scope) || await IsBusyAsync(owner, scope, token).ConfigureAwait(false))
+                await book.PauseAsync(s_look, token).ConfigureAwait(false);
+        }
+    }
+
+    private static ValueTask<bool> IsBusyAsync(PartitionOwner owner, TenantScope scope, CancellationToken cancellationToken)
+    {
+        var request = new TenantWorkRequest(scope);
+        owner.Post(request);
+        return request.AnswerAsync(cancellationToken);
+    }
+
+    private async ValueTask WithinAsync(
+        PartitionOwner owner, string awaited, Func<CancellationToken, ValueTask> wait, CancellationToken cancellationToken)
+    {
+        using var late = new CancellationTokenSource(s_patience, book.Pauses);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        try
+        {
+            await wait(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw new DaybookException(ErrorCode.StoreFailed,
+                $"Partition {owner.Id} has waited {s_patience.TotalSeconds} s for {awaited}. 'daybook projections status' shows which " +
+                "consumers lag or fail.");
+        }
+    }
+}

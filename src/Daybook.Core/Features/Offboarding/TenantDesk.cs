@@ -1,0 +1,103 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Takes the orders of operators about tenants, on the owner of the lead partition, and records them in the book.</summary>
+internal sealed class TenantDesk : ITenantDesk
+{
+    private readonly OffboardingBook _book;
+    private readonly TenantDriver _driver;
+    private readonly PartitionSteps _steps;
+
+    public TenantDesk(OffboardingBook book) => (_book, _driver, _steps) = (book, new TenantDriver(book), new PartitionSteps(book));
+
+    /// <summary>A partition has a new owner in this process.</summary>
+    public void Owned(PartitionOwner owner)
+    {
+        if (owner.Id == ITenantDesk.Lead)
+            _driver.Continue(owner);
+    }
+
+    public ValueTask<long> StepAsync(PartitionId partition, TenantStep step, string tenant, CancellationToken cancellationToken) =>
+        _steps.TakeAsync(_book.Router.OwnerOf(partition), step, TenantScope.Named(tenant), cancellationToken);
+
+    public ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        _steps.NamesAsync(_book.Router.OwnerOf(partition), cancellationToken);
+
+    public async ValueTask<IReadOnlyList<TenantStatus>> OrderAsync(TenantOrder order, string? tenant, CancellationToken cancellationToken)
+    {
+        var (lead, seen) = (_book.Router.OwnerOf(ITenantDesk.Lead), _driver.Changes);
+        if (tenant is not null)
+            _book.Book.Models.Now.Codec.Reserved.Checked(TenantScope.Named(tenant));
+        var found = await LookAsync(tenant, cancellationToken).ConfigureAwait(false);
+        if (tenant is null || order == TenantOrder.Look || (order == TenantOrder.Wait && found[0] is { Step: null } or { Error: not null }))
+            return found;
+        if (order == TenantOrder.Wait)
+        {
+            await _driver.WaitForChangeAsync(lead, seen, cancellationToken).ConfigureAwait(false);
+            return await LookAsync(tenant, cancellationToken).ConfigureAwait(false);
+        }
+        while (true)
+        {
+            try
+            {
+                return [await ChangeAsync(lead, order, tenant, cancellationToken).ConfigureAwait(false)];
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+            {
+                // Progress was recorded meanwhile.
+            }
+        }
+    }
+
+    private ValueTask<IReadOnlyList<TenantStatus>> LookAsync(string? tenant, CancellationToken cancellationToken) =>
+        _book.Records.DescribeAsync(tenant, async () => (await Task.WhenAll(_book.Book.All.Select(async partition =>
+            await _book.Book.Partitions.QueryAsync(new TenantNamesQuery(partition), cancellationToken).ConfigureAwait(false)))
+            .ConfigureAwait(false)).SelectMany(names => names), cancellationToken);
+
+    private async ValueTask<TenantStatus> ChangeAsync(
+        PartitionOwner lead, TenantOrder order, string tenant, CancellationToken cancellationToken)
+    {
+        var record = await _book.Records.ReadAsync(tenant, cancellationToken).ConfigureAwait(false);
+        return order switch
+        {
+            TenantOrder.Suspend or TenantOrder.Resume when record is { Deletes: true } => throw ClosedTenants.Deleted(),
+            TenantOrder.Suspend => await BeginAsync(lead, tenant, deletes: false, record, cancellationToken).ConfigureAwait(false),
+            TenantOrder.Delete => await BeginAsync(lead, tenant, deletes: true, record, cancellationToken).ConfigureAwait(false),
+            TenantOrder.Resume => await ResumeAsync(tenant, cancellationToken).ConfigureAwait(false),
+            _ => throw new DaybookException(ErrorCode.InvalidArgument, $"This release of Daybook does not know the order {order}."),
+        };
+    }
+
+    /// <summary>An order that is repeated continues at its step, or starts from the first if it had finished.</summary>
+    private async ValueTask<TenantStatus> BeginAsync(
+        PartitionOwner lead, string tenant, bool deletes, TenantRecord? found, CancellationToken cancellationToken)
+    {
+        var level = await _book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        BookLevels.Require(level.Level, BookLevels.V03, deletes ? "Deleting a tenant" : "Suspending a tenant");
+        var record = found is not null && found.Deletes == deletes
+            ? found
+            : new TenantRecord(TenantRecord.NewestFormat, _book.Book.Time.GetUtcNow()) { Tenant = tenant, Deletes = deletes };
+        try
+        {
+            record = await _book.Records.WriteAsync(record with { Step = record.Step ?? TenantPlan.First, Error = null }, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        finally
+        {
+            _driver.Start(lead, tenant); // even a write that fails may have taken effect
+        }
+        return record.ToStatus();
+    }
+
+    private async ValueTask<TenantStatus> ResumeAsync(string tenant, CancellationToken cancellationToken)
+    {
+        await _book.Records.EndSuspensionAsync(tenant, cancellationToken).ConfigureAwait(false);
+        _driver.Stop(tenant);
+        await _book.EverywhereAsync(TenantStep.Refresh, tenant, cancellationToken).ConfigureAwait(false);
+        return new TenantStatus { Name = tenant };
+    }
+}

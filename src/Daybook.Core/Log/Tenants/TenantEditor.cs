@@ -1,0 +1,94 @@
+using System.Text;
+using Daybook.Core.Common;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Takes a tenant out of journal records. No transaction spans tenants, so a record is nearly always removed as a whole.</summary>
+/// <param name="scope">The tenant.</param>
+/// <param name="replace">Returns the replacement of an event in a stream of the engine; null if it says nothing about the tenant.</param>
+internal sealed class TenantEditor(TenantScope scope, Func<EventData, EventData?> replace)
+{
+    private readonly byte[] _name = Encoding.UTF8.GetBytes(scope.Tenant!);
+    private readonly byte[] _prefix = Encoding.UTF8.GetBytes(scope.Prefix);
+
+    /// <summary>Whether a stream, named in UTF-8, is the tenant's.</summary>
+    public bool Has(ReadOnlySpan<byte> stream) => stream.IndexOf((byte)'/') is var slash and >= 0 && stream[(slash + 1)..].StartsWith(_prefix);
+
+    /// <summary>Writes the kind and the body that replace a record.</summary>
+    /// <returns>False if it stays as it is. Nothing is written then.</returns>
+    public bool TryEdit(RecordKind kind, ReadOnlySpan<byte> body, RecordEncoder edited)
+    {
+        if (kind is RecordKind.Removed or RecordKind.Resolved or RecordKind.End)
+            return false;
+        var record = new JournalRecord(kind, body);
+        var (own, isOfEngine) = (0, false);
+        for (var groups = record.Groups; groups.Left > 0;)
+        {
+            var stream = groups.Next().Stream;
+            (own, isOfEngine) = (own + (Has(stream) ? 1 : 0), isOfEngine || stream.StartsWith("daybook."u8));
+        }
+        if (own < record.Groups.Left)
+            return (own > 0 || isOfEngine) && TryEditGroups(kind, record, own, edited);
+        if (own == 0 && !IsOfTenant(record, body))
+            return false;
+        RemovedRecord.Write(edited, record);
+        return true;
+    }
+
+    /// <summary>For a record without events. Any command can name the tenant in its metadata, so only its scope counts.</summary>
+    private bool IsOfTenant(in JournalRecord record, ReadOnlySpan<byte> body) => record.IsSnapshot
+        ? Has(record.Snapshot.Stream)
+        : record.Time is not null && body.IndexOf(_name) >= 0
+            && (record.Command.Metadata().Headers?.GetValueOrDefault(TenantScope.Header) == scope.Tenant
+                || (record.HasOutcome && record.Outcome(default) is Outcome.Conflict conflict && scope.Contains(conflict.Stream)));
+
+    /// <summary>For a record of the engine, and for one that has ordinary keys beside reserved ones, as 0.1.0 allowed.</summary>
+    private bool TryEditGroups(RecordKind kind, in JournalRecord record, int own, RecordEncoder edited)
+    {
+        var (start, isChanged) = (edited.Length, own > 0);
+        edited.WriteByte((byte)kind);
+        if (record.Step == TransactionStep.Decided)
+            RecordBodies.BeginDecision(edited, record.Transaction, record.Participants.ToArray());
+        if (record.Step == TransactionStep.Prepared)
+            RecordBodies.WritePrepared(edited, record.Transaction, record.Command, record.Groups.Left - own);
+        else
+            EventsRecord.Write(edited, record.Command, record.ResultVersion, record.Groups.Left - own);
+        for (var groups = record.Groups; groups.Left > 0;)
+        {
+            var group = groups.Next();
+            if (own > 0 && group.IsFollower) // its commit names a previous record for each of its groups
+                throw new DaybookException(ErrorCode.InvalidArgument,
+                    $"Transaction {record.Transaction} has changed both ordinary keys and keys with the prefix of tenant '{scope.Tenant}', " +
+                    "which AllowReservedKeys allowed. It cannot be split.");
+            if (!Has(group.Stream))
+                isChanged |= Copy(group, edited);
+        }
+        if (!isChanged)
+            edited.Rewind(start);
+        return isChanged;
+    }
+
+    /// <returns>Whether an event was replaced.</returns>
+    private bool Copy(in EventGroup group, RecordEncoder edited)
+    {
+        var place = EventGroup.Begin(edited, Encoding.UTF8.GetString(group.Stream), group.FirstVersion, group.Count, group.Previous);
+        var (events, isChanged) = (new RecordDecoder(group.Events), false);
+        for (var i = 0; i < group.Count && !group.HasExpired && group.Stream.StartsWith("daybook."u8); i++)
+        {
+            var start = events.Position;
+            if (replace(EventCodec.Read(ref events, out _)) is not { } other)
+            {
+                edited.WriteRaw(events.Since(start));
+                continue;
+            }
+            var length = StoredEvent.Begin(edited, other.Type);
+            edited.WriteRaw(other.Data.Span);
+            StoredEvent.End(edited, length);
+            isChanged = true;
+        }
+        edited.WriteRaw(group.Events[events.Position..]);
+        EventGroup.End(edited, place);
+        return isChanged;
+    }
+}

@@ -1,0 +1,76 @@
+using System.Text.Json;
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Rpc;
+
+/// <inheritdoc cref="ITenantDesk.OrderAsync"/>
+internal sealed class TenantOrderQuery(TenantOrder order, string? tenant) : RpcRequest<IReadOnlyList<TenantStatus>>(Number, ITenantDesk.Lead)
+{
+    public const RpcKind Number = (RpcKind)110;
+
+    public override bool Waits => order == TenantOrder.Wait;
+
+    public override bool MayBeSlow => !Waits;
+
+    public static TenantOrderQuery Read(ref RecordDecoder decoder) =>
+        new((TenantOrder)decoder.ReadByte(), decoder.ReadText() is { Length: > 0 } name ? name : null);
+
+    public override void Write(RecordEncoder encoder)
+    {
+        encoder.WriteByte((byte)order);
+        encoder.WriteText(tenant ?? "");
+    }
+
+    public override ValueTask<IReadOnlyList<TenantStatus>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.Router.Closing.EndsAsync((name, token) => owner.Tenants.OrderAsync(order, name, token), tenant, cancellationToken);
+
+    public override IReadOnlyList<TenantStatus> ReadResponse(ref RecordDecoder decoder) =>
+        JsonSerializer.Deserialize(decoder.ReadText(), TenantStatusJson.Default.IReadOnlyListTenantStatus)!;
+
+    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<TenantStatus> response) =>
+        encoder.WriteText(JsonSerializer.Serialize(response, TenantStatusJson.Default.IReadOnlyListTenantStatus));
+}
+
+/// <summary>Has the owner of a partition take one step of a suspension or deletion.</summary>
+internal sealed class TenantStepQuery(PartitionId partition, TenantStep step, string tenant) : RpcRequest<long>(Number, partition)
+{
+    public const RpcKind Number = (RpcKind)111;
+
+    public override bool MayBeSlow => true;
+
+    public static TenantStepQuery Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), (TenantStep)decoder.ReadByte(), decoder.ReadText());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        encoder.WriteByte((byte)step);
+        encoder.WriteText(tenant);
+    }
+
+    public override ValueTask<long> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.Router.Closing.EndsAsync((name, token) => owner.Tenants.StepAsync(Partition, step, name, token), tenant, cancellationToken);
+
+    public override long ReadResponse(ref RecordDecoder decoder) => decoder.ReadInt64();
+
+    protected override void WriteResponse(RecordEncoder encoder, long response) => encoder.WriteInt64(response);
+}
+
+/// <inheritdoc cref="ITenantDesk.NamesAsync"/>
+internal sealed class TenantNamesQuery(PartitionId partition) : RpcRequest<IReadOnlyCollection<string>>(Number, partition)
+{
+    public const RpcKind Number = (RpcKind)112;
+
+    public override bool MayBeSlow => true;
+
+    public static TenantNamesQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
+
+    public override ValueTask<IReadOnlyCollection<string>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.Router.Closing.EndsAsync(owner.Tenants.NamesAsync, Partition, cancellationToken);
+
+    public override IReadOnlyCollection<string> ReadResponse(ref RecordDecoder decoder) =>
+        decoder.ReadText().Split('/', StringSplitOptions.RemoveEmptyEntries);
+
+    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyCollection<string> response) =>
+        encoder.WriteText(string.Join('/', response));
+}
