@@ -25,7 +25,8 @@ internal static class TenantCommands
     private static Command List(ViewedPlace place)
     {
         var tenant = new Argument<string?>("tenant") { Description = "Only this tenant.", Arity = ArgumentArity.ZeroOrOne };
-        var list = new Command("list", "List tenants, with the progress of suspensions and deletions. Exits with 1 if one is stuck.") { tenant };
+        var list = new Command("list", "List tenants, with the progress of suspensions and deletions. Exits with 1 if one is stuck.");
+        list.Arguments.Add(tenant);
         var report = new Report<TenantStatus>(
             ("tenant", each => each.Name), ("state", each => each.State.ToString()), ("since", each => each.Since),
             ("step", each => each.Step is null ? null : $"{each.Step}, {each.Percent} %"), ("error", each => each.Error));
@@ -44,7 +45,8 @@ internal static class TenantCommands
     private static Command Delete(NodePlace node)
     {
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
-        var delete = new Command("delete", "Delete all data of a tenant, and close its name for good. Exits with 1 if a step is stuck.") { yes };
+        var delete = new Command("delete", "Delete all data of a tenant, and close its name for good. Exits with 1 if a step is stuck.");
+        delete.Options.Add(yes);
         return Changing(delete, node, (words, tenant) => ConfirmAsync(words, words.GetValue(yes), tenant));
     }
 
@@ -85,13 +87,14 @@ internal static class TenantCommands
     /// <summary>Prints the progress until the work is done or stuck. The book continues if the tool is interrupted.</summary>
     private static async Task<int> FollowAsync(BookOperations book, string tenant, TextWriter output, CancellationToken cancellationToken)
     {
-        for (string? shown = null; ; await Scheduler.ThreadPool.DelayAsync(s_look, TimeProvider.System, cancellationToken).ConfigureAwait(false))
+        for (string? shown = null; ;)
         {
             var status = (await ListAsync(book, tenant, cancellationToken).ConfigureAwait(false))[0];
             if (Describe(status) is var line && line != shown)
                 await output.WriteLineAsync(shown = line).ConfigureAwait(false);
             if (status.Step is null || status.Error is not null)
                 return status.Error is null ? 0 : 1;
+            await Scheduler.ThreadPool.DelayAsync(s_look, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -160,8 +160,8 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         await connection.LockAsync(Table, cancellationToken).ConfigureAwait(false);
         if (RewritesTable)
             await KeyTableRewrite.LockAsync(connection, Table, cancellationToken).ConfigureAwait(false);
-        await connection.ExecuteAsync($"delete from {Table} where number is null and subject = any($1)", cancellationToken, (object)subjects)
-            .ConfigureAwait(false);
+        await connection.ExecuteAsync($"delete from {Table} where number is null and subject = any($1)", cancellationToken,
+            (object)subjects).ConfigureAwait(false);
         await connection.ExecuteAsync($"update {Table} set subject = $2 || number where subject = any($1)", cancellationToken,
             subjects, SubjectKey.DeletedPrefix).ConfigureAwait(false);
         if (RewritesTable)

@@ -11,7 +11,6 @@ internal sealed class ClubBook
     private readonly SimulatedScheduler _scheduler = new(seed: 1);
     private readonly MemoryLedgerStore _ledgers;
     private readonly MemoryCoordinator _coordinator;
-    private readonly MemorySubjectKeyStore _keys = new();
     private readonly Action<DaybookBuilder>? _configure;
     private IServiceProvider? _services;
     private DaybookBuilder? _builder;
@@ -20,6 +19,8 @@ internal sealed class ClubBook
         (_ledgers, _coordinator, _configure) = (new() { Scheduler = _scheduler }, new() { Scheduler = _scheduler }, configure);
 
     public Book Book { get; private set; } = null!;
+
+    public MemorySubjectKeyStore Keys { get; } = new();
 
     public TenantBook North => Book.ForTenant("north");
 
@@ -42,6 +43,13 @@ internal sealed class ClubBook
         await books.ToAsyncEnumerable().Select(async (book, token) => await book.ReadAsync<Member>(member, null, token))
             .Select(read => read.State?.Points ?? -1).ToListAsync();
 
+    public static async Task<DaybookException> FailsAsync(ErrorCode code, Task call)
+    {
+        var error = await Assert.ThrowsAsync<DaybookException>(() => call);
+        Assert.True(error.Code == code, $"{error.Code}: {error.Message}");
+        return error;
+    }
+
     public async Task ReopenAsync(bool sameBuilder = false)
     {
         if (Book is not null)
@@ -58,12 +66,14 @@ internal sealed class ClubBook
             Assert.IsType<Outcome.Accepted>(await book.SendAsync(command, NewId()));
     }
 
-    public async Task PassAsync(int seconds) => await _scheduler.DelayAsync(TimeSpan.FromSeconds(seconds), _scheduler.Time, default);
+    public Task PassAsync(int seconds) => PassAsync(TimeSpan.FromSeconds(seconds));
+
+    public async Task PassAsync(TimeSpan time) => await _scheduler.DelayAsync(time, _scheduler.Time, default);
 
     private DaybookBuilder NewBuilder()
     {
         var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
-            .UseSubjectKeys(_keys).AddHandlers(typeof(ClubHandlers)).AddTimers().AddProjection<Standings, Standing>()
+            .UseSubjectKeys(Keys).AddHandlers(typeof(ClubHandlers)).AddTimers().AddProjection<Standings, Standing>()
             .Configure(options => options.Partitions = 4);
         _configure?.Invoke(builder);
         return builder;

@@ -49,6 +49,22 @@ public sealed class TenantGatewayTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Suspended_tenant_can_only_read_and_a_deleted_one_is_gone()
+    {
+        await _gateway.PutAsync("a", 1, null, s_north);
+
+        await _gateway.Book.Admin.SuspendTenantAsync("north");
+        Assert.Equal((403, 200, 201), await StatusesAsync("first"));
+        await _gateway.Book.Admin.ResumeTenantAsync("north");
+        Assert.Equal((201, 200, 201), await StatusesAsync("first"));
+        await _gateway.Book.Admin.DeleteTenantAsync("north");
+        Assert.Equal((410, 404, 201), await StatusesAsync("second"));
+
+        async Task<(int, int, int)> StatusesAsync(string key) => ((await _gateway.PutAsync(key, 1, key, s_north)).Status,
+            (await _gateway.ReadAsync("jar/a", s_north)).Status, (await _gateway.PutAsync(key, 1, key, s_south)).Status);
+    }
+
+    [Fact]
     public async Task No_endpoint_shows_what_another_tenant_has()
     {
         await _gateway.PutAsync("secret", 1, null, s_north);

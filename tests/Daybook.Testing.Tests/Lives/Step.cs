@@ -30,6 +30,7 @@ internal enum Operation
     LoseBrokerTail,
     FinalizeUpgrade,
     Import,
+    DeleteTenant,
 }
 
 /// <summary>What can happen to a real database. Only lives in PostgreSQL have these.</summary>

@@ -31,7 +31,8 @@ internal static class BookFeatures
         book.AllPersonalData = new BookPersonalData(book.Checked, book.Client.Streams, book, engine.Router);
         if (ForgottenSubjects.Following(book.Checked, engine.Router) is { } following)
             engine.Parts.Own(following).Start();
-        var tenants = new OffboardingBook(book.Checked, engine.Storage, engine.Level, engine.Router, new TenantConsumers(book.Running, book));
+        var tenants = new OffboardingBook(
+            book.Checked, engine.Storage, engine.Level, engine.Router, new TenantConsumers(book.Running, book));
         engine.Local.Tenants = engine.Tenants = new TenantDesk(tenants);
         engine.Parts.Own(new BackgroundWork(new SuspensionWatch(tenants).RunAsync, book.Scheduler)).Start();
     }

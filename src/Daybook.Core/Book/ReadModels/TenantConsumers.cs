@@ -76,7 +76,7 @@ internal sealed class TenantConsumers(BookProjections projections, IReactingBook
     {
         var id = new CommandId(projections.Models.Plan.Scheduler.NewId());
         if (await book.RecordAsync(partition, notice, id, cancellationToken).ConfigureAwait(false) is not Outcome.Accepted and var outcome)
-            throw new DaybookException(ErrorCode.Unavailable, $"Partition {partition} could not record an event of the deletion: {outcome}.");
+            throw new DaybookException(ErrorCode.Unavailable, $"Partition {partition} could not record the deletion: {outcome}.");
     }
 
     private static bool IsReaction(ProjectionId id) => id.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);

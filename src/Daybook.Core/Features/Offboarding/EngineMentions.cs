@@ -4,7 +4,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Replaces the engine's own events that have keys or values of a deleted tenant. Their streams must keep their versions.</summary>
+/// <summary>Replaces the engine's events that have keys or values of a deleted tenant. Their streams must keep their versions.</summary>
 internal sealed class EngineMentions(EventCodec codec, TenantDeleted notice)
 {
     private const string Placeholder = "(deleted)";
@@ -14,7 +14,7 @@ internal sealed class EngineMentions(EventCodec codec, TenantDeleted notice)
     /// <returns>Null for an event that stays.</returns>
     public EventData? Replace(EventData stored) => stored.Type switch
     {
-        DataSubjectForgotten.Type when Read(stored) is DataSubjectForgotten forgotten && TenantSubjects.Contains(_scope, forgotten.Subject) =>
+        DataSubjectForgotten.Type when Read(stored) is DataSubjectForgotten e && TenantSubjects.Contains(_scope, e.Subject) =>
             codec.Encode(notice),
         EngineEvents.Ended when Read(stored) is TimersEnded { Failed: { } failed } ended && failed.Scope() == notice.Tenant =>
             codec.Encode(ended with { Failed = null }),

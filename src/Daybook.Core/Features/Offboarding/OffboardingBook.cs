@@ -19,9 +19,8 @@ internal sealed record OffboardingBook(
 
     public ClosedTenants Closed => Book.Models.Tenants;
 
-    /// <summary>The clock for pauses. The stopped clock of a test must not hold up an operator's call; only a simulation also schedules
-    /// that clock.</summary>
-    public TimeProvider Pauses => ReferenceEquals(Book.Scheduler, Scheduler.ThreadPool) ? TimeProvider.System : Book.Time;
+    /// <inheritdoc cref="RemovalClient.ClockOf"/>
+    public TimeProvider Pauses => RemovalClient.ClockOf(Book.Scheduler, Book.Time);
 
     public Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken) =>
         Book.Scheduler.DelayAsync(pause, Pauses, cancellationToken);

@@ -21,6 +21,9 @@ internal sealed class TenantDesk : ITenantDesk
             _driver.Continue(owner);
     }
 
+    /// <summary>What the order of a deletion removes from a partition.</summary>
+    public Removal RemovalFor(RemovalOrder order, RemovalContext context) => new TenantRemoval(_book, JournalStep.NoticeOf(order), context);
+
     public ValueTask<long> StepAsync(PartitionId partition, TenantStep step, string tenant, CancellationToken cancellationToken) =>
         _steps.TakeAsync(_book.Router.OwnerOf(partition), step, TenantScope.Named(tenant), cancellationToken);
 

@@ -23,6 +23,7 @@ internal sealed partial class TenantDriver(OffboardingBook book)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, CancellationTokenSource> _running = new(StringComparer.Ordinal);
     private readonly Signal _changed = new(book.Book.Scheduler);
+    private readonly JournalStep _journals = new(book);
     private long _changes;
 
     /// <summary>Counts the progress that was recorded here.</summary>
@@ -120,7 +121,7 @@ internal sealed partial class TenantDriver(OffboardingBook book)
 
     private async Task StepAsync(TenantRecord record, CancellationToken stop)
     {
-        var next = await new TenantPlan(book, record).RunAsync(
+        var next = await new TenantPlan(book, _journals, record).RunAsync(
             async (percent, error) => record = await SaveAsync(record, record with { Percent = percent, Error = error }, stop)
                 .ConfigureAwait(false),
             stop).ConfigureAwait(false);

@@ -27,12 +27,11 @@ internal sealed class TenantLeftovers(OffboardingBook book, TenantScope scope)
             ? found.WithoutNotes(notes)
             : found;
 
-    private byte[]? WithoutWitnesses(CoordinationRecord? record) => CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses) is { } found
-        ? (found with
+    private byte[]? WithoutWitnesses(CoordinationRecord? record) =>
+        CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses) is not { } found ? null : (found with
         {
             Created = [.. found.Created.Where(key => !Has(key.Subject))], Erased = [.. found.Erased.Where(key => !Has(key.Subject))],
-        }).ToBytes()
-        : null;
+        }).ToBytes();
 
     /// <summary>A backfill of unique values that names one of the tenant's aggregates runs again.</summary>
     private byte[]? WithoutConflicts(CoordinationRecord? record)

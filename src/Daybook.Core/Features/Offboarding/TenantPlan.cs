@@ -5,7 +5,7 @@ using Daybook.Core.Rpc;
 namespace Daybook.Core.Features;
 
 /// <summary>The steps of a suspension and of a deletion, in their order. Records store their names.</summary>
-internal sealed class TenantPlan(OffboardingBook book, TenantRecord record)
+internal sealed class TenantPlan(OffboardingBook book, JournalStep journals, TenantRecord record)
 {
     public const string First = "commands";
 
@@ -27,7 +27,7 @@ internal sealed class TenantPlan(OffboardingBook book, TenantRecord record)
                 await SettleAsync(stop).ConfigureAwait(false);
                 return null;
             case Journals:
-                await RemoveAsync(report, stop).ConfigureAwait(false);
+                await journals.RunAsync(record, report, stop).ConfigureAwait(false);
                 return Keys;
             case Keys:
                 await TenantKeys.DeleteAsync(book.Book, TenantScope.Named(record.Tenant), record.Since, stop).ConfigureAwait(false);
@@ -61,8 +61,6 @@ internal sealed class TenantPlan(OffboardingBook book, TenantRecord record)
             (equal, last) = (marks.SequenceEqual(last) ? equal + 1 : 1, marks);
         }
     }
-
-    private Task RemoveAsync(Func<int, string?, Task> report, CancellationToken stop) => throw new NotImplementedException();
 
     private async Task SweepAsync(Func<int, string?, Task> report, CancellationToken stop)
     {

@@ -13,7 +13,8 @@ internal sealed class TenantEditor(TenantScope scope, Func<EventData, EventData?
     private readonly byte[] _prefix = Encoding.UTF8.GetBytes(scope.Prefix);
 
     /// <summary>Whether a stream, named in UTF-8, is the tenant's.</summary>
-    public bool Has(ReadOnlySpan<byte> stream) => stream.IndexOf((byte)'/') is var slash and >= 0 && stream[(slash + 1)..].StartsWith(_prefix);
+    public bool Has(ReadOnlySpan<byte> stream) =>
+        stream.IndexOf((byte)'/') is var slash and >= 0 && stream[(slash + 1)..].StartsWith(_prefix);
 
     /// <summary>Writes the kind and the body that replace a record.</summary>
     /// <returns>False if it stays as it is. Nothing is written then.</returns>
@@ -59,8 +60,8 @@ internal sealed class TenantEditor(TenantScope scope, Func<EventData, EventData?
             var group = groups.Next();
             if (own > 0 && group.IsFollower) // its commit names a previous record for each of its groups
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"Transaction {record.Transaction} has changed both ordinary keys and keys with the prefix of tenant '{scope.Tenant}', " +
-                    "which AllowReservedKeys allowed. It cannot be split.");
+                    $"Transaction {record.Transaction} has changed both ordinary keys and keys with the prefix of tenant " +
+                    $"'{scope.Tenant}', which AllowReservedKeys allowed. It cannot be split.");
             if (!Has(group.Stream))
                 isChanged |= Copy(group, edited);
         }

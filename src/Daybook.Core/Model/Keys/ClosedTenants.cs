@@ -66,7 +66,7 @@ internal sealed class ClosedTenants
             return Deleted();
         if (options.CausedAt == 0)
             return new DaybookException(ErrorCode.TenantSuspended,
-                "The tenant is suspended. Nothing was written. Send the command again, with the same id, after an operator has resumed it.");
+                "The tenant is suspended. Nothing was written. Send the command again, with the same id, once the tenant is resumed.");
         _admitted.AddOrUpdate(TenantOf(stream.Value).ToString(), 1, static (_, count) => count + 1);
         return null;
     }

@@ -136,6 +136,13 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         await Task.WhenAny(taken, _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token)).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="RecoveryPointWriter.Demand"/>
+    public void DemandRecoveryPoint()
+    {
+        _recoveryPoints.Demand();
+        Post(new Tick());
+    }
+
     /// <summary>Takes the next recovery point early if that saves the next opening enough. Otherwise it stores the dirty heads, whose
     /// states the next owner would have to fold.</summary>
     public Task PrepareToCloseAsync() =>

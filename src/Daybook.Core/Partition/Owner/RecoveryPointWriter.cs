@@ -33,6 +33,7 @@ internal sealed class RecoveryPointWriter(
     private JournalOffset _last = journal.Manifest.ReplayStart;
     private volatile Promise<bool>? _lastOne;
     private volatile bool _running;
+    private volatile bool _isDemanded;
     private bool _hasReplacedHeads;
 
     public PartitionId Partition { private get; init; }
@@ -58,6 +59,9 @@ internal sealed class RecoveryPointWriter(
     /// <returns>Completes when it has been taken, or has failed.</returns>
     public Task TakeLastAsync() => (_lastOne ??= new Promise<bool>(scheduler)).Task;
 
+    /// <summary>Has one taken at the end of a turn, however few records have come since the last.</summary>
+    public void Demand() => _isDemanded = true;
+
     /// <summary>Starts a recovery point when enough records have come since the last, or when that still has the heads that are in runs by
     /// now. Called at the end of a turn.</summary>
     public void StartIfDue(JournalOffset next)
@@ -65,12 +69,12 @@ internal sealed class RecoveryPointWriter(
         if (_running || _lastOne is { IsSettled: true })
             return;
         var replacesHeads = !_hasReplacedHeads && journal.Manifest is { RecoveryPoint.Heads: null, HeadsEnd.Value: > 0 };
-        if (!replacesHeads && next.Value - _last.Value < (_lastOne is null ? Every : Few))
+        if (!replacesHeads && !_isDemanded && next.Value - _last.Value < (_lastOne is null ? Every : Few))
         {
             _lastOne?.TrySetResult(false);
             return;
         }
-        _running = true;
+        (_running, _isDemanded) = (true, false);
         (_last, _hasReplacedHeads) = (next, _hasReplacedHeads || replacesHeads);
         _ = RunAsync();
     }

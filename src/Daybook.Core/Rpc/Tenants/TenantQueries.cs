@@ -4,7 +4,8 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <inheritdoc cref="ITenantDesk.OrderAsync"/>
-internal sealed class TenantOrderQuery(TenantOrder order, string? tenant) : RpcRequest<IReadOnlyList<TenantStatus>>(Number, ITenantDesk.Lead)
+internal sealed class TenantOrderQuery(TenantOrder order, string? tenant)
+    : RpcRequest<IReadOnlyList<TenantStatus>>(Number, ITenantDesk.Lead)
 {
     public const RpcKind Number = (RpcKind)110;
 

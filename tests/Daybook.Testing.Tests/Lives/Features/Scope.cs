@@ -10,8 +10,7 @@ internal readonly record struct Scope(string? Tenant)
     public static Scope Any(Random random) => All[random.Next(All.Count)];
 
     /// <summary>The scope that a stored name belongs to.</summary>
-    public static Scope Of(StreamId stored) =>
-        All.Last(scope => stored.Value.Contains($"/{scope.Stored("")}", StringComparison.Ordinal));
+    public static Scope Of(StreamId stored) => stored.Value.Split("/@tenant:") is [_, var rest, ..] ? new(rest.Split('/')[0]) : default;
 
     public IDaybook In(Book book) => Tenant is null ? book : book.ForTenant(Tenant);
 

@@ -8,6 +8,7 @@ internal sealed class Operator(Life life)
     private readonly Repartitions _repartitions = new(life);
     private readonly Cleanup _cleanup = new(life);
     private readonly Imports _imports = new(life);
+    private readonly Offboarding _offboarding = new(life);
 
     private Deployment Deployment => life.Deployment;
 
@@ -46,6 +47,7 @@ internal sealed class Operator(Life life)
             Operation.LoseBrokerTail => LoseBrokerTailAsync(random),
             Operation.FinalizeUpgrade => new Levels(life).FinalizeAsync(random),
             Operation.Import => Always(_imports.RunAsync(random)),
+            Operation.DeleteTenant => _offboarding.RunAsync(random, AcceptGapsAsync),
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
         };
     }

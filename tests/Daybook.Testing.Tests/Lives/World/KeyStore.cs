@@ -28,6 +28,9 @@ internal sealed class KeyStore : ISubjectKeyStore
     public ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default) =>
         _keys.EraseAsync(subject, at, cancellationToken);
 
+    public ValueTask DeleteAsync(IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default) =>
+        _keys.DeleteAsync(subjects, at, cancellationToken);
+
     public ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
         _keys.ListAsync(after, cancellationToken);
 

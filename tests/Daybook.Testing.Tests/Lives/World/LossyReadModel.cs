@@ -64,6 +64,7 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
         fold.Apply();
         foreach (var slot in fold.Slots)
             documents = slot.Document is { } document ? documents.SetItem(slot.Key, document) : documents.Remove(slot.Key);
+        documents = fold.DeletedPrefixes.Aggregate(documents, LossySink.Without);
         return sink.Now with { Documents = sink.Now.Documents.SetItem(Projection, documents) };
     }
 }

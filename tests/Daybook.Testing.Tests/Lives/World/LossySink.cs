@@ -5,7 +5,7 @@ using Daybook.Reactions;
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>A store of read models and checkpoints that keeps every state it has had, so that it can go back as a database does.</summary>
-internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwareSink
+internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwareSink, ITenantSink
 {
     private readonly List<Contents> _commits = [new([], [])];
 
@@ -58,6 +58,15 @@ internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwa
     public ValueTask<IReadOnlyList<JournalOffset>?> ReadCheckpointsAsync(
         IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default) =>
         new([.. keys.Select(key => Now.Checkpoints.GetValueOrDefault((key.Projection, key.Partition)).Next)]);
+
+    public ValueTask SweepAsync(string prefix, CancellationToken cancellationToken)
+    {
+        Commit(Now with { Documents = Now.Documents.ToImmutableDictionary(each => each.Key, each => Without(each.Value, prefix)) });
+        return ValueTask.CompletedTask;
+    }
+
+    public static ImmutableSortedDictionary<string, object> Without(ImmutableSortedDictionary<string, object> documents, string prefix) =>
+        documents.RemoveRange(documents.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal)));
 
     internal sealed record Contents(
         ImmutableDictionary<(ProjectionId Id, PartitionId Partition), (Epoch Epoch, JournalOffset Next)> Checkpoints,
