@@ -21,6 +21,9 @@ internal enum EntryFeatures : ushort
     /// <summary>Several prepared transactions on one stream, or one end for several transactions.</summary>
     Batches = 16,
 
+    /// <summary>Records whose length changed after they were written.</summary>
+    Resized = 0x100,
+
     /// <summary>Records of a deleted tenant were removed.</summary>
     Removed = 0x200,
 }
