@@ -43,7 +43,8 @@ public sealed class TenantDeletionTests
         }
         await club.PassAsync(700);
         Assert.Equal([-1, 105, 105], await ClubBook.PointsAsync("ann", club.North, club.Other, club.Book));
-        Assert.Equal("email-taken", Assert.IsType<Outcome.Rejected>(await club.Other.SendAsync(s_ann with { Member = "x" }, club.NewId())).Reason);
+        var taken = await club.Other.SendAsync(s_ann with { Member = "eve" }, club.NewId());
+        Assert.Equal("email-taken", Assert.IsType<Outcome.Rejected>(taken).Reason);
         Assert.DoesNotContain(club.Book.Projections.Status, status => status.Error is not null);
 
         static bool IsScoped(string name) => name.Contains("@tenant:", StringComparison.Ordinal);
@@ -116,7 +117,8 @@ public sealed class TenantDeletionTests
 
     private static async Task<List<string>> EventsAsync(Book book, Func<RecordedEvent, bool> wanted) =>
         await book.Streams.ReadAllAsync().Select(e => e.Recorded).Where(wanted)
-            .Select(e => $"{e.Position} {e.Stream} {e.Version} {e.Metadata.CommandId} {Convert.ToHexString(e.Data.Span)}").Order().ToListAsync();
+            .Select(e => $"{e.Position} {e.Stream} {e.Version} {e.Metadata.CommandId} {Convert.ToHexString(e.Data.Span)}")
+            .Order().ToListAsync();
 
     private sealed class Steps : IProgress<TenantStatus>
     {

@@ -82,7 +82,8 @@ public sealed class TenantSuspensionTests
     {
         await club.AcceptAsync(club.North, s_ann);
         var admin = club.Book.Admin;
-        Func<string, ValueTask>[] calls = [n => admin.SuspendTenantAsync(n), n => admin.ResumeTenantAsync(n), n => admin.DeleteTenantAsync(n)];
+        Func<string, ValueTask>[] calls =
+            [n => admin.SuspendTenantAsync(n), n => admin.ResumeTenantAsync(n), n => admin.DeleteTenantAsync(n)];
 
         foreach (var (call, name) in calls.SelectMany(call => new[] { "North", "nort", "", "north/" }.Select(name => (call, name))))
             await ClubBook.FailsAsync(ErrorCode.InvalidArgument, RunAsync(call, name));

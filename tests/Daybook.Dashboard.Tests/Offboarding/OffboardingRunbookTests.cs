@@ -46,7 +46,8 @@ public sealed class OffboardingRunbookTests : IDisposable
         await using var database = NpgsqlDataSource.Create(server.ConnectionString);
         await using var search = database.CreateCommand("""
             select coalesce(array_agg(name), '{}') from (
-                select format('%I.%I', schemaname, tablename) as name from pg_tables where schemaname !~ '^(pg_|information_schema)' offset 0
+                select format('%I.%I', schemaname, tablename) as name from pg_tables
+                where schemaname !~ '^(pg_|information_schema)' offset 0
             ) tables where query_to_xml(format('select 1 from %s r where r::text ~ %L limit 1', name, $1), false, true, '')::text <> ''
             """);
         search.Parameters.Add(new() { Value = $"{mark}|{Convert.ToHexStringLower(Encoding.UTF8.GetBytes(mark))}" });
