@@ -5,6 +5,7 @@ using Daybook.Dashboard.Tests.Documentation;
 using Daybook.Embedded;
 using Daybook.Postgres;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Leaks;
 using Daybook.Servers.Postgres;
 using Npgsql;
 
@@ -24,7 +25,7 @@ public sealed class OffboardingRunbookTests : IDisposable
     public async Task Tenant_leaves_a_folder()
     {
         var place = _folder["data"];
-        await RunAsync(place, book => book.UseEmbedded(place), mark => Task.FromResult(FilesWith(place, mark)));
+        await RunAsync(place, book => book.UseEmbedded(place), mark => Task.FromResult(new LeakSearch(mark).InFolder(place).Places.ToList()));
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
@@ -33,12 +34,6 @@ public sealed class OffboardingRunbookTests : IDisposable
         await using var server = await PostgresServer.StartAsync(new() { Fsync = true });
         await RunAsync(server.ConnectionString, book => book.UsePostgres(server.ConnectionString), mark => TablesWithAsync(server, mark));
     }
-
-    private static List<string> FilesWith(string folder, string mark) =>
-    [
-        .. Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
-            .Where(file => File.ReadAllBytes(file).AsSpan().IndexOf(Encoding.UTF8.GetBytes(mark)) >= 0),
-    ];
 
     /// <summary>A row as text shows binary columns in hexadecimal.</summary>
     private static async Task<List<string>> TablesWithAsync(PostgresServer server, string mark)

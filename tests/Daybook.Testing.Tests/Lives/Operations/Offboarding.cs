@@ -83,7 +83,7 @@ internal sealed class Offboarding(Life life)
     /// <summary>The ledgers, records, objects, documents and keys that have one of the guest's keys or values.</summary>
     private async Task<List<string>> HoldersAsync() =>
     [
-        .. await LeakSearch.FindAsync(life, _guest.Secret),
+        .. (await Redactions.SearchAsync(life, [_guest.Secret])).Split(", ", StringSplitOptions.RemoveEmptyEntries),
         .. Deployment.Sink.Now.Documents.Where(each => Has(JsonSerializer.Serialize(each.Value))).Select(each => $"documents {each.Key}"),
         .. (await life.Application.Keys.ListAsync("")).Select(key => $"key {key.Subject}").Where(Has),
     ];
