@@ -8,6 +8,7 @@ public sealed class BookAdmin
 {
     internal BookAdmin(IDaybook book) => Book = book;
 
+    /// <summary>The book, for the extension members of <see cref="BookAdmin"/>.</summary>
     internal IDaybook Book { get; }
 
     /// <summary>Reads the book's level, the older processes that still run on it, and the progress of its upgrade steps.</summary>

@@ -30,6 +30,7 @@ internal enum Operation
     LoseBrokerTail,
     FinalizeUpgrade,
     Import,
+    Redact,
     DeleteTenant,
 }
 

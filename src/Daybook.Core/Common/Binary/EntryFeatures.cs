@@ -22,8 +22,8 @@ internal enum EntryFeatures : ushort
     Batches = 16,
 
     /// <summary>Records whose length changed after they were written.</summary>
-    Resized = 0x100,
+    Resized = 32,
 
     /// <summary>Records of a deleted tenant were removed.</summary>
-    Removed = 0x200,
+    Removed = 64,
 }

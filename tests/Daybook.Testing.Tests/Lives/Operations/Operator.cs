@@ -47,6 +47,7 @@ internal sealed class Operator(Life life)
             Operation.LoseBrokerTail => LoseBrokerTailAsync(random),
             Operation.FinalizeUpgrade => new Levels(life).FinalizeAsync(random),
             Operation.Import => Always(_imports.RunAsync(random)),
+            Operation.Redact => new Redactions(life).RunAsync(random),
             Operation.DeleteTenant => _offboarding.RunAsync(random, AcceptGapsAsync),
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
         };
