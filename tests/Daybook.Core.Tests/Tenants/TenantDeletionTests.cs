@@ -112,7 +112,7 @@ public sealed class TenantDeletionTests
 
         Assert.Equal("GOLDEN", Convert.ToHexString(edited.WrittenSpan));
         var read = new JournalRecord(RecordKind.Removed, edited.WrittenSpan[1..]);
-        Assert.Equal((true, false, id), (read.IsRemoved, read.HasOutcome, new CommandId(read.Command.Id.Value)));
+        Assert.Equal((true, false, id), (read.IsRemoved, read.HasOutcome, read.Command.Id));
     }
 
     private static async Task<List<string>> EventsAsync(Book book, Func<RecordedEvent, bool> wanted) =>

@@ -1,6 +1,7 @@
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Reactions;
 

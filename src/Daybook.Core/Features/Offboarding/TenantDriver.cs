@@ -23,7 +23,7 @@ internal sealed partial class TenantDriver(OffboardingBook book)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, CancellationTokenSource> _running = new(StringComparer.Ordinal);
     private readonly Signal _changed = new(book.Book.Scheduler);
-    private readonly JournalStep _journals = new(book);
+    private readonly JournalRemoval _journals = new(book);
     private long _changes;
 
     /// <summary>Counts the progress that was recorded here.</summary>

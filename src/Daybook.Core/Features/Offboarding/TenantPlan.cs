@@ -5,7 +5,7 @@ using Daybook.Core.Rpc;
 namespace Daybook.Core.Features;
 
 /// <summary>The steps of a suspension and of a deletion, in their order. Records store their names.</summary>
-internal sealed class TenantPlan(OffboardingBook book, JournalStep journals, TenantRecord record)
+internal sealed class TenantPlan(OffboardingBook book, JournalRemoval journals, TenantRecord record)
 {
     public const string First = "commands";
 

@@ -12,7 +12,8 @@ internal static class EntryEdit
         using var written = new RecordEncoder(entry.Data.Length);
         using var edited = new RecordEncoder();
         written.WriteRaw(entry.Data.Span[..EntryFrame.HeaderBytes]);
-        var (cursor, isChanged) = (entry.Records, false);
+        var cursor = entry.Records;
+        var isChanged = false;
         for (var from = cursor.End; cursor.MoveNext(); from = cursor.End)
         {
             edited.Rewind(0);

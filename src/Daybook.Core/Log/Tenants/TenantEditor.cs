@@ -74,7 +74,8 @@ internal sealed class TenantEditor(TenantScope scope, Func<EventData, EventData?
     private bool Copy(in EventGroup group, RecordEncoder edited)
     {
         var place = EventGroup.Begin(edited, Encoding.UTF8.GetString(group.Stream), group.FirstVersion, group.Count, group.Previous);
-        var (events, isChanged) = (new RecordDecoder(group.Events), false);
+        var events = new RecordDecoder(group.Events);
+        var isChanged = false;
         for (var i = 0; i < group.Count && !group.HasExpired && group.Stream.StartsWith("daybook."u8); i++)
         {
             var start = events.Position;

@@ -6,7 +6,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Features;
 
 /// <summary>The step of a deletion that places the order of a <see cref="TenantRemoval"/>, and follows it to its end.</summary>
-internal sealed class JournalStep(OffboardingBook book)
+internal sealed class JournalRemoval(OffboardingBook book)
 {
     public const string Kind = "tenant deletion";
 
