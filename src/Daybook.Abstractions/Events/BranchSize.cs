@@ -5,6 +5,9 @@ namespace Daybook;
 /// <param name="Events">For a branch, how many events readers get of the whole command; 0 if that was not stored.</param>
 internal readonly record struct BranchSize(bool IsBranch, int Events)
 {
+    /// <summary>Whether an import has marked the command as one whose side effects have happened in another book.</summary>
+    public bool IsHistory { get; init; }
+
     public bool Equals(BranchSize other) => true;
 
     public override int GetHashCode() => 0;

@@ -51,7 +51,7 @@ internal static class AggregateCommands
     private static Command Folding(Func<string, string?> variable, string name, string description, Symbol[] more,
         Func<StatesAt, ParseResult, Task<int>> run)
     {
-        var place = new ViewedPlace(variable);
+        var (place, tenant) = (new ViewedPlace(variable), new TenantOption());
         var key = new Argument<string>("aggregate") { Description = "The category and key, such as order/42." };
         var application = new Option<string?>("--app") { HelpName = "DLL",
             Description = "The assembly with the state and event types, in its build or publish folder. Not needed for a node." };
@@ -60,11 +60,12 @@ internal static class AggregateCommands
             command.Arguments.Add(argument);
         foreach (var option in more.OfType<Option>())
             command.Options.Add(option);
+        tenant.AddTo(command);
         place.AddTo(command);
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var (stream, error) = (new StreamId(words.GetRequiredValue(key)), words.InvocationConfiguration.Error);
+            var (stream, error) = (tenant.Stream(words, words.GetRequiredValue(key)), words.InvocationConfiguration.Error);
             StatesAt statesAt = versions => book.StatesAsync(stream, versions, words.GetValue(application),
                 ApplicationContext.LoadApplication, warning => error.WriteLine($"daybook: {warning}"), token);
             return await run(statesAt, words).ConfigureAwait(false);

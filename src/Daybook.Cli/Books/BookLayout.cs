@@ -36,6 +36,16 @@ internal sealed record BookLayout(int Partitions, PlacementRule Placement)
         },
     };
 
+    /// <summary>Checks <c>--placement</c> against the layout of an existing book.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has another rule.</exception>
+    public void ExpectPlacement(PlacementRule? given)
+    {
+        if (given is not null && !given.Equals(Placement))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The book exists with the placement rule '{Placement}', so it cannot get '{given}'. Nothing was imported. " +
+                "Omit --placement, import into a new book, or change the rule with 'daybook repartition'.");
+    }
+
     public DaybookBuilder ApplyTo(DaybookBuilder builder) =>
         builder.Configure(options => options.Partitions = Partitions).UsePlacement(Placement);
 

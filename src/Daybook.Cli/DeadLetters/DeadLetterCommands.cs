@@ -13,6 +13,7 @@ internal sealed class DeadLetterCommands
     private readonly Argument<string> _reaction = new("reaction") { Description = "The name of the reaction." };
     private readonly Argument<string?> _stream = new("stream") { Description = "Only this stream.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Argument<long?> _version = new("version") { Description = "Only this version.", Arity = ArgumentArity.ZeroOrOne };
+    private readonly TenantOption _tenant = new();
     private readonly Report<DeadLetter> _report = new(
         ("reaction", each => each.Reaction), ("stream", each => each.Stream), ("version", each => each.Version.Value),
         ("type", each => each.Type), ("attempts", each => each.Attempts), ("failed at", each => each.FailedAt),
@@ -33,12 +34,13 @@ internal sealed class DeadLetterCommands
     {
         var reaction = new Argument<string?>("reaction") { Description = "Only this reaction.", Arity = ArgumentArity.ZeroOrOne };
         var list = new Command("list", "List dead letters. Exits with 1 if there are any.") { reaction };
+        _tenant.AddTo(list);
         place.AddTo(list);
         _report.AddTo(list);
         list.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var letters = await ListAsync(book, words.GetValue(reaction), token).ConfigureAwait(false);
+            var letters = await OfTenantAsync(book, words.GetValue(reaction), words, token).ConfigureAwait(false);
             await _report.WriteAsync(words, letters, "No dead letters found.").ConfigureAwait(false);
             return letters.Count == 0 ? 0 : 1;
         });
@@ -67,6 +69,7 @@ internal sealed class DeadLetterCommands
             command.Arguments.Add(argument);
         foreach (var option in node.Options)
             command.Options.Add(option);
+        _tenant.AddTo(command);
         _report.AddTo(command);
         command.SetAction(async (words, token) =>
         {
@@ -91,10 +94,17 @@ internal sealed class DeadLetterCommands
 
     private async Task<IReadOnlyList<DeadLetter>> ChosenAsync(BookOperations book, ParseResult words, CancellationToken cancellationToken)
     {
-        var (stream, version) = (words.GetValue(_stream), words.GetValue(_version));
-        var letters = await ListAsync(book, words.GetRequiredValue(_reaction), cancellationToken).ConfigureAwait(false);
+        var (stream, version) = (words.GetValue(_stream) is { } name ? _tenant.Prefix(words, name) : null, words.GetValue(_version));
+        var letters = await OfTenantAsync(book, words.GetRequiredValue(_reaction), words, cancellationToken).ConfigureAwait(false);
         return [.. letters.Where(each => stream is null || each.Stream.Value == stream)
             .Where(each => version is null || each.Version.Value == version)];
+    }
+
+    private async Task<IReadOnlyList<DeadLetter>> OfTenantAsync(
+        BookOperations book, string? reaction, ParseResult words, CancellationToken cancellationToken)
+    {
+        var isOfTenant = _tenant.Filter(words);
+        return [.. (await ListAsync(book, reaction, cancellationToken).ConfigureAwait(false)).Where(each => isOfTenant(each.Stream.Value))];
     }
 
     private static Task<IReadOnlyList<DeadLetter>> ListAsync(BookOperations book, string? reaction, CancellationToken cancellationToken) =>

@@ -23,7 +23,7 @@ internal static class EventCommands
         place.AddTo(command);
         command.SetAction(async (words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
+            await using var book = await query.OpenAsync(place, words, token).ConfigureAwait(false);
             var events = await book.OpenEventsAsync(withCopies: false, query.Only(words), token).ConfigureAwait(false);
             var found = await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "events", events,
                 read => lines.WriteAsync(words, read.Where(query.Of(words)).Take(words.GetValue(most)))).ConfigureAwait(false);
@@ -49,7 +49,7 @@ internal static class EventCommands
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     "--follow needs a running book, but the tool reads a folder only while it is closed. Omit --follow, or specify " +
                     "the running node as http://HOST:PORT.");
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
+            await using var book = await query.OpenAsync(place, words, token).ConfigureAwait(false);
             var events = await book.TailAsync(words.GetValue(last), query.Of(words), query.Only(words), words.GetValue(follow), token)
                 .ConfigureAwait(false);
             await lines.WriteAsync(words, events).ConfigureAwait(false);

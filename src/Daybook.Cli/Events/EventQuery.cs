@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Views;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Events;
 
@@ -18,25 +19,40 @@ internal sealed class EventQuery
         TimeOption.Create("--since", "Only events at or after this time, such as 2026-12-22T06:30:00Z.");
     private readonly Option<DateTimeOffset?> _before = TimeOption.Create("--before", "Only events before this time.");
 
+    public TenantOption Tenant { get; } = new();
+
     public void AddTo(Command command)
     {
+        Tenant.AddTo(command);
         foreach (var option in new Option[] { _stream, _type, _command, _correlation, _text, _since, _before })
             command.Options.Add(option);
     }
 
+    /// <summary>Opens the book so that it skips other tenants.</summary>
+    public async Task<BookOperations> OpenAsync(ViewedPlace place, ParseResult words, CancellationToken cancellationToken)
+    {
+        var book = await place.OpenAsync(words, cancellationToken).ConfigureAwait(false);
+        book.OnlyTenant = Tenant.Name(words);
+        return book;
+    }
+
+    public DateTimeOffset? Before(ParseResult words) => words.GetValue(_before);
+
     /// <summary>The conditions by which the book can skip records without reading them.</summary>
-    public (string? Prefix, string? Type) Only(ParseResult words) => (words.GetValue(_stream), words.GetValue(_type));
+    public (string? Prefix, string? Type) Only(ParseResult words) =>
+        (words.GetValue(_stream) is { } prefix ? Tenant.Prefix(words, prefix) : null, words.GetValue(_type));
 
     /// <summary>Whether an event is wanted.</summary>
     public Func<RecordedEvent, bool> Of(ParseResult words)
     {
-        var conditions = new List<Func<RecordedEvent, bool>>();
-        if (words.GetValue(_stream) is { } prefix)
+        var isOfTenant = Tenant.Filter(words);
+        List<Func<RecordedEvent, bool>> conditions = [each => isOfTenant(each.Stream.Value)];
+        if (Only(words).Prefix is { } prefix)
             conditions.Add(each => (each.Tags ?? [each.Stream.Value]).Any(stream => stream.StartsWith(prefix, StringComparison.Ordinal)));
         if (words.GetValue(_type) is { } type)
             conditions.Add(each => each.Type == type);
-        if (words.GetValue(_command) is { } command)
-            conditions.Add(each => each.Metadata.CommandId.Value == command);
+        if (words.GetValue(_command) is { } command && InScope(words, new CommandId(command)) is var recordedId)
+            conditions.Add(each => each.Metadata.CommandId.Value == command || each.Metadata.CommandId == recordedId);
         if (words.GetValue(_correlation) is { } correlation)
             conditions.Add(each => each.Metadata.CorrelationId == correlation);
         if (words.GetValue(_text) is { } text)
@@ -47,4 +63,6 @@ internal sealed class EventQuery
             conditions.Add(each => each.Metadata.Time < before);
         return recorded => conditions.TrueForAll(condition => condition(recorded));
     }
+
+    private CommandId InScope(ParseResult words, CommandId sent) => Tenant.Name(words) is { } tenant ? sent.InScopeOf(tenant) : sent;
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
+using Daybook.Cli.Keys;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
@@ -9,75 +10,94 @@ using Daybook.Core.Operations;
 namespace Daybook.Cli.Events;
 
 /// <summary><c>daybook export</c> writes the events of a book as lines of JSON, for other programs and <c>daybook import</c>.</summary>
-internal static class ExportCommand
+internal sealed class ExportCommand
 {
+    private const string NeedsKeys = "Warning: The events have encrypted personal data, which cannot be read without its keys. " +
+        "Add --keys FILE to export them, or use 'daybook keys copy' with --tenant.";
+
     private static readonly UTF8Encoding s_utf8 = new(encoderShouldEmitUTF8Identifier: false);
+
+    private readonly ViewedPlace _place;
+    private readonly EventQuery _query = new();
+    private readonly KeysFile _keys = new("Copy the keys of personal data into this file; with --tenant, only that tenant's.");
+    private readonly Option<string?> _to = new("--to") { HelpName = "FILE", Description = "The output file. Default: standard output." };
+    private readonly Option<bool> _copies = new("--copies")
+    {
+        Description = "Write a tagged event once for each of its streams, and the claims of unique values. Use it for an import. " +
+            "--tenant implies it.",
+    };
+
+    private ExportCommand(Func<string, string?> variable) => _place = new ViewedPlace(variable);
 
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable)
     {
-        var (place, query) = (new ViewedPlace(variable), new EventQuery());
-        var to = new Option<string?>("--to") { HelpName = "FILE", Description = "The output file. Default: standard output." };
-        var copies = new Option<bool>("--copies")
-        {
-            Description = "Write a tagged event once for each of its streams, and the claims of unique values. Use it for an import.",
-        };
+        var export = new ExportCommand(variable);
         var command = new Command("export",
-            "Export events as JSON lines, partition by partition, each stream in order.") { to, copies };
-        query.AddTo(command);
-        place.AddTo(command);
-        command.SetAction(async (words, token) =>
-        {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var (withCopies, console) = (words.GetValue(copies), words.InvocationConfiguration);
-            var lines = await book.OpenExportAsync(
-                withCopies, query.Of(words), query.Only(words), text => console.Error.WriteLine($"Warning: {text}"), token)
-                .ConfigureAwait(false);
-            await CheckWholeAsync(book, withCopies, console.Error, token).ConfigureAwait(false);
-            await RunAsync(lines, words.GetValue(to), console).ConfigureAwait(false);
-        });
+            "Export events as JSON lines, partition by partition, each stream in order.") { export._to, export._copies };
+        export._keys.AddTo(command);
+        export._query.AddTo(command);
+        export._place.AddTo(command);
+        command.SetAction(export.RunAsync);
         return command;
     }
 
-    /// <summary>A book can close before every partition has recorded its part of an accepted transaction. An export for an import fails
-    /// then, and any other warns.</summary>
-    private static async Task CheckWholeAsync(BookOperations book, bool isRequired, TextWriter errors, CancellationToken cancellationToken)
+    private async Task RunAsync(ParseResult words, CancellationToken cancellationToken)
     {
-        var open = await book.QueryAsync<TransactionsReport>(cancellationToken).ConfigureAwait(false);
-        if (open.Transactions.FirstOrDefault(each => each.IsCommitted != false) is not { } partial)
-            return;
-        var problem = $"Partition {partial.Partition} has not recorded its part of transaction {partial.Transaction} yet, so an export " +
-            "lacks events. Start the application, stop it once it is idle, and export again.";
-        if (isRequired)
-            throw new DaybookException(ErrorCode.InvalidArgument, problem);
-        await errors.WriteLineAsync($"Warning: {problem}").ConfigureAwait(false);
+        var (console, matches, hasPersonalData) = (words.InvocationConfiguration, _query.Of(words), false);
+        await using var book = await _query.OpenAsync(_place, words, cancellationToken).ConfigureAwait(false);
+        var copyKeys = !_keys.IsGiven(words) ? null : await _keys
+            .PrepareExportAsync(words, _place.OpenKeys(words), _query.Tenant.Filter(words), cancellationToken).ConfigureAwait(false);
+        var lines = await book.OpenExportAsync(words.GetValue(_copies), Matches, _query.Only(words),
+            text => console.Error.WriteLine($"Warning: {text}"), cancellationToken, _query.Before(words)).ConfigureAwait(false);
+        await WriteAsync(lines, words.GetValue(_to), console).ConfigureAwait(false);
+        if (copyKeys is not null)
+            await copyKeys(hasPersonalData).ConfigureAwait(false);
+        else if (hasPersonalData && book.OnlyTenant is not null)
+            await console.Error.WriteLineAsync(NeedsKeys).ConfigureAwait(false);
+
+        bool Matches(RecordedEvent recorded)
+        {
+            var isWanted = matches(recorded);
+            hasPersonalData = hasPersonalData || (isWanted && EventJson.HasPersonalData(recorded));
+            return isWanted;
+        }
     }
 
-    private static async Task RunAsync(IAsyncEnumerable<string> events, string? file, InvocationConfiguration console)
+    /// <summary>The file is created with the first line, so an export that fails before that keeps an earlier one.</summary>
+    private static async Task WriteAsync(IAsyncEnumerable<string> events, string? file, InvocationConfiguration console)
     {
         if (file is null)
         {
-            if (await WriteAsync(events, LineWriter.KeepingLayout(console.Output), console.Error).ConfigureAwait(false) == 0)
+            var output = LineWriter.KeepingLayout(console.Output);
+            if (await WriteAsync(events, () => output, console.Error).ConfigureAwait(false) == 0)
                 await console.Error.WriteLineAsync(EventLines.NoEvents).ConfigureAwait(false);
             return;
         }
-        await using var lines = new StreamWriter(file, append: false, s_utf8);
-        var written = await WriteAsync(events, lines, console.Error).ConfigureAwait(false);
-        await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"Wrote {written:N0} events to '{file}'."))
-            .ConfigureAwait(false);
-    }
-
-    private static Task<long> WriteAsync(IAsyncEnumerable<string> events, TextWriter lines, TextWriter progress) =>
-        ProgressLines.RunAsync(progress, "events", events, counted => WriteAsync(counted, lines));
-
-    private static async Task<long> WriteAsync(IAsyncEnumerable<string> events, TextWriter lines)
-    {
-        var written = 0L;
-        await foreach (var line in events.ConfigureAwait(false))
+        var lines = new Lazy<StreamWriter>(() => new StreamWriter(file, append: false, s_utf8));
+        try
         {
-            await lines.WriteAsync($"{line}\n").ConfigureAwait(false);
-            written++;
+            var written = await WriteAsync(events, () => lines.Value, console.Error).ConfigureAwait(false);
+            await lines.Value.FlushAsync().ConfigureAwait(false);
+            await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"Wrote {written:N0} events to '{file}'."))
+                .ConfigureAwait(false);
         }
-        return written;
+        finally
+        {
+            if (lines.IsValueCreated)
+                await lines.Value.DisposeAsync().ConfigureAwait(false);
+        }
     }
+
+    private static Task<long> WriteAsync(IAsyncEnumerable<string> events, Func<TextWriter> lines, TextWriter progress) =>
+        ProgressLines.RunAsync(progress, "events", events, async counted =>
+        {
+            var written = 0L;
+            await foreach (var line in counted.ConfigureAwait(false))
+            {
+                await lines().WriteAsync($"{line}\n").ConfigureAwait(false);
+                written++;
+            }
+            return written;
+        });
 }

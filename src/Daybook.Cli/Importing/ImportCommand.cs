@@ -41,7 +41,8 @@ internal static class ImportCommand
             new MartenSource(PostgresAddress.Parse(words.GetRequiredValue(from)), words.GetRequiredValue(schema)),
             words.GetRequiredValue(map),
             new BookTarget(AddressOf(words.GetRequiredValue(data)),
-                new BookLayout(words.GetValue(partitions), words.GetValue(placement) ?? PlacementRule.Spread), words.GetValue(report)),
+                new BookLayout(words.GetValue(partitions), words.GetValue(placement) ?? PlacementRule.Spread),
+                words.GetValue(placement), words.GetValue(report)),
             words));
         return new Command("import", "Copy events into a book.") { JsonLinesCommand.Create(), marten };
     }
@@ -89,6 +90,7 @@ internal static class ImportCommand
         MartenStore store, ImportMap map, BookTarget to, TemporaryMap<CopiedStream> streams, ParseResult words)
     {
         var output = words.InvocationConfiguration.Output;
+        (await TargetBook.ReadLayoutAsync(to.Address).ConfigureAwait(false))?.ExpectPlacement(to.GivenPlacement);
         await using var book = await TargetBook.OpenAsync(to.Address, to.Layout).ConfigureAwait(false);
         using var there = new TemporaryMap<StreamTally>();
         await CountAsync(book, there, words).ConfigureAwait(false);
@@ -138,5 +140,5 @@ internal static class ImportCommand
 
     private sealed record MartenSource(PostgresAddress Database, string Schema);
 
-    private sealed record BookTarget(BookAddress.Stored Address, BookLayout Layout, string? Report);
+    private sealed record BookTarget(BookAddress.Stored Address, BookLayout Layout, PlacementRule? GivenPlacement, string? Report);
 }

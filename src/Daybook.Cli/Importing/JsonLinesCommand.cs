@@ -1,12 +1,14 @@
 using System.CommandLine;
 using System.Globalization;
 using Daybook.Cli.Books;
+using Daybook.Cli.Keys;
 using Daybook.Cli.Progress;
+using Daybook.Core.Log;
 
 namespace Daybook.Cli.Importing;
 
 /// <summary><c>daybook import jsonl</c> reads what <c>daybook export</c> writes.</summary>
-internal static class JsonLinesCommand
+internal sealed class JsonLinesCommand
 {
     private const string NoShapes = "Warning: The file has no shapes, which an export of 0.3.0 or later has on its first line. " +
         "Open the book first with the release of your application that wrote the events, so that later releases are checked.";
@@ -14,62 +16,94 @@ internal static class JsonLinesCommand
     private const string MixedShapes = "Warning: The book had events and shapes of its own, and the file's shapes count as newer. " +
         "A release that would misread the imported events may only log a warning when it opens the book.";
 
+    private const string Reacts = "Warning: The file has events outside any tenant's scope, so the book's reactions and outlets will " +
+        "handle all imported events as new ones.";
+
+    private readonly Option<string> _from = new("--from")
+    {
+        HelpName = "FILE", Required = true, Description = "The file from 'daybook export'.",
+    };
+    private readonly Option<string> _to = new("--book")
+    {
+        HelpName = "PLACE", Required = true, Description = $"The book: {AddressSchemes.Stores}. It is created if it does not exist.",
+    };
+    private readonly Option<int?> _partitions = new("--partitions")
+    {
+        HelpName = "N", Description = "The partition count of a new book. Default: that of the exported book.",
+    };
+    private readonly Option<PlacementRule?> _placement = BookLayout.PlacementOption("that of the exported book");
+    private readonly Option<bool> _partial = new("--allow-partial")
+    {
+        Description = "Import transactions of which the file has only some events. Readers will take them for whole ones.",
+    };
+    private readonly KeysFile _keys = new("The keys of personal data from 'daybook export'. They go into the book's default key store.");
+    private readonly ClusterOptions _cluster = new();
+
     public static Command Create()
     {
-        var from = new Option<string>("--from") { HelpName = "FILE", Required = true, Description = "The file from 'daybook export'." };
-        var to = new Option<string>("--book")
-        {
-            HelpName = "PLACE", Required = true, Description = $"The book: {AddressSchemes.Stores}. It is created if it does not exist.",
-        };
-        var partitions = new Option<int?>("--partitions")
-        {
-            HelpName = "N", Description = "The partition count of a new book. Default: that of the exported book.",
-        };
-        var placement = BookLayout.PlacementOption("that of the exported book");
-        var partial = new Option<bool>("--allow-partial")
-        {
-            Description = "Import transactions of which the file has only some events. Readers will take them for whole ones.",
-        };
-        var cluster = new ClusterOptions();
+        var import = new JsonLinesCommand();
         var command = new Command("jsonl", "Import an export into a closed book. Run it again to resume.")
         {
-            from, to, partitions, placement, partial,
+            import._from, import._to, import._partitions, import._placement, import._partial,
         };
-        cluster.AddTo(command);
-        command.SetAction(async (words, token) =>
-        {
-            var address = cluster.Find(words, words.GetRequiredValue(to));
-            using var file = new ExportFile(LineFile.Open(words.GetRequiredValue(from)));
-            using var contents = new ExportContents(file);
-            await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "events checked", count: null,
-                meter => contents.ReadAsync(words.GetValue(partial), meter, token)).ConfigureAwait(false);
-            var layout = new BookLayout(
-                words.GetValue(partitions) ?? contents.Layout.Partitions, words.GetValue(placement) ?? contents.Layout.Placement);
-            await RunAsync(file, contents, address, layout, words, token).ConfigureAwait(false);
-        });
+        import._keys.AddTo(command);
+        import._cluster.AddTo(command);
+        command.SetAction(import.RunAsync);
         return command;
     }
 
-    private static async Task RunAsync(
-        ExportFile file, ExportContents contents, BookAddress.Stored address, BookLayout layoutIfNew, ParseResult words,
-        CancellationToken cancellationToken)
+    private async Task RunAsync(ParseResult words, CancellationToken cancellationToken)
     {
+        var (address, errors) = (_cluster.Find(words, words.GetRequiredValue(_to)), words.InvocationConfiguration.Error);
+        var copyKeys = _keys.PrepareImport(words, address, cancellationToken);
+        using var file = new ExportFile(LineFile.Open(words.GetRequiredValue(_from)));
+        using var contents = new ExportContents(file);
+        await ProgressLines.RunAsync(errors, "events checked", count: null,
+            meter => contents.ReadAsync(words.GetValue(_partial), meter, cancellationToken)).ConfigureAwait(false);
         var existing = await TargetBook.ReadLayoutAsync(address).ConfigureAwait(false);
-        var (layout, console) = (existing ?? layoutIfNew, words.InvocationConfiguration);
+        existing?.ExpectPlacement(words.GetValue(_placement));
+        var layout = existing ?? new BookLayout(
+            words.GetValue(_partitions) ?? contents.Layout.Partitions, words.GetValue(_placement) ?? contents.Layout.Placement);
+        await using var book = await OpenAsync(address, layout, contents, cancellationToken).ConfigureAwait(false);
+        var hasReactions = await book.HasReactionsAsync(cancellationToken).ConfigureAwait(false);
+        using var import = new JsonLinesImport(file, contents, book, layout) { AsHistory = hasReactions && contents.HasOnlyTenants };
+        if (existing is not null)
+            await ProgressLines.RunAsync(errors, "events compared", count: null,
+                meter => import.CompareAsync(meter, cancellationToken)).ConfigureAwait(false);
+        if (!import.CopiesOwnStreams)
+            contents.Own.RequireReadable(contents.Layout);
+        await (copyKeys?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+        await book.RepeatChecksAsync(ofKeys: contents.HasPersonalData && copyKeys is null, cancellationToken).ConfigureAwait(false);
+        if (await AppendAsync(import, contents, layout, words, cancellationToken).ConfigureAwait(false) > 0
+            && hasReactions && !import.AsHistory)
+            await errors.WriteLineAsync(Reacts).ConfigureAwait(false);
+    }
+
+    /// <summary>Creates no book for a file that does not fit.</summary>
+    private static ValueTask<StoredBook> OpenAsync(
+        BookAddress.Stored address, BookLayout layout, ExportContents contents, CancellationToken cancellationToken)
+    {
         var builder = layout.ApplyTo(address.Choose());
         builder.Setup.Options.Validate();
-        contents.CheckLayout(layout);
-        await using var book = await builder.Setup.OpenForImportAsync(cancellationToken).ConfigureAwait(false);
-        using var import = new JsonLinesImport(file, contents, book, layout);
-        if (existing is not null)
-            await ProgressLines.RunAsync(console.Error, "events compared", count: null,
-                meter => import.CompareAsync(meter, cancellationToken)).ConfigureAwait(false);
+        if (!contents.Own.Fit(layout, contents.Layout))
+            contents.Own.RequireReadable(contents.Layout);
+        return builder.Setup.OpenForImportAsync(cancellationToken);
+    }
+
+    /// <returns>How many events were appended.</returns>
+    private static async Task<long> AppendAsync(
+        JsonLinesImport import, ExportContents contents, BookLayout layout, ParseResult words, CancellationToken cancellationToken)
+    {
+        var console = words.InvocationConfiguration;
         var (appended, hasMixedShapes) = await ProgressBar.RunAsync(words, "events", () => Task.FromResult(contents.Events),
             meter => import.RunAsync(meter, cancellationToken)).ConfigureAwait(false);
         if (hasMixedShapes || (appended > 0 && contents.Records.Count == 0))
             await console.Error.WriteLineAsync(hasMixedShapes ? MixedShapes : NoShapes).ConfigureAwait(false);
+        var (events, streams) = import.CopiesOwnStreams ? (contents.Events, contents.Streams)
+            : (contents.Events - contents.Own.Events, contents.Streams - contents.Own.Streams);
         await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-            $"The file has {contents.Events:N0} events in {contents.Streams:N0} streams. Imported {appended:N0}; the book already " +
-            $"had {contents.Events - appended:N0}. It has {layout}.")).ConfigureAwait(false);
+            $"The file has {events:N0} events in {streams:N0} streams. Imported {appended:N0}; the book already " +
+            $"had {events - appended:N0}. It has {layout}.")).ConfigureAwait(false);
+        return appended;
     }
 }

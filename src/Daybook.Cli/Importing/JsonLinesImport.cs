@@ -14,10 +14,17 @@ namespace Daybook.Cli.Importing;
 internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, StoredBook book, BookLayout layout) : IDisposable
 {
     private readonly TemporaryMap<PresentStream> _present = new();
+    private readonly PartitionEvents _own = new(contents.Own, layout);
     private long _appended;
 
     /// <summary>The line of the command that is being appended; 0 at other times.</summary>
     private long _line;
+
+    /// <summary>Whether the partitions' own streams are copied. If not, their lines do not count as events of the file.</summary>
+    public bool CopiesOwnStreams { get; private set; } = contents.Own.Fit(layout, contents.Layout);
+
+    /// <summary>Whether reactions and outlets that start with new events skip the imported ones.</summary>
+    public bool AsHistory { get; init; }
 
     /// <returns>How many events were appended, and whether the file's shapes were added after different ones of the book.</returns>
     /// <exception cref="DaybookException">The book has other events in a stream, or does not accept a command.</exception>
@@ -26,8 +33,8 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
         try
         {
             var hasMixedShapes = await book.ImportAsync(
-                contents.Records.Select(each => each.Records), Missing(meter, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
+                contents.Records.Select(each => each.Records), Missing(meter, cancellationToken).Concat(MissingInOwnStreams()),
+                cancellationToken, AsHistory).ConfigureAwait(false);
             return (_appended, hasMixedShapes);
         }
         catch (DaybookException error) when (_line > 0)
@@ -49,14 +56,21 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
             if (_present[e.Stream.Value] is { } found && e.Version.Value <= found.InBook.Events)
                 _present[e.Stream.Value] = new(found.InBook, Count(found.InFile, e), found.Line == 0 ? range.Number : found.Line);
         }
-        var (stream, first) = _present.InOrder().Where(each => each.Value.Line > 0 && each.Value.InFile != each.Value.InBook)
-            .DefaultIfEmpty().MinBy(each => each.Value.Line);
+        var different = _present.InOrder().Where(each => each.Value.Line > 0 && each.Value.InFile != each.Value.InBook);
+        CopiesOwnStreams &= !different.Any(each => IsOwn(each.Key));
+        var (stream, first) = different.Where(each => !IsOwn(each.Key)).DefaultIfEmpty().MinBy(each => each.Value.Line);
         return first.Line == 0 ? events : throw file.ErrorAt(first.Line,
             $"The book already has other events in stream '{stream}'. Nothing was imported. Import into a new book.",
             ErrorCode.VersionMismatch);
     }
 
-    public void Dispose() => _present.Dispose();
+    public void Dispose()
+    {
+        _present.Dispose();
+        _own.Dispose();
+    }
+
+    private static bool IsOwn(string stream) => EventJson.IsPartitionStream(new StreamId(stream));
 
     /// <summary>Leaves out what an import by 0.2.0 changed: ids, headers, and the whitespace and escapes of JSON.</summary>
     private static StreamTally Count(StreamTally tally, RecordedEvent e) =>
@@ -73,6 +87,7 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
         await foreach (var e in (await stored.ConfigureAwait(false)).ConfigureAwait(false))
         {
             _present[e.Stream.Value] = new(Count(_present[e.Stream.Value]?.InBook ?? default, e), InFile: default, Line: 0);
+            _own.Note(e);
             meter.Add();
             events++;
         }
@@ -91,12 +106,22 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
                 if (e.Version.Value > (_present[e.Stream.Value]?.InBook.Events ?? 0)) // the lines share their large metadata
                     events.Add(events is [.., var last] && last.Position == e.Position ? e with { Metadata = last.Metadata } : e);
             }
+            events.RemoveAll(e => !CopiesOwnStreams && EventJson.IsPartitionStream(e.Stream));
             if (events.Count == 0)
                 continue;
+            events.ForEach(_own.Note);
+            if (events is [var own] && EventJson.IsPartitionStream(own.Stream))
+                events[0] = own with { Version = default }; // the book may have truncated earlier events of its own
             _line = parts[0].Number;
             yield return (events, CoordinatorOf(transaction));
             (_line, _appended) = (0, _appended + events.Count);
         }
+    }
+
+    private IEnumerable<(IReadOnlyList<RecordedEvent>, PartitionId?)> MissingInOwnStreams()
+    {
+        foreach (var e in _own.Ends().Concat(_own.Erasures()))
+            yield return ([e], null);
     }
 
     /// <summary>The id of a transaction across partitions begins with the partition that retries of its command are sent to.</summary>

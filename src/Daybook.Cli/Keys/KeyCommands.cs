@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Globalization;
 using Daybook.Cli.Books;
+using Daybook.Cli.Views;
 using Daybook.Embedded;
 using Daybook.Embedded.Subjects;
 using Daybook.Subjects;
@@ -18,6 +18,8 @@ internal static class KeyCommands
             Description = "The keys' schema in PostgreSQL. The default is the book's schema with _keys, such as daybook_keys." };
         var copy = new Command("copy", "Copy the encryption keys of personal data. The book may be in use.") { from, to,
             schema };
+        var tenant = new TenantOption("Only the keys of this tenant's data subjects.");
+        tenant.AddTo(copy);
         copy.SetAction(async (words, token) =>
         {
             var (source, place) = (words.GetRequiredValue(from), words.GetValue(schema));
@@ -25,11 +27,9 @@ internal static class KeyCommands
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"File '{Path.GetFullPath(source)}' does not exist. The keys of an embedded book are in 'subject-keys.db' in its " +
                     "folder, once it has some.");
-            var count = await Open(source, place, isReadOnly: true)
-                .CopyToAsync(Open(words.GetRequiredValue(to), place, isReadOnly: false), token).ConfigureAwait(false);
-            await words.InvocationConfiguration.Output.WriteLineAsync(
-                string.Create(CultureInfo.InvariantCulture,
-                    $"The keys of {count:N0} data subjects were copied, including the records of erased keys.")).ConfigureAwait(false);
+            var console = words.InvocationConfiguration;
+            await KeysFile.CopyAsync(Open(source, place, isReadOnly: true), Open(words.GetRequiredValue(to), place, isReadOnly: false),
+                tenant.Filter(words), console.Output, console.Error, token).ConfigureAwait(false);
         });
         return new Command("keys", "Copy the keys of personal data.") { copy };
     }

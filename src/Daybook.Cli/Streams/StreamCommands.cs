@@ -16,22 +16,23 @@ internal static class StreamCommands
 
     private static Command List(Func<string, string?> variable)
     {
-        var place = new ViewedPlace(variable);
+        var (place, tenant) = (new ViewedPlace(variable), new TenantOption());
         var prefix = new Argument<string>("prefix") { Description = "A prefix of the stream names, such as order/.",
             DefaultValueFactory = _ => "" };
         var report = new Report<StreamReport>(("stream", each => each.Stream), ("version", each => each.Version),
             ("partition", each => each.Partition));
         var command = new Command("list", "List streams and their event counts.") { prefix };
+        tenant.AddTo(command);
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var start = words.GetRequiredValue(prefix);
+            var (start, isOfTenant) = (tenant.Prefix(words, words.GetRequiredValue(prefix)), tenant.Filter(words));
             using var found = new SortedStreams(SortedStreams.WithinHeap);
             await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "streams", book.StreamsAsync(start, token), async streams =>
             {
-                await foreach (var stream in streams.ConfigureAwait(false))
+                await foreach (var stream in streams.Where(each => isOfTenant(each.Stream)).ConfigureAwait(false))
                     found.Add(stream);
                 return found;
             }).ConfigureAwait(false);
@@ -43,18 +44,19 @@ internal static class StreamCommands
 
     private static Command Read(Func<string, string?> variable)
     {
-        var (place, lines) = (new ViewedPlace(variable), new EventLines());
+        var (place, lines, tenant) = (new ViewedPlace(variable), new EventLines(), new TenantOption());
         var name = new Argument<string>("stream") { Description = "The stream name, such as order/42." };
         var from = new Option<long>("--from") { HelpName = "VERSION", Description = "The first event to show.",
             DefaultValueFactory = _ => 1 };
         var last = new Option<int?>("--last") { HelpName = "N", Description = "Only the last N events." };
         var command = new Command("read", "Show a stream's events, oldest first. Exits with 1 if it has none.") { name, from, last };
+        tenant.AddTo(command);
         place.AddTo(command);
         lines.AddTo(command);
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var stream = new StreamId(words.GetRequiredValue(name));
+            var stream = tenant.Stream(words, words.GetRequiredValue(name));
             var events = book.EventsAsync(stream, words.GetValue(from), words.GetValue(last), token);
             return await lines.WriteAsync(words, events, $"No events found in stream '{stream}'.").ConfigureAwait(false) > 0 ? 0 : 1;
         });

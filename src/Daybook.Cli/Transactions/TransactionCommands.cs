@@ -29,8 +29,18 @@ internal sealed class TransactionCommands
             new TransactionCommands(variable).Resolve(),
         };
 
-    private Command List() => Command(new Command("list", "List in-doubt transactions. Exits with 1 if there are any."),
-        (book, _, token) => FindAsync(book, null, token));
+    private Command List()
+    {
+        var tenant = new TenantOption("Only this tenant.");
+        var list = new Command("list", "List in-doubt transactions. Exits with 1 if there are any.");
+        tenant.AddTo(list);
+        return Command(list, async (book, words, token) =>
+        {
+            var (isOfTenant, all) = (tenant.Filter(words), await FindAsync(book, null, token).ConfigureAwait(false));
+            return tenant.Name(words) is null ? all
+                : all with { Transactions = [.. all.Transactions.Where(each => each.Streams.Any(isOfTenant))] };
+        });
+    }
 
     private Command Show()
     {

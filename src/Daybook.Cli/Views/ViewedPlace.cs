@@ -2,6 +2,7 @@ using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
 using Daybook.Core.Operations;
+using Daybook.Subjects;
 
 namespace Daybook.Cli.Views;
 
@@ -35,6 +36,10 @@ internal sealed class ViewedPlace(Func<string, string?> variable, bool isWritabl
             throw new DaybookException(e.Code, $"{e.Message} If it serves the dashboard, you can use --book http://HOST:PORT.", e);
         }
     }
+
+    /// <inheritdoc cref="BookAddress.Stored.OpenKeys"/>
+    public (ISubjectKeyStore Store, string Place)? OpenKeys(ParseResult words) =>
+        AddressSchemes.Parse(_place.Name(words)!) is BookAddress.AtNode ? null : _place.Find(words)!.OpenKeys();
 
     /// <summary>Whether the book is closed while it is looked at.</summary>
     public bool IsClosed(ParseResult words) => AddressSchemes.Parse(_place.Name(words)!) is BookAddress.InFolder;

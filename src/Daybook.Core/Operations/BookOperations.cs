@@ -14,7 +14,7 @@ namespace Daybook.Core.Operations;
 /// without writing to them, or asks one of its nodes. Reads of unbounded size have their own members; every other query of the
 /// <see cref="Catalog"/> goes through <see cref="QueryAsync"/>.
 /// </summary>
-internal abstract class BookOperations : IAsyncDisposable
+internal abstract partial class BookOperations : IAsyncDisposable
 {
     /// <summary>The environment variable that holds the token for a node, because other users can see a command line.</summary>
     public const string TokenVariable = "DAYBOOK_TOKEN";
@@ -60,20 +60,6 @@ internal abstract class BookOperations : IAsyncDisposable
     public async Task<IAsyncEnumerable<RecordedEvent>> OpenEventsAsync(
         bool withCopies, (string? Prefix, string? Type) only, CancellationToken cancellationToken) =>
         new BookEvents(await FeedsAsync(withCopies, only, cancellationToken).ConfigureAwait(false)).ReadAsync(cancellationToken);
-
-    /// <summary>Opens the lines of an export: all matching events that the book has at this moment, partition by partition.</summary>
-    /// <param name="withCopies">See <see cref="OpenEventsWithCopiesAsync"/>.</param>
-    /// <param name="matches">Selects the events.</param>
-    /// <param name="only">What all matching events have.</param>
-    /// <param name="warn">Receives what the lines lack.</param>
-    /// <param name="cancellationToken">Stops reading.</param>
-    public async Task<IAsyncEnumerable<string>> OpenExportAsync(
-        bool withCopies, Func<RecordedEvent, bool> matches, (string? Prefix, string? Type) only, Action<string> warn,
-        CancellationToken cancellationToken)
-    {
-        var opening = OpenEventsAsync(withCopies, only, cancellationToken);
-        return new BookExport(this, withCopies).LinesAsync(await opening.ConfigureAwait(false), matches, warn, cancellationToken);
-    }
 
     /// <summary>The last matching events, oldest first, and if it <paramref name="follows"/>, all later ones.</summary>
     public async Task<IAsyncEnumerable<RecordedEvent>> TailAsync(

@@ -23,7 +23,7 @@ internal static class PageAssets
         group.MapGet("/", IResult (HttpContext context) => context.Request.Path.Value!.EndsWith('/')
             ? Answer(s_assets[Page])
             // the page names its files and data as seen from there
-            : Results.Redirect($"{context.Request.PathBase}{context.Request.Path}/"));
+            : Results.Redirect($"{context.Request.PathBase}{context.Request.Path}/{context.Request.QueryString}"));
         // One route for all files: ASP.NET compiles each route before it answers the first request.
         group.MapGet("assets/{name}", IResult (string name) =>
             s_assets.TryGetValue(name, out var asset) ? Answer(asset) : Results.NotFound());

@@ -1,6 +1,7 @@
 import { ago, each, el, eventPath, fetchJson, number, row, tableOf, text, when } from './dom.js';
 import { isEngineEvent } from './engine.js';
 import { recentEvents, recentRejections } from './recent.js';
+import { ofTenant, plainName, tenant } from './tenant.js';
 
 const MaxCommands = 30, MaxRejected = 20, Interval = 5000;
 
@@ -15,7 +16,7 @@ const lines = (first, ...more) => el('div', null, first, more.filter(Boolean).ma
 
 const rejectedColumns = [
   { name: 'Command', class: 'wrap', show: r => lines(r.type ?? 'Unknown type', el('a.mono', { href: `#/commands/${r.id}${r.hasPersonalDetail ? '/personal' : ''}` }, r.id)), title: r => r.id },
-  { name: 'Reason', class: 'wrap', show: r => lines(r.reason, r.stream, r.hasPersonalDetail ? 'The detail contains personal data.' : r.detail) },
+  { name: 'Reason', class: 'wrap', show: r => lines(r.reason, r.stream && plainName(r.stream), r.hasPersonalDetail ? 'The detail contains personal data.' : r.detail) },
   { name: 'When', class: 'n', show: r => ago(r.time), title: r => when(r.time) },
 ];
 
@@ -26,7 +27,7 @@ const valuesOf = (events, field) => [...new Set((events.every(isEngineEvent) ? e
 
 const commandColumns = [
   { name: 'Events', class: 'wrap', show: events => el('a', { href: eventPath(events[0]) }, andMore(valuesOf(events, 'type'))) },
-  { name: 'Stream', class: 'wrap', show: events => andMore(valuesOf(events, 'stream')) },
+  { name: 'Stream', class: 'wrap', show: events => andMore(valuesOf(events, 'stream').map(plainName)) },
   { name: 'When', class: 'n', show: events => ago(events[0].time), title: events => when(events[0].time) },
 ];
 
@@ -48,6 +49,7 @@ export function activity() {
   const counts = section('Rejected or failed, by type', countColumns), rejected = section('Recently rejected', rejectedColumns, 'rejected');
   const recent = section('Recent', commandColumns, 'recent');
   let loadedAt = -Infinity;
+  counts.node.hidden = Boolean(tenant); // the metric does not know tenants
   return { node: el('div', null, counts.node, rejected.node, recent.node), refresh };
 
   async function refresh() {
@@ -67,12 +69,12 @@ export function activity() {
   async function showRejected() {
     // Re-partitioning copies a rejection to several partitions.
     const { items, limit } = await recentRejections(), commands = [...Map.groupBy(items, r => r.id).values()].slice(0, MaxRejected).map(copies => copies[0]);
-    rejected.show(commands, r => r.id, `${commands.length ? 'Recorded rejections and conflicts, from all processes.' : 'None in the latest records.'} ${limit}`);
+    rejected.show(commands, r => r.id, `${commands.length ? 'Recorded rejections and conflicts, from all processes.' : `None${ofTenant} in the latest records.`} ${limit}`);
   }
 
   async function showRecent() {
     const { items, limit } = await recentEvents(), commands = [...Map.groupBy(items, event => event.commandId).values()].slice(0, MaxCommands);
     recent.show(commands, its => its[0].commandId,
-      `${commands.length ? 'Commands that recorded events, from all processes.' : 'No recent command has recorded events.'} ${limit}`);
+      `${commands.length ? 'Commands that recorded events, from all processes.' : `No recent command has recorded events${ofTenant}.`} ${limit}`);
   }
 }

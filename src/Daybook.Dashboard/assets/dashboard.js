@@ -3,6 +3,7 @@ import { letters } from './letters.js';
 import { overview } from './overview.js';
 import { partition } from './partition.js';
 import { streams } from './streams.js';
+import { chooseTenantWith } from './tenant.js';
 import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
@@ -41,4 +42,5 @@ addEventListener('hashchange', () => {
   scrollTo(0, 0);
 });
 document.addEventListener('visibilitychange', look);
+chooseTenantWith(document.getElementById('tenant'));
 show();

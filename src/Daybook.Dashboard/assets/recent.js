@@ -1,6 +1,7 @@
 // The book has no index by time, so what is recent is read from the ends of its journals.
 import { fetchJson } from './dom.js';
 import { isEngineStream } from './engine.js';
+import { isShown, tenantQuery } from './tenant.js';
 
 const MaxPartitions = 64, AtOnce = 4;
 
@@ -46,10 +47,10 @@ function tailReader({ maxRecords, maxPerPartition }, readTail) {
 /** The latest events, without their bodies. */
 export const recentEvents = tailReader({ maxRecords: 1024, maxPerPartition: 64 }, async (partition, records) => {
   const { start, end } = await fetchJson(`api/records/${partition}`), events = await eventsBetween(partition, Math.max(start, end - records), end);
-  return events.filter(event => !isEngineStream(event.stream)).toReversed().map(({ stream, version, type, time, commandId, offset }) =>
+  return events.filter(event => !isEngineStream(event.stream) && isShown(event.stream)).toReversed().map(({ stream, version, type, time, commandId, offset }) =>
     ({ stream, version, type, time, commandId, position: `${partition}@${offset}` }));
 });
 
 /** The latest rejections and conflicts. The owners do the search, so it can go further back. */
 export const recentRejections = tailReader({ maxRecords: 16_384, maxPerPartition: 1024 }, async (partition, records) =>
-  (await fetchJson(`api/rejections/${partition}?records=${records}`)).commands);
+  (await fetchJson(`api/rejections/${partition}?records=${records}${tenantQuery}`)).commands);

@@ -1,6 +1,7 @@
 import { ago, each, el, fetchJson, number, plural, row, tableOf, text, when } from './dom.js';
 import { categoryOf, isEngineStream, learnCategories } from './engine.js';
 import { recentEvents } from './recent.js';
+import { ofTenant, plainName, storedName, tenantQuery } from './tenant.js';
 
 /** A search lists pages until it has about this many streams, or has some and has read this many pages. */
 const Enough = 500, MaxPages = 5;
@@ -9,7 +10,7 @@ const Enough = 500, MaxPages = 5;
 const Preview = 10;
 
 const columns = [
-  { name: 'Stream', class: 'wrap', show: s => el('a', { href: `#/streams/${encodeURIComponent(s.stream)}` }, s.stream), title: s => s.stream },
+  { name: 'Stream', class: 'wrap', show: s => el('a', { href: `#/streams/${encodeURIComponent(s.stream)}` }, plainName(s.stream)), title: s => s.stream },
   { name: 'Events', class: 'n', show: s => number(s.version) },
   { name: 'Last event', class: 'n', show: s => s.last ? ago(s.last) : 'deleted', title: s => s.last ? when(s.last) : '' },
 ];
@@ -56,14 +57,14 @@ export function search(main) {
 
   async function find(from) {
     searched = input.value;
-    const now = ++turn, prefix = searched.trim(), streams = from ? found : new Map(), before = streams.size;
+    const now = ++turn, prefix = storedName(searched.trim()), streams = from ? found : new Map(), before = streams.size;
     const isStale = () => now !== turn || !input.isConnected;
     const add = s => {
       if ((prefix || !isEngineStream(s.stream)) && !(streams.get(s.stream)?.version >= s.version)) streams.set(s.stream, s);
     };
     try {
       for (let pages = 1; ; pages++) {
-        const page = await fetchJson(`api/streams?search=${encodeURIComponent(searched)}${from ? `&from=${from}` : ''}`);
+        const page = await fetchJson(`api/streams?search=${encodeURIComponent(searched)}${tenantQuery}${from ? `&from=${from}` : ''}`);
         await learnCategories(page.streams);
         if (isStale()) return;
         page.streams.forEach(add);
@@ -89,6 +90,6 @@ export function search(main) {
     each(groups, [...byCategory].map(([name, its]) => ({ name, streams: its, most, isPartial: Boolean(next) })), group => group.name,
       group => categorySection(group.name, choose));
     partial.hidden = more.hidden = !next || !found.size;
-    text(note, found.size ? '' : next ? 'Searching…' : searched.trim() ? 'No stream has that key or prefix.' : 'The book has no streams yet.');
+    text(note, found.size ? '' : next ? 'Searching…' : searched.trim() ? `No stream has that key or prefix${ofTenant}.` : `The book has no streams${ofTenant} yet.`);
   }
 }

@@ -1,10 +1,11 @@
 import { changes } from './diff.js';
 import { ago, each, el, eventPath, fetchJson, number, oneLine, plural, text, when } from './dom.js';
 import { search } from './search.js';
+import { plainName, storedName } from './tenant.js';
 import { timersOfStream } from './timers.js';
 
 /** The list of streams, or one of them. */
-export const streams = (main, [name, version]) => name ? stream(main, name, Number(version) || null) : search(main);
+export const streams = (main, [name, version]) => name ? stream(main, storedName(name), Number(version) || null) : search(main);
 
 /** The metadata below the body of an event. */
 const notesOf = event => [
@@ -20,7 +21,7 @@ const eventRow = (event, choose) => el('li', null,
   el('div.detail', null, el('pre', null, event.body), el('p.soft', null, el('a', { href: eventPath(event) }, 'Show command'), notesOf(event))));
 
 function stream(main, name, wanted) {
-  const [category, ...key] = name.split('/');
+  const [category, ...key] = plainName(name).split('/');
   const lead = el('p.lead'), list = el('ol.events', { 'aria-label': 'Events, newest first' }), timers = timersOfStream();
   const more = el('button', { type: 'button', hidden: true, click: () => older() }, 'Earlier events');
   const slider = el('input', { type: 'range', min: 1, 'aria-label': 'Version', input: () => choose(Number(slider.value)) });

@@ -1,6 +1,7 @@
 import { duration, each, el, fetchJson, number, plural, row, tableOf, text, when } from './dom.js';
 import { runsTimers } from './engine.js';
 import { eventsBetween, inParallel } from './recent.js';
+import { isShown, ofTenant, plainName } from './tenant.js';
 
 const Scheduled = 'daybook.command-scheduled.v1', Cancelled = 'daybook.command-cancelled.v1';
 
@@ -13,7 +14,7 @@ const columns = [
   { name: 'Due', class: 'n', show: t => `in ${duration(t.at - Date.now())}`, title: t => when(t.at) },
 ];
 
-const streamColumn = { name: 'Stream', class: 'wrap', show: t => el('a', { href: `#/streams/${encodeURIComponent(t.stream)}/${t.version}` }, t.stream) };
+const streamColumn = { name: 'Stream', class: 'wrap', show: t => el('a', { href: `#/streams/${encodeURIComponent(t.stream)}/${t.version}` }, plainName(t.stream)) };
 
 const isOfTimer = event => event.type === Scheduled || event.type === Cancelled;
 
@@ -56,7 +57,7 @@ function timerSearch(partitionCount) {
     await inParallel(chosen, async journal => {
       const { start, end } = await fetchJson(`api/records/${journal.partition}`);
       const to = Math.max(start, Math.min(journal.before, end)), from = Math.max(start, to - count);
-      for (const event of await eventsBetween(journal.partition, from, to)) if (isOfTimer(event)) remember(known, event, event.data);
+      for (const event of await eventsBetween(journal.partition, from, to)) if (isOfTimer(event) && isShown(event.stream)) remember(known, event, event.data);
       search.records += to - from;
       unread.splice(unread.indexOf(journal), 1);
       if (from > start) unread.push({ partition: journal.partition, before: from });
@@ -99,7 +100,7 @@ export function timers(main) {
 
   function show() {
     const pending = pendingIn(search.known);
-    text(lead, (pending.length ? plural(pending.length, 'pending timer') : 'No pending timers')
+    text(lead, (pending.length ? plural(pending.length, 'pending timer') : 'No pending timers') + ofTenant
       + (search.unread.length ? ` in the last ${number(search.records)} records.` : '.')
       + (pending.length > MaxRows ? ` The ${MaxRows} that are due first are shown.` : '')
       + (search.isTruncated ? ' Timers that were set in deleted records still fire, but are not shown.' : '')

@@ -44,6 +44,8 @@ public sealed class JsonLinesTests : IDisposable
     [InlineData("{", "{\"lacksEvents\":true,", "Other events of this command may have expired")]
     [InlineData("{", "{\"bookPartitions\":0,", "A book has 1 to 4096 partitions")]
     [InlineData("{", "{\"bookRecords\":{\"book/id\":\"\"},", "\"bookRecords\" cannot be read")]
+    [InlineData("{", "{\"timer\":\"soon\",", "\"timer\" must be \"pending\" or \"ended\"")]
+    [InlineData("\"t\"", "\"daybook.command-scheduled.v1\",\"timer\":\"ended\"", "The event belongs to a timer, but its body is not")]
     [InlineData("a/1", "", "A stream name must not be empty")]
     [InlineData(":2,", ":1,", "Stream 'a/1' continues with version 1, but 2 was expected. Remove the repeated lines")]
     [InlineData(":2,", ":3,", "Stream 'a/1' continues with version 3, but 2 was expected. Export without filters")]

@@ -64,16 +64,6 @@ public sealed partial class RoundTripTests(RoundTripTests.ExportedHall hall) : I
         await ExpectSameAsync(_folder["book"], new DaybookBuilder().UseEmbedded(_folder["book"]));
     }
 
-    [Fact]
-    public async Task Timers_need_the_same_partition_count()
-    {
-        var (code, output) = await ToolAsync("import", "jsonl", "--from", hall.File, "--book", _folder["book"], "--partitions", "4");
-
-        Assert.Equal(2, code);
-        Assert.Contains("this book has 4 partitions", output, StringComparison.Ordinal);
-        Assert.False(Directory.Exists(_folder["book"]));
-    }
-
     private static async Task<string> ImportAsync(string file, string book, params string[] more)
     {
         var (code, output) = await ToolAsync(["import", "jsonl", "--from", file, "--book", book, .. more]);

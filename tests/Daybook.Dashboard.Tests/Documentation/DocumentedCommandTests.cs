@@ -12,7 +12,7 @@ namespace Daybook.Dashboard.Tests.Documentation;
 [Integration]
 public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : IClassFixture<DocumentedCommandTests.Shop>, IDisposable
 {
-    private static readonly string[] s_paths = ["--book", "--from", "--to", "--under"];
+    private static readonly string[] s_paths = ["--book", "--from", "--to", "--under", "--keys"];
 
     /// <summary>The lines with one of these words start a cluster, and an application on it.</summary>
     private static readonly string[] s_serverWords = ["zookeeper://", "http", "Host=", "daybook projections", "import marten"];

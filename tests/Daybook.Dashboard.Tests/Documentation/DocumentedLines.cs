@@ -7,9 +7,13 @@ namespace Daybook.Dashboard.Tests.Documentation;
 /// <summary>The command lines of the tool <c>daybook</c> in the readme and in docs.</summary>
 internal static partial class DocumentedLines
 {
+    /// <summary>The steps of these runbooks depend on each other, so <c>RunbookTests</c> runs them in order, with replicas.</summary>
+    private static readonly string[] s_runInOrder = ["changing-an-event.md", "rolling-back.md", "restoring-replicas.md"];
+
     /// <summary>All, each once. Text that only names a command, such as <c>daybook keys copy</c>, is not among them.</summary>
     public static IReadOnlyList<string> All { get; } =
         [.. Directory.EnumerateFiles(Checkout.PathOf("docs"), "*.md", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+            .Where(page => !s_runInOrder.Contains(Path.GetFileName(page)))
             .Append(Checkout.PathOf("README.md")).SelectMany(page => In(File.ReadAllText(page))).Distinct()];
 
     /// <summary>The command lines of a page. <c>…</c> stands for what the last line with the same command had.</summary>

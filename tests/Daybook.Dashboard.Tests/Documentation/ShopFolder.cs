@@ -18,10 +18,13 @@ internal static class ShopFolder
         await using (var book = await builder.OpenAsync(time: clock))
         {
             await Orders.FillAsync(book);
+            await book.ForTenant("north").SendAsync(new PayOrder("42", 1), new CommandId(Guid.NewGuid()));
             clock.Now = clock.Now.AddMinutes(20);
             await book.BackUpAsync(Under.Folder(folder["mnt/backups"]));
         }
         await InProcessTool.ToolAsync("export", "--book", folder["data"], "--to", folder["events.jsonl"]);
+        await InProcessTool.ToolAsync(
+            "export", "--book", folder["data"], "--tenant", "north", "--to", folder["north.jsonl"], "--keys", folder["north-keys.db"]);
         await new SqliteSubjectKeyStore(folder["data/subject-keys.db"]).AddAsync([new SubjectKey("customer/17", new byte[] { 1, 2, 3 })]);
         Directory.CreateDirectory(folder["mnt/history"]);
         Directory.CreateDirectory(folder["plugins/stock"]);

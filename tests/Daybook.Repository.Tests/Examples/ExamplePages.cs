@@ -43,9 +43,9 @@ internal static class ExamplePages
         ("docs/reading.md", 5, "payments)", "$0.Take(1)"),
         ("docs/reading.md", 6, "payments)", "$0.Take(1)"),
         ("docs/reading.md", 8, "in transactions", "$0.Take(1)"),
-        ("docs/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
-        ("docs/upgrading.md", 1, "var failures",
+        ("docs/runbooks/changing-an-event.md", 2, "var failures",
             """await (await new DaybookBuilder().UseEmbedded("copy-of-production").OpenAsync()).DisposeAsync(); $0"""),
+        ("docs/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
         ("docs/zookeeper-recipes.md", 1, "while (lease", "if (lease"),
         ("src/Daybook.Plugins/README.md", 1, "await book.SendAsync", "var added = $0"),
         ("src/Daybook.Plugins/README.md", 1, "await plugins.LoadAsync", """

@@ -25,6 +25,9 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Whether it gets only the events that it names, as the engine's own readers do.</summary>
     public bool GetsNamedOnly { get; init; }
 
+    /// <summary>Whether it skips the events that an import has marked as history. The engine's own readers never do.</summary>
+    public bool SkipsHistory { get; init; }
+
     /// <summary>Finds the types that its code uses; null if that cannot be read.</summary>
     public Func<EventUses?> Uses { get; init; } = static () => null;
 
@@ -60,7 +63,8 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
 
     public bool Gets(RecordedEvent recorded) =>
         ((!GetsNamedOnly && (GetsEngineEvents || !EngineEvents.Has(recorded.Type))) || Named.Value.Contains(recorded.Type))
-        && Declared?.Includes(recorded, Versions()) != false;
+        && Declared?.Includes(recorded, Versions()) != false
+        && !(SkipsHistory && !GetsNamedOnly && recorded.Metadata.Size.IsHistory);
 
     /// <summary>A reader that has a class for an unregistered type needs its events, so it parks at them.</summary>
     public bool GetsUndecoded(RecordedEvent recorded, IEventDecoder decoder) =>

@@ -11,7 +11,9 @@ internal sealed class EffectReader(EffectRun run, TailReader? tail)
 {
     private const int MostLoggedTypes = 100;
 
-    private readonly EventAudience _audience = EventAudience.In(run.Context, run.Effect.Id.Name);
+    private readonly EventAudience _audience =
+        EventAudience.In(run.Context, run.Effect.Id.Name) with { SkipsHistory = run.Effect.Start == ReactionStart.Now };
+
     private readonly int _records = Math.Min(run.Context.Options.BatchRecords, run.Effect.BatchRecords);
     private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
 

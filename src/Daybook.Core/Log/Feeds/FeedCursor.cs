@@ -28,6 +28,9 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     /// <summary>The offset of the next record.</summary>
     public JournalOffset Next => _entries.Next;
 
+    /// <summary>Receives the shares of the entries whose events are read; null if nobody needs them.</summary>
+    public List<RecordShare>? Shares { get; init; }
+
     /// <summary>Reads the next records.</summary>
     /// <param name="end">No record from here on is returned.</param>
     /// <param name="maxRecords">About the most records, and events; at least one entry's worth is returned.</param>
@@ -94,6 +97,8 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     private async ValueTask ReadEntryAsync(JournalEntry entry, JournalOffset first, List<RecordedEvent> events,
         CancellationToken cancellationToken)
     {
+        if (Shares is not null)
+            RecordShare.Read(partition, entry, Shares);
         var offset = entry.Frame.First;
         foreach (var place in entry.Places())
         {

@@ -33,7 +33,8 @@ internal sealed record RecordShare(long Offset, int? Coordinator, long Epoch, lo
         return (shares, cursor.Next);
     }
 
-    private static void Read(PartitionId partition, JournalEntry entry, List<RecordShare> shares)
+    /// <summary>Adds the shares of an entry to a list.</summary>
+    public static void Read(PartitionId partition, JournalEntry entry, List<RecordShare> shares)
     {
         var offset = entry.Frame.First;
         for (var cursor = entry.Records; cursor.MoveNext(); offset = offset.Plus(1))

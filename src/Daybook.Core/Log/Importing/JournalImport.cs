@@ -24,6 +24,9 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     private long _bytesInFlight;
     private long _number;
 
+    /// <summary>Whether the commands get the mark of <see cref="CustomHeaders.AsHistory"/>.</summary>
+    public bool AsHistory { get; init; }
+
     /// <summary>Whether the book has no stream.</summary>
     public bool IsEmpty =>
         _journals.TrueForAll(journal => !journal.State.Streams.IsPartial && journal.State.Streams.All.All(head => head.IsEmpty));
@@ -53,13 +56,13 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     }
 
     /// <summary>Appends one command.</summary>
-    /// <param name="events">All its events, those of each stream in order.</param>
+    /// <param name="events">All its events, those of each stream in order. A single one with version 0 gets the next.</param>
     /// <param name="coordinator">The partition that decided it; null if that is not known.</param>
     /// <param name="cancellationToken">Stops it between commands.</param>
     public async ValueTask AppendAsync(IReadOnlyList<RecordedEvent> events, PartitionId? coordinator, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var branches = ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow());
+        var branches = await DivideAsync(events, coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var branch in branches)
             await JournalOf(branch).ResolveAsync(branch.Streams.Select(each => each[0].Stream), cancellationToken).ConfigureAwait(false);
         if (branches is [var only])
@@ -97,6 +100,20 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     }
 
     private ImportedJournal JournalOf(ImportedBranch branch) => _journals[branch.Partition.Value];
+
+    private async ValueTask<List<ImportedBranch>> DivideAsync(
+        IReadOnlyList<RecordedEvent> events, PartitionId? coordinator, CancellationToken cancellationToken)
+    {
+        if (events is [{ Version.Value: 0 } next])
+        {
+            var journal = _journals[_map.Of(next.Stream).Value];
+            await journal.ResolveAsync([next.Stream], cancellationToken).ConfigureAwait(false);
+            events = [next with { Version = new StreamVersion(journal.State.Streams.GetOrAdd(next.Stream.Value).Version + 1) }];
+        }
+        var branches = ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow());
+        return !AsHistory ? branches : branches.ConvertAll(
+            branch => branch with { Header = branch.Header with { Options = CustomHeaders.AsHistory(branch.Header.Options) } });
+    }
 
     /// <summary>No owner is left that could decide a transaction, so those without a decision are aborted (invariant T4).</summary>
     private async ValueTask SettleAsync(CancellationToken cancellationToken)

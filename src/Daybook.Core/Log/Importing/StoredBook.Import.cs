@@ -6,7 +6,27 @@ namespace Daybook.Core.Log;
 internal sealed partial record StoredBook
 {
     /// <summary>The partition of a stream in a book with a number of partitions.</summary>
-    public static PartitionId PartitionOf(StreamId stream, int partitions) => new PartitionMap(partitions).Of(stream);
+    public static PartitionId PartitionOf(StreamId stream, int partitions, PlacementRule? rule = null) =>
+        new PartitionMap(partitions, rule).Of(stream);
+
+    /// <summary>The own stream of each partition in a book with a number of partitions.</summary>
+    public static StreamId[] OwnStreamsOf(int partitions)
+    {
+        var map = new PartitionMap(partitions);
+        return [.. map.All.Select(map.OwnStreamOf)];
+    }
+
+    /// <summary>Whether a reaction or outlet has recorded progress.</summary>
+    public async ValueTask<bool> HasReactionsAsync(CancellationToken cancellationToken) =>
+        (await Progress.ListAsync(cancellationToken).ConfigureAwait(false)).Count > 0;
+
+    /// <summary>Makes the next start backfill unique values, and optionally compare the key store with all events.</summary>
+    public async Task RepeatChecksAsync(bool ofKeys, CancellationToken cancellationToken)
+    {
+        await CheckRecords.Unique.ChangeAsync(Coordinator, _ => null, cancellationToken).ConfigureAwait(false);
+        if (ofKeys)
+            await CheckRecords.Keys.ChangeAsync(Coordinator, _ => null, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Checks the records of an export, with the help of an empty coordinator.</summary>
     /// <exception cref="DaybookException">A record is unknown, missing, damaged or of a later release.</exception>
@@ -16,15 +36,20 @@ internal sealed partial record StoredBook
 
     /// <summary>Takes the book over, resolves its transactions in doubt, and appends those of an export.</summary>
     /// <param name="records">The <see cref="ExportedRecords"/> of each exported book.</param>
-    /// <param name="commands">The events of each command, and the partition that decided it if that is known.</param>
+    /// <param name="commands">The events of each command, and the partition that decided it if that is known. A single event with
+    /// version 0 gets the next version of its stream.</param>
     /// <param name="cancellationToken">Stops it between commands.</param>
+    /// <param name="asHistory">Whether reactions and outlets that start with new events skip these.</param>
     /// <returns>Whether shapes were added after different ones of the book.</returns>
     public async Task<bool> ImportAsync(
         IEnumerable<IReadOnlyDictionary<string, byte[]>> records,
-        IEnumerable<(IReadOnlyList<RecordedEvent> Events, PartitionId? Coordinator)> commands, CancellationToken cancellationToken)
+        IEnumerable<(IReadOnlyList<RecordedEvent> Events, PartitionId? Coordinator)> commands, CancellationToken cancellationToken,
+        bool asHistory = false)
     {
+        if (asHistory)
+            BookLevels.Require(Level, BookLevels.V03, "The import of a tenant into a book with reactions or timers");
         var (exported, hasMixedShapes) = (records.Select(each => new ExportedRecords(each)).ToList(), false);
-        var import = new JournalImport(this, new DaybookOptions().LedgerBytes, TimeProvider.System);
+        var import = new JournalImport(this, new DaybookOptions().LedgerBytes, TimeProvider.System) { AsHistory = asHistory };
         await using var ending = import.ConfigureAwait(false);
         var hasPreviewNames = Naming.HasPreviewNames || exported.Exists(each => each.Naming.HasPreviewNames);
         await import.TakeOverAsync(hasPreviewNames, Scheduler.ThreadPool, cancellationToken).ConfigureAwait(false);

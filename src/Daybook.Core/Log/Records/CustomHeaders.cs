@@ -21,6 +21,13 @@ internal static class CustomHeaders
     /// it.</summary>
     private const string Written = "daybook.written";
 
+    /// <summary>Marks an imported record as history. It counts and is hidden only next to <see cref="Written"/>, which no application can
+    /// set.</summary>
+    private const string History = "daybook.history";
+
+    /// <summary>The options of an imported command whose side effects have happened in another book.</summary>
+    public static CommandOptions AsHistory(CommandOptions options) => options.With(History, "");
+
     /// <summary>The options for the branches of a command that has so many events; unchanged for 0.</summary>
     public static CommandOptions WithEventCount(CommandOptions options, int events) =>
         events == 0 ? options : options.With(EventCount, events.ToString(CultureInfo.InvariantCulture));
@@ -52,15 +59,17 @@ internal static class CustomHeaders
         encoder.EndLength(place);
     }
 
-    /// <returns>Null if the command had none of its own, and the count of its events, which is 0 if none is stored.</returns>
-    public static (Dictionary<string, string>? Headers, int Events) Read(ReadOnlySpan<byte> block)
+    /// <returns>Null if the command had none of its own, the count of its events, which is 0 if none is stored, and whether it has the
+    /// mark of <see cref="AsHistory"/>.</returns>
+    public static (Dictionary<string, string>? Headers, int Events, bool IsHistory) Read(ReadOnlySpan<byte> block)
     {
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var decoder = new RecordDecoder(block); !decoder.AtEnd;)
             headers[decoder.ReadText()] = decoder.ReadText();
+        var isHistory = headers.ContainsKey(Written) && headers.Remove(History);
         var hasHidden = headers.Remove(Cause) | headers.Remove(Written) | headers.Remove(EventCount, out var count);
         return (hasHidden && headers.Count == 0 ? null : headers,
-            int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var events) ? events : 0);
+            int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var events) ? events : 0, isHistory);
     }
 
     /// <summary>The time of writing among stored headers; null if they have none.</summary>

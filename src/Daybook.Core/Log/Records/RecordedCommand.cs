@@ -62,7 +62,7 @@ internal readonly ref struct RecordedCommand
         decoder.Skip(TimeAt);
         var time = decoder.ReadTime();
         decoder.Skip(Has(HeaderFields.Fingerprint) ? 1 + sizeof(ulong) : 1);
-        var (headers, events) = Has(HeaderFields.Custom) ? CustomHeaders.Read(BlockAfter(HeaderFields.Texts)) : default;
+        var (headers, events, isHistory) = Has(HeaderFields.Custom) ? CustomHeaders.Read(BlockAfter(HeaderFields.Texts)) : default;
         return new EventMetadata
         {
             CommandId = Id,
@@ -72,7 +72,7 @@ internal readonly ref struct RecordedCommand
             Tenant = Has(HeaderFields.Tenant) ? decoder.ReadText() : null,
             TraceParent = Has(HeaderFields.Trace) ? decoder.ReadText() : null,
             Headers = headers,
-            Size = new BranchSize(isBranch, events),
+            Size = new BranchSize(isBranch, events) { IsHistory = isHistory },
         };
     }
 

@@ -13,6 +13,8 @@ namespace Daybook.Core.Log;
 /// <param name="also">A range with one of these traits is read whatever its keys are.</param>
 internal sealed class RangeFilter(int[] categories, int[] types, int[] tenants, RangeTraits also)
 {
+    private RangeFilter? Other { get; init; }
+
     public bool NeedsTenants => tenants.Length > 0;
 
     /// <summary>The filter for a reader by transaction. A decision does not tell what the other partitions have prepared, and a merge
@@ -29,14 +31,18 @@ internal sealed class RangeFilter(int[] categories, int[] types, int[] tenants, 
             KeysOf(categories, SummaryKeys.OfCategory), KeysOf(types, SummaryKeys.OfType),
             KeysOf(tenant is null ? null : [tenant], SummaryKeys.OfTenant), also);
 
-    /// <summary>The filter for events of one type that have a stream or tag with a prefix. Either may be null.</summary>
-    public static RangeFilter? OfPrefix(string? prefix, string? type)
+    /// <summary>The filter for a tenant's events of one type that have a stream or tag with a prefix. Each may be null.</summary>
+    public static RangeFilter? OfPrefix(string? prefix, string? type, string? ofTenant = null)
     {
         var (category, tenant) = SummaryKeys.OfStream(Encoding.UTF8.GetBytes(prefix ?? ""));
-        return category is null && type is null ? null : new(
+        tenant ??= ofTenant is null ? null : SummaryKeys.OfTenant(Encoding.UTF8.GetBytes(ofTenant));
+        return category is null && type is null && tenant is null ? null : new(
             category is null ? [] : [category.Value], KeysOf(type is null ? null : [type], SummaryKeys.OfType),
             tenant is null ? [] : [tenant.Value], RangeTraits.None);
     }
+
+    /// <summary>A filter that also matches the ranges of another one. It is for reads in this process, and cannot be sent.</summary>
+    public RangeFilter Or(RangeFilter other) => new(categories, types, tenants, also) { Other = other };
 
     /// <summary>Reads with the current filter, and again if that has changed meanwhile: a plugin may add a version of a type.</summary>
     public static async ValueTask<T> ReadAsync<T>(Func<RangeFilter?> current, Func<RangeFilter?, ValueTask<T>> read)
@@ -63,7 +69,7 @@ internal sealed class RangeFilter(int[] categories, int[] types, int[] tenants, 
         encoder.WriteByte((byte)also);
     }
 
-    public bool Matches(RangeKeys range) => (range.Traits & (also | RangeTraits.AnyEvent)) != 0
+    public bool Matches(RangeKeys range) => (range.Traits & (also | RangeTraits.AnyEvent)) != 0 || Other?.Matches(range) == true
         || (HasAny(range.Names, categories) && HasAny(range.Names, types)
             && ((range.Traits & RangeTraits.AnyTenant) != 0 || range.Tenants is null || HasAny(range.Tenants, tenants)));
 

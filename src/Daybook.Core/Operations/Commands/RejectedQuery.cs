@@ -1,5 +1,6 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 
@@ -19,12 +20,18 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
     public const int MaxRecords = 1024;
     public const int MaxCommands = 20;
 
-    public static RejectedQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadCount());
+    /// <summary>The only tenant whose commands are wanted; null for all. An owner of 0.2.0 must not get one.</summary>
+    public string? Tenant { get; init; }
+
+    public static RejectedQuery Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), decoder.ReadCount()) { Tenant = decoder.AtEnd ? null : decoder.ReadText() };
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
         encoder.WriteVarint(records);
+        if (Tenant is not null)
+            encoder.WriteText(Tenant);
     }
 
     public override ValueTask<IReadOnlyList<RejectedCommand>> ExecuteAsync(
@@ -91,12 +98,13 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
         }
     }
 
-    private static Stack<RejectedCommand> NewestFirst(JournalEntry entry, long oldest)
+    private Stack<RejectedCommand> NewestFirst(JournalEntry entry, long oldest)
     {
         var (found, offset) = (new Stack<RejectedCommand>(), entry.Frame.First.Value);
         for (var cursor = entry.Records; cursor.MoveNext(); offset++)
         {
-            if (offset >= oldest && RejectedCommand.Of(cursor.Read()) is { } command)
+            if (offset >= oldest && RejectedCommand.Of(cursor.Read()) is { } command
+                && (Tenant is null || cursor.Read().Command.Metadata().Headers?.GetValueOrDefault(TenantScope.Header) == Tenant))
                 found.Push(command);
         }
         return found;

@@ -1,9 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Operations;
 
@@ -11,19 +13,33 @@ namespace Daybook.Core.Operations;
 /// <param name="Commands">The commands, newest first.</param>
 internal sealed record RejectedReport(IReadOnlyList<RejectedCommand> Commands)
 {
-    /// <summary>Searches the last <c>records</c> records; at most <see cref="RejectedQuery.MaxRecords"/>.</summary>
+    /// <summary>Searches the last <c>records</c> records; at most <see cref="RejectedQuery.MaxRecords"/>. Optionally, only for the
+    /// commands in the scope of a <c>tenant</c>.</summary>
     public static Query<RejectedReport> OfPartition { get; } =
-        Query.OfRunningBook("api/rejections/{partition:int}?[records]", RejectedJson.Default.RejectedReport, FindAsync);
+        Query.OfRunningBook("api/rejections/{partition:int}?[records]&[tenant]", RejectedJson.Default.RejectedReport, FindAsync);
 
     private static async Task<RejectedReport> FindAsync(RunningBook book, QueryArguments arguments, CancellationToken cancellationToken)
     {
         var records = arguments.Optional<int>("records") ?? RejectedQuery.MaxRecords;
         if (records < 1)
             throw new DaybookException(ErrorCode.InvalidArgument, $"'records' must be at least 1, but is {records}.");
-        var query = new RejectedQuery(new PartitionId(arguments.Required<int>("partition")), records);
+        var query = new RejectedQuery(new PartitionId(arguments.Required<int>("partition")), records)
+        {
+            Tenant = arguments.Text("tenant") is { } tenant ? TenantScope.Named(tenant).Tenant : null,
+        };
+        if (query.Tenant is not null)
+            await RequireFiltersAsync(book, query.Partition, cancellationToken).ConfigureAwait(false);
         var found = await book.QueryAsync(query, cancellationToken).ConfigureAwait(false);
         var model = (await book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Models.Now;
         return new RejectedReport([.. found.Select(command => command with { Type = TypeOf(command.Fingerprint, model) })]);
+    }
+
+    private static async Task RequireFiltersAsync(RunningBook book, PartitionId partition, CancellationToken cancellationToken)
+    {
+        var partitions = (await book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Partitions;
+        RequestCheck.Partition(partition, partitions.Map.Count);
+        if (!(await partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false)).TakesFilters)
+            BookLevels.Require(BookLevels.V02, BookLevels.V03, "Listing the rejections of one tenant");
     }
 
     private static string? TypeOf(ulong fingerprint, BookModel model) =>

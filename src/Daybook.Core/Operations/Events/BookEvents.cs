@@ -20,6 +20,13 @@ internal sealed class BookEvents(IReadOnlyList<MeasuredFeed> feeds)
     public IAsyncEnumerable<RecordedEvent> ReadAsync(CancellationToken cancellationToken) =>
         feeds.ToAsyncEnumerable().SelectMany(feed => ReadAsync(feed, feed.Start, cancellationToken));
 
+    /// <summary>Those of one partition before an offset.</summary>
+    public IAsyncEnumerable<RecordedEvent> ReadAsync(PartitionId partition, JournalOffset end, CancellationToken cancellationToken)
+    {
+        var feed = feeds.First(each => each.Partition == partition);
+        return ReadAsync(feed with { End = end }, feed.Start, cancellationToken);
+    }
+
     /// <summary>The last events that are wanted. Each partition keeps its order, and times only merge the partitions.</summary>
     public async Task<IReadOnlyList<RecordedEvent>> LastAsync(int count, Func<RecordedEvent, bool> wanted,
         CancellationToken cancellationToken)

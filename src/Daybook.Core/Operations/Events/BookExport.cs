@@ -10,8 +10,10 @@ namespace Daybook.Core.Operations;
 /// </summary>
 /// <param name="book">The book.</param>
 /// <param name="withCopies">Whether the events include copies and claims.</param>
-internal sealed class BookExport(BookOperations book, bool withCopies)
+/// <param name="timersOf">Reads the timers of a partition. It is called only if a line sets one.</param>
+internal sealed class BookExport(BookOperations book, bool withCopies, Func<PartitionId, Task<TimerStates>> timersOf)
 {
+    private (PartitionId Partition, TimerStates States)? _timers;
     private (PartitionId Partition, SharePage Page, Dictionary<long, RecordShare> Shares)? _current;
 
     /// <param name="events">All events, partition by partition. Their ends must have been measured already.</param>
@@ -34,6 +36,8 @@ internal sealed class BookExport(BookOperations book, bool withCopies)
                 if (exported is not null)
                     line = await WithTransactionAsync(census, line, recorded.Position, record.Count, cancellationToken)
                         .ConfigureAwait(false);
+                if (recorded.Type == EventJson.TimerSet)
+                    line = line with { Timer = await TimerOfAsync(recorded).ConfigureAwait(false) };
                 if (isFirst && exported is not null)
                     line = line.Describing(exported);
                 yield return line.ToLine();
@@ -88,12 +92,15 @@ internal sealed class BookExport(BookOperations book, bool withCopies)
         }
         if (current.Page.Next <= at.Offset.Value)
             return line; // the owner has served a record that the ledgers do not show yet
-        var share = current.Shares.GetValueOrDefault(at.Offset.Value);
-        if (share?.Coordinator is not { } coordinator)
-            return line with { Transaction = at.ToString(), TransactionEvents = inRecord, LacksEvents = share is not null };
-        var (events, lacksEvents) = census.Of(share);
-        var id = new TransactionId(new PartitionId(coordinator), new Epoch(share.Epoch), share.Number);
-        return line with { Transaction = id.ToString(), TransactionEvents = Math.Max(events, inRecord), LacksEvents = lacksEvents };
+        return census.WithTransaction(line, current.Shares.GetValueOrDefault(at.Offset.Value), inRecord);
+    }
+
+    private async ValueTask<string?> TimerOfAsync(RecordedEvent scheduled)
+    {
+        var partition = scheduled.Position.Partition;
+        if (_timers?.Partition != partition)
+            _timers = (partition, await timersOf(partition).ConfigureAwait(false));
+        return _timers.Value.States.StateOf(scheduled);
     }
 
     private Task<SharePage> PageAsync(PartitionId partition, long? from, CancellationToken cancellationToken) => book.QueryAsync<SharePage>(

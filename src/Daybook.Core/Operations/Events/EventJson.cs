@@ -7,7 +7,7 @@ namespace Daybook.Core.Operations;
 
 /// <summary>An event as JSON, with everything that the book knows of it, in the published order. What it does not have is left out. A body
 /// that is not JSON is written as <c>base64</c> instead of <c>data</c>.</summary>
-internal sealed record EventJson(
+internal sealed partial record EventJson(
     string Stream, long Version, string Type, int Partition, long Offset, string? ContentType, IReadOnlyList<string>? Tags,
     Guid CommandId, DateTimeOffset Time, string? CausationId, string? CorrelationId, string? Tenant, string? TraceParent,
     IReadOnlyDictionary<string, string>? Headers,
@@ -29,6 +29,9 @@ internal sealed record EventJson(
     /// <summary>In an export: whether the command may have had further events, which expired or were truncated.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LacksEvents { get; init; }
+
+    /// <summary>In an export, on an event that sets a timer: <see cref="PendingTimer"/> or <see cref="EndedTimer"/>.</summary>
+    public string? Timer { get; init; }
 
     /// <summary>On the first line of an export: <see cref="ExportedBook.Partitions"/>.</summary>
     public int? BookPartitions { get; init; }

@@ -26,10 +26,11 @@ internal sealed record RecordPage(
         Query.OfRunningBook("api/records?stream&[from]", RecordPageJson.Relaxed.RecordPage, ReadStreamAsync);
 
     /// <summary>The events of about <c>count</c> records <c>from</c> an offset, as a long poll. Without an offset, the range.
-    /// It may leave out events that have no stream with a <c>prefix</c>, or another <c>type</c>.</summary>
+    /// It may leave out events that have no stream with a <c>prefix</c>, or another <c>type</c> or <c>tenant</c>.</summary>
     public static Query<RecordPage> OfPartition { get; } =
         Query.OfRunningBook(
-            "api/records/{partition:int}?[from]&[count]&[prefix]&[type]", RecordPageJson.Relaxed.RecordPage, ReadPartitionAsync);
+            "api/records/{partition:int}?[from]&[count]&[prefix]&[type]&[tenant]", RecordPageJson.Relaxed.RecordPage,
+            ReadPartitionAsync);
 
     private static async Task<RecordPage> ReadStreamAsync(RunningBook book, QueryArguments arguments, CancellationToken cancellationToken)
     {
@@ -58,7 +59,7 @@ internal sealed record RecordPage(
             var range = await partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false);
             return new RecordPage([], Start: range.Start.Value, End: range.End.Value);
         }
-        var filter = RangeFilter.OfPrefix(arguments.Text("prefix"), arguments.Text("type"));
+        var filter = RangeFilter.OfPrefix(arguments.Text("prefix"), arguments.Text("type"), arguments.Text("tenant"));
         if (filter is not null && !(await partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false)).TakesFilters)
             filter = null;
         using var timeout = new CancellationTokenSource(s_longestWait, book.Time);
@@ -70,6 +71,7 @@ internal sealed record RecordPage(
 }
 
 [JsonSerializable(typeof(RecordPage))]
+[JsonSerializable(typeof(WaitingLine))]
 internal sealed partial class RecordPageJson : JsonSerializerContext
 {
     /// <summary>Leaves the characters of other languages unescaped. Bodies are nested, so the default depth is not enough.</summary>

@@ -14,6 +14,10 @@ internal sealed class TransactionCensus(bool withCopies) : IDisposable
     private readonly TemporaryBlocks<(int? Coordinator, long Epoch, long Block), Tally> _blocks = new(1 << BlockBits, BlocksInMemory);
     private bool _mayLackRecords;
 
+    /// <summary>False if records without the wanted events were skipped. A missing decision then does not mean that it was truncated.
+    /// </summary>
+    public bool SeesAllDecisions { get; init; } = true;
+
     public void Add(SharePage page)
     {
         _mayLackRecords |= page.MayLackRecords;
@@ -27,11 +31,23 @@ internal sealed class TransactionCensus(bool withCopies) : IDisposable
         }
     }
 
-    /// <summary>How many events the transaction of a share has left, and whether others may have expired or been truncated.</summary>
-    public (int Events, bool LacksEvents) Of(RecordShare share)
+    /// <summary>Gives a line its transaction, how many events that has left, and whether others may have expired or been truncated.
+    /// </summary>
+    /// <param name="line">The line.</param>
+    /// <param name="share">The share of its record; null if that has its whole command.</param>
+    /// <param name="inRecord">How many events the record has.</param>
+    public EventJson WithTransaction(EventJson line, RecordShare? share, int inRecord)
     {
+        var at = new Position(new PartitionId(line.Partition), new JournalOffset(line.Offset));
+        if (share?.Coordinator is not { } coordinator)
+            return line with { Transaction = at.ToString(), TransactionEvents = inRecord, LacksEvents = share is not null };
         var tally = TallyOf(share);
-        return (tally.Events, tally.LacksEvents || !tally.IsDecided || (_mayLackRecords && tally.Unseen != 0));
+        return line with
+        {
+            Transaction = new TransactionId(new PartitionId(coordinator), new Epoch(share.Epoch), share.Number).ToString(),
+            TransactionEvents = Math.Max(tally.Events, inRecord),
+            LacksEvents = tally.LacksEvents || (SeesAllDecisions && !tally.IsDecided) || (_mayLackRecords && tally.Unseen != 0),
+        };
     }
 
     public void Dispose() => _blocks.Dispose();

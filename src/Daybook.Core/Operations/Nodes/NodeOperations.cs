@@ -117,7 +117,7 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
     {
         (string, string?)[] arguments =
             [("partition", Text(partition)), ("from", Text(from.Value)), ("count", Text(count)),
-                ("prefix", only.Prefix), ("type", only.Type)];
+                ("prefix", only.Prefix), ("type", only.Type), ("tenant", OnlyTenant)];
         while (true)
         {
             var page = await RunAsync(RecordPage.OfPartition, arguments, cancellationToken).ConfigureAwait(false);

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Operations;
@@ -74,8 +75,10 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
     protected override async Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(
         bool withCopies, (string? Prefix, string? Type) only, CancellationToken cancellationToken)
     {
-        var (feeds, filter) = (new List<MeasuredFeed>(), RangeFilter.OfPrefix(only.Prefix, only.Type));
-        await foreach (var journal in book.ReadJournalsAsync(cancellationToken).ConfigureAwait(false))
+        var (feeds, filter) = (new List<MeasuredFeed>(), RangeFilter.OfPrefix(only.Prefix, only.Type, OnlyTenant));
+        var group = await PartitionOfTenantAsync(cancellationToken).ConfigureAwait(false);
+        await foreach (var journal in book.ReadJournalsAsync(cancellationToken).Where(each => group is null || each.Partition == group)
+            .ConfigureAwait(false))
         {
             var feed = await LedgerFeed.OpenAsync(
                 journal.Partition, book.Ledgers, book.Coordinator, Scheduler.ThreadPool, TimeProvider.System, cancellationToken)
@@ -86,6 +89,22 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
         }
         return feeds;
     }
+
+    protected override async Task<IAsyncEnumerable<string>> OpenTenantExportAsync(
+        TenantScope scope, Func<RecordedEvent, bool> matches, DateTimeOffset? before, Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        var exported = await QueryAsync<ExportedBook>(cancellationToken).ConfigureAwait(false);
+        var group = await PartitionOfTenantAsync(cancellationToken).ConfigureAwait(false);
+        if (group is null) // a transaction within one partition is never in doubt
+            await CheckWholeAsync(scope, warn: null, cancellationToken).ConfigureAwait(false);
+        return new TenantExport(book, scope, matches, before).LinesAsync(exported, group, warn, cancellationToken);
+    }
+
+    /// <summary>The partition that has all of <see cref="BookOperations.OnlyTenant"/>; null if there is none.</summary>
+    private async Task<PartitionId?> PartitionOfTenantAsync(CancellationToken cancellationToken) => OnlyTenant is { } tenant
+        ? (await book.ReadMapAsync(cancellationToken).ConfigureAwait(false)).OfGroup(TenantScope.Named(tenant))
+        : null;
 
     /// <summary>Needs only the last ledger of each journal, which is not offloaded unless the book is a clone.</summary>
     private async Task<JournalEnd[]> MeasureAsync(int partitions, CancellationToken cancellationToken)

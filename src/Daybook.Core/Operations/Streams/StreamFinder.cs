@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 
@@ -8,14 +9,19 @@ namespace Daybook.Core.Operations;
 
 /// <summary>Finds streams by the beginning of their names, and by whole keys. It lists partition by partition,
 /// and stops when it has enough or has searched for a while.</summary>
-internal sealed class StreamFinder(BookClient book, TimeProvider time)
+internal sealed class StreamFinder(BookClient book, TimeProvider time, string? tenant)
 {
     private const int Enough = 100;
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(0.5);
 
+    private readonly (Func<string, bool> Includes, Func<string, string> StoredPrefix) _names =
+        tenant is null ? (_ => true, text => text) : BookOperations.NamesOf(tenant);
+
+    /// <summary>With a <c>tenant</c>, finds only its streams, by the keys that it uses.</summary>
     public static Query<FoundStreams> Search { get; } = Query.OfRunningBook(
-        "api/streams?[search]&[from]", StreamJson.Default.FoundStreams,
-        async (book, arguments, token) => await new StreamFinder(await book.ConnectedAsync(token).ConfigureAwait(false), book.Time)
+        "api/streams?[search]&[from]&[tenant]", StreamJson.Default.FoundStreams,
+        async (book, arguments, token) => await new StreamFinder(
+                await book.ConnectedAsync(token).ConfigureAwait(false), book.Time, arguments.Text("tenant"))
             .FindAsync(arguments.Text("search")?.Trim() ?? "", arguments.Text("from"), token).ConfigureAwait(false));
 
     /// <param name="text">What names begin with, or a whole key.</param>
@@ -25,15 +31,16 @@ internal sealed class StreamFinder(BookClient book, TimeProvider time)
     {
         var found = from is null ? await ByKeyAsync(text, cancellationToken).ConfigureAwait(false) : [];
         var ((partition, place), began) = (PlaceOf(from), time.GetTimestamp());
-        while (partition < book.Partitions.Map.Count)
+        var group = tenant is null ? null : book.Partitions.Map.OfGroup(TenantScope.Named(tenant))?.Value;
+        for (partition = Math.Max(partition, group ?? 0); partition < (group + 1 ?? book.Partitions.Map.Count);)
         {
-            if (found.Count >= Enough || (time.GetElapsedTime(began) > s_timeout && (partition > 0 || place != default)))
+            if (found.Count >= Enough || (time.GetElapsedTime(began) > s_timeout && (partition > (group ?? 0) || place != default)))
                 return new FoundStreams(found, TextOf(partition, place));
-            var page = await book.Partitions.ListStreamsAsync(new PartitionId(partition), text, place,
+            var page = await book.Partitions.ListStreamsAsync(new PartitionId(partition), _names.StoredPrefix(text), place,
                 cancellationToken).ConfigureAwait(false);
             found.AddRange(page.Streams.Select(stream => new StreamRow(stream.Stream.Value, stream.Version.Value, stream.LastEventAt))
-                .Where(stream => !found.Exists(other => other.Stream == stream.Stream)).OrderBy(stream => stream.Stream,
-                    StringComparer.Ordinal));
+                .Where(stream => _names.Includes(stream.Stream) && !found.Exists(other => other.Stream == stream.Stream))
+                .OrderBy(stream => stream.Stream, StringComparer.Ordinal));
             (partition, place) = page.Next == default ? (partition + 1, default) : (partition, page.Next);
         }
         return new FoundStreams(found, null);
@@ -47,7 +54,9 @@ internal sealed class StreamFinder(BookClient book, TimeProvider time)
             return found;
         foreach (var aggregate in book.Models.Now.Aggregates)
         {
-            var events = book.Partitions.KeptEventsAsync(new StreamId($"{aggregate.Category}/{key}"), cancellationToken);
+            if (_names.StoredPrefix($"{aggregate.Category}/{key}") is not { Length: <= StreamId.MaxLength } name)
+                continue;
+            var events = book.Partitions.KeptEventsAsync(new StreamId(name), cancellationToken);
             if (await events.FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false) is { } last)
                 found.Add(new StreamRow(last.Stream.Value, last.Version.Value, last.Metadata.Time));
         }

@@ -2,41 +2,50 @@ using Daybook.Core.Features;
 
 namespace Daybook.Subjects;
 
-/// <summary>Copies the keys of data subjects from one store to another, for a backup of them, or for a book that moves.</summary>
+/// <summary>Copies the keys of data subjects from one store to another, to back them up or to move a book.</summary>
 public static class SubjectKeyCopies
 {
     /// <summary>
-    /// Copies all keys as they are stored, so those that are encrypted themselves stay so. A subject that either store knows as forgotten
-    /// is forgotten in the written one. Both may be in use. What comes during the call may be missing; the next call copies it.
+    /// Copies all keys as they are stored, so encrypted keys stay encrypted. A subject that is forgotten in either store is forgotten in
+    /// the target. Both stores may be in use; keys that are created during the call may be left for the next call.
     /// </summary>
-    /// <param name="from">Is read.</param>
-    /// <param name="to">Is written.</param>
-    /// <param name="cancellationToken">Stops between two keys; call it again to go on.</param>
-    /// <returns>How many subjects there were.</returns>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: <paramref name="to"/> has another key for a subject, so
-    /// it belongs to another book.</exception>
+    /// <param name="from">The source.</param>
+    /// <param name="to">The target.</param>
+    /// <param name="cancellationToken">Cancels the copy. Call the method again to complete it.</param>
+    /// <returns>The number of subjects in the source.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: <paramref name="to"/> has a different key for a subject,
+    /// so it belongs to another book.</exception>
     public static async ValueTask<int> CopyToAsync(this ISubjectKeyStore from, ISubjectKeyStore to,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        (await CopySomeAsync(from, to, _ => true, cancellationToken).ConfigureAwait(false)).Subjects;
+
+    /// <summary>Copies the keys of the subjects that a condition selects.</summary>
+    /// <returns>How many there are, and how many of their keys the target did not take because it has forgotten the subject.</returns>
+    internal static async ValueTask<(int Subjects, int Dropped)> CopySomeAsync(
+        ISubjectKeyStore from, ISubjectKeyStore to, Func<string, bool> includes, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(from);
         ArgumentNullException.ThrowIfNull(to);
-        var count = 0;
+        var (count, dropped) = (0, 0);
         for (var after = ""; await from.ListAsync(after,
             cancellationToken).ConfigureAwait(false) is { Count: > 0 } keys; after = keys[^1].Subject)
         {
-            await CopyAsync([.. keys.Where(key => key.ForgottenAt is null)], to, cancellationToken).ConfigureAwait(false);
-            count += keys.Count(key => !SubjectKeyRing.IsOwn(key.Subject));
+            var chosen = keys.Where(key => includes(key.Subject)).ToList();
+            if (chosen.Count > 0)
+                dropped += await CopyAsync(chosen.FindAll(key => key.ForgottenAt is null), to, cancellationToken).ConfigureAwait(false);
+            count += chosen.Count(key => !SubjectKeyRing.IsOwn(key.Subject));
         }
         for (var done = 0; await from.ForgottenAsync(done,
             cancellationToken).ConfigureAwait(false) is { Count: > 0 } forgotten; done += forgotten.Count)
         {
-            foreach (var key in forgotten)
+            foreach (var key in forgotten.Where(key => includes(key.Subject)))
                 await to.EraseAsync(key.Subject, key.ForgottenAt!.Value, cancellationToken).ConfigureAwait(false);
         }
-        return count;
+        return (count, dropped);
     }
 
-    private static async ValueTask CopyAsync(IReadOnlyCollection<SubjectKey> keys, ISubjectKeyStore to, CancellationToken cancellationToken)
+    /// <returns>How many of the subjects are forgotten in the target.</returns>
+    private static async ValueTask<int> CopyAsync(List<SubjectKey> keys, ISubjectKeyStore to, CancellationToken cancellationToken)
     {
         var kept = (await to.AddAsync(keys, cancellationToken).ConfigureAwait(false)).ToDictionary(key => key.Subject,
             StringComparer.Ordinal);
@@ -48,5 +57,6 @@ public static class SubjectKeyCopies
                     $"The data subject '{key.Subject}' has another key in the target store. That store belongs to another book; copy the " +
                     "keys to a separate store.");
         }
+        return kept.Values.Count(key => key.ForgottenAt is not null);
     }
 }
