@@ -163,7 +163,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         await connection.ExecuteAsync($"delete from {Table} where number is null and subject = any($1)", cancellationToken,
             (object)subjects).ConfigureAwait(false);
         await connection.ExecuteAsync($"update {Table} set subject = $2 || number where subject = any($1)", cancellationToken,
-            subjects, SubjectKey.DeletedPrefix).ConfigureAwait(false);
+            subjects, "daybook.keys/removed-").ConfigureAwait(false);
         if (RewritesTable)
             await KeyTableRewrite.RunAsync(connection, Table, cancellationToken).ConfigureAwait(false);
     }

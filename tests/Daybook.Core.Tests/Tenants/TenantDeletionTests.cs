@@ -101,6 +101,18 @@ public sealed class TenantDeletionTests
     }, book => book.AddProjection<Failing, Squad>());
 
     [Fact]
+    public void Notice_from_another_book_deletes_no_documents() => ClubBook.Run(async club =>
+    {
+        await club.AcceptAsync(club.North, s_ann);
+
+        foreach (var status in club.Book.Partitions)
+            await ((IReactingBook)club.Book).RecordAsync(status.Partition, new TenantDeleted("north", default), club.NewId(), default);
+
+        await club.PassAsync(5);
+        Assert.NotNull(await club.North.ReadModel<Standing>().GetAsync("ann"));
+    });
+
+    [Fact]
     public void Removed_record_keeps_its_stored_form()
     {
         var id = new CommandId(Guid.Parse("019b0000-1234-7000-8000-000000000001"));

@@ -27,6 +27,8 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedact
 
     bool IEventDecoder.IsDeleted(RecordedEvent recorded) => models.Tenants.IsDeleted(recorded.Stream);
 
+    bool IEventDecoder.Applies(TenantDeleted notice) => models.Tenants.IsDeleted(notice.Tenant);
+
     bool IEventDecoder.IsForeign(RecordedEvent recorded) =>
         !models.Now.Codec.IsKnown(recorded.Type) && models.Now.AggregateOf(recorded.Stream) is null;
 }

@@ -24,6 +24,8 @@ internal static class BatchDecoder
             try
             {
                 var body = decoder.Decode(recorded) ?? (staysUndecoded(recorded) ? recorded : throw Unknown(recorded));
+                if (body is TenantDeleted notice && !decoder.Applies(notice))
+                    continue;
                 var named = TenantEvents.WithTenant(recorded, body, new ReservedKeys(allowedPrefixes));
                 decoded.Events.Add(new ProjectedEvent(body, named) { AllowedPrefixes = allowedPrefixes });
             }

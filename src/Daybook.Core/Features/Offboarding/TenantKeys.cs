@@ -9,7 +9,7 @@ internal static class TenantKeys
     public static async Task DeleteAsync(CheckedBook book, TenantScope scope, DateTimeOffset at, CancellationToken cancellationToken)
     {
         if (book.Models.Now.Codec.Personal.Keys is not { } keys
-            || await TenantSubjects.ListAsync(keys.Store, [scope], cancellationToken).ConfigureAwait(false) is not { Count: > 0 } subjects)
+            || await TenantSubjects.ListAsync(keys.Store, scope, cancellationToken).ConfigureAwait(false) is not { Count: > 0 } subjects)
             return;
         await keys.NoteDeletedAsync(scope, at, cancellationToken).ConfigureAwait(false);
         await keys.Store.DeleteAsync(subjects, at, cancellationToken).ConfigureAwait(false);

@@ -25,7 +25,7 @@ public interface ISubjectKeyStore
     ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default);
 
     /// <summary>Deletes the keys of subjects together with their names, when their tenant is deleted. It is durable when this returns.
-    /// A forgotten subject keeps its place in <see cref="ForgottenAsync"/>, under a new name that starts with <c>daybook.keys/</c>. The
+    /// A forgotten subject keeps its place in <see cref="ForgottenAsync"/>, as <c>daybook.keys/removed-</c> and its number. The
     /// default erases the keys one by one, and so keeps the names.</summary>
     /// <param name="subjects">The subjects. Those that the store does not have are ignored.</param>
     /// <param name="at">When the tenant was deleted.</param>
@@ -62,7 +62,7 @@ public interface ISubjectKeyStore
 public sealed record SubjectKey(string Subject, ReadOnlyMemory<byte> Key, DateTimeOffset? ForgottenAt = null)
 {
     /// <summary>Begins the new name of a forgotten subject that was deleted. Its number among the forgotten ones follows.</summary>
-    internal const string DeletedPrefix = "daybook.keys/deleted-";
+    internal const string DeletedPrefix = "daybook.keys/removed-";
 
     /// <summary>False when the store has neither a key nor a note that it was erased.</summary>
     internal bool IsThere => !Key.IsEmpty || ForgottenAt is not null;

@@ -8,7 +8,7 @@ public static class SubjectKeyCopies
     /// <summary>
     /// Copies all keys as they are stored, so encrypted keys stay encrypted. A subject that is forgotten in either store is forgotten in
     /// the target. Both stores may be in use; keys that are created during the call may be left for the next call.
-    /// The subjects of deleted tenants are deleted in the target.
+    /// The target keeps its keys of a deleted tenant, which may have moved to the book of that store.
     /// </summary>
     /// <param name="from">The source.</param>
     /// <param name="to">The target.</param>
@@ -45,7 +45,6 @@ public static class SubjectKeyCopies
                     await to.EraseAsync(key.Subject, key.ForgottenAt!.Value, cancellationToken).ConfigureAwait(false);
             }
         }
-        await TenantSubjects.DeleteMarkedAsync(to, cancellationToken).ConfigureAwait(false);
         return (count, dropped);
     }
 
