@@ -32,7 +32,7 @@ public sealed class TenantDeletionTests
         {
             Assert.Equal(others, await EventsAsync(club.Book, e => e.Type != "daybook.tenant-deleted.v1"));
             Assert.Equal([-1, 5, 5], await ClubBook.PointsAsync("ann", club.North, club.Other, club.Book));
-            Assert.Equal([null, null], [await club.North.OutcomeOfAsync(paid), await club.North.OutcomeOfAsync(rejected)]);
+            Assert.Null(await club.North.OutcomeOfAsync(paid) ?? await club.North.OutcomeOfAsync(rejected));
             Assert.IsType<Outcome.Rejected>(await club.Other.OutcomeOfAsync(rejected));
             Assert.Equal(["@tenant:north-2/ann", "@tenant:north-2/bob", "ann", "bob"],
                 await club.Book.ReadModel<Standing>().QueryAsync().Select(pair => pair.Key).ToListAsync());
@@ -118,7 +118,8 @@ public sealed class TenantDeletionTests
         var id = new CommandId(Guid.Parse("019b0000-1234-7000-8000-000000000001"));
         using var record = new RecordEncoder();
         using var edited = new RecordEncoder();
-        EventsRecord.Write(record, new(id, DateTime.UnixEpoch.Ticks, TenantScope.Named("north").Qualify(CommandOptions.None), 7), 0, 0);
+        var options = TenantScope.Named("north").Qualify(CommandOptions.None);
+        EventsRecord.Write(record, new CommandHeader(id, DateTime.UnixEpoch.Ticks, options, Fingerprint: 7), resultVersion: 0, groups: 0);
 
         Assert.True(new TenantEditor(TenantScope.Named("north"), _ => null).TryEdit(RecordKind.Events, record.WrittenSpan, edited));
 

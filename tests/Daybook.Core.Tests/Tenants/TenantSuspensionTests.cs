@@ -101,7 +101,8 @@ public sealed class TenantSuspensionTests
         var keys = new MemorySubjectKeyStore();
         await using var processes = await TwoProcesses.StartAsync(typeof(ClubHandlers), typeof(ClubHandlers), b => b.UseSubjectKeys(keys));
         var members = new[] { 0, 1 }.Select(partition => Enumerable.Range(0, 99).Select(i => $"m{i}")
-            .First(key => processes[0].Client.Partitions.Map.Of(new($"member/@tenant:north/{key}")).Value == partition)).ToList();
+            .First(key => processes[0].Client.Partitions.Map.Of(new StreamId($"member/@tenant:north/{key}")).Value == partition))
+            .ToList();
         foreach (var member in members)
             await processes[0].ForTenant("north").SendAsync(new Join(member, member, "red"), CommandId.From("join", member));
 

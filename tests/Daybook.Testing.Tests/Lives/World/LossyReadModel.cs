@@ -64,7 +64,9 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
         fold.Apply();
         foreach (var slot in fold.Slots)
             documents = slot.Document is { } document ? documents.SetItem(slot.Key, document) : documents.Remove(slot.Key);
+#pragma warning disable DAYBOOK900 // a sink needs it to follow the deletion of a tenant
         documents = fold.DeletedPrefixes.Aggregate(documents, LossySink.Without);
+#pragma warning restore DAYBOOK900
         return sink.Now with { Documents = sink.Now.Documents.SetItem(Projection, documents) };
     }
 }
