@@ -123,7 +123,7 @@ public sealed class TenantDeletionTests
 
         Assert.True(new TenantEditor(TenantScope.Named("north"), _ => null).TryEdit(RecordKind.Events, record.WrittenSpan, edited));
 
-        Assert.Equal("GOLDEN", Convert.ToHexString(edited.WrittenSpan));
+        Assert.Equal("0C01" + "00009B01341200708000000000000001" + "0080B5F7F57F9F08" + "000000", Convert.ToHexString(edited.WrittenSpan));
         var read = new JournalRecord(RecordKind.Removed, edited.WrittenSpan[1..]);
         Assert.Equal((true, false, id), (read.IsRemoved, read.HasOutcome, read.Command.Id));
     }

@@ -16,6 +16,13 @@ public sealed record Customer([Unique("email-taken")] string? Email)
     public static Customer Create(Enrolled e) => new(e.Email);
 }
 
+public sealed record Town(int Customers)
+{
+    public static Town Create(Enrolled _) => new(1);
+
+    public Town Apply(Enrolled _) => new(Customers + 1);
+}
+
 /// <summary>With the rest of the shop, it leaves a tenant's keys and values in every kind of place.</summary>
 public static class Customers
 {
@@ -25,7 +32,7 @@ public static class Customers
     public static Decision Handle(Remind c, Customer customer) => Decision.Nothing;
 
     internal static DaybookBuilder Register(DaybookBuilder book) =>
-        book.AddHandlers(typeof(Customers)).AddTimers().AddReaction<Greeting>();
+        book.AddHandlers(typeof(Customers)).AddAggregate<Town>().AddTimers().AddReaction<Greeting>();
 
     /// <summary>All keys and values have the mark.</summary>
     internal static async Task FillAsync(RunningShop shop, string tenant, string mark)

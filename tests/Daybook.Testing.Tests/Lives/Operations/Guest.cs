@@ -20,7 +20,9 @@ internal sealed class Guest(Life life, int number)
     public async Task VisitAsync(Random random)
     {
         var (a, b, later) = ($"{Secret}a", $"{Secret}b", life.Now.Today + random.Next(1, 300));
-        await SendAsync([.. Enumerable.Range(0, random.Next(1, 14)).Select(_ => new Deposit(a, 50, Ticket()))]);
+        var balance = (await Scope.In(life.Deployment.Book).ReadAsync<Account>(a)).State?.Balance ?? 0;
+        for (var deposits = random.Next(1, 14); deposits > 0; deposits--)
+            await ExpectAsync(new Deposit(a, 50, Ticket()), $"accepted {balance += 50}");
         await SendAsync(new Transfer(a, b, 5, Ticket()), new Transfer(b, a, 5, Ticket()), new Stock(a, b, 0), new Arm(a, later, 2),
             new Place($"{Secret}{Ticket()}", CardWorks: false, AddressWorks: false, later));
         await ExpectAsync(new Transfer(b, a, AccountHandlers.Credit, Ticket()), "insufficient-funds");
