@@ -4,6 +4,7 @@ using Daybook.Cli.Books;
 using Daybook.Cli.Keys;
 using Daybook.Cli.Progress;
 using Daybook.Core.Log;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Importing;
 
@@ -73,7 +74,8 @@ internal sealed class JsonLinesCommand
         if (!import.CopiesOwnStreams)
             contents.Own.RequireReadable(contents.Layout);
         await (copyKeys?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
-        await book.RepeatChecksAsync(ofKeys: contents.HasPersonalData && copyKeys is null, cancellationToken).ConfigureAwait(false);
+        await BookOperations.RepeatChecksAsync(book, ofKeys: contents.HasPersonalData && copyKeys is null, cancellationToken)
+            .ConfigureAwait(false);
         if (await AppendAsync(import, contents, layout, words, cancellationToken).ConfigureAwait(false) > 0
             && hasReactions && !import.AsHistory)
             await errors.WriteLineAsync(Reacts).ConfigureAwait(false);

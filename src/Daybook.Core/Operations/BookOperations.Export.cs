@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Operations;
@@ -14,6 +15,14 @@ internal abstract partial class BookOperations
     {
         var scope = TenantScope.Named(tenant);
         return (name => TenantScope.KeyOf(name).StartsWith(scope.Prefix, StringComparison.Ordinal), text => StoredPrefix(scope, text));
+    }
+
+    /// <summary>Makes a book's next start backfill unique values, and optionally compare the key store with all events.</summary>
+    public static async Task RepeatChecksAsync(StoredBook book, bool ofKeys, CancellationToken cancellationToken)
+    {
+        await CheckRecords.Unique.ChangeAsync(book.Coordinator, _ => null, cancellationToken).ConfigureAwait(false);
+        if (ofKeys)
+            await CheckRecords.Keys.ChangeAsync(book.Coordinator, _ => null, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Opens the lines of an export: all matching events that the book has at this moment, partition by partition.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Daybook.Embedded;
 using Daybook.Embedded.Subjects;
@@ -74,6 +75,20 @@ public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture
     }
 
     [Fact]
+    public async Task Timer_that_fired_after_the_end_of_the_export_fires_again()
+    {
+        string[] export = ["export", "--book", clubs["tenant"], "--tenant", "north", .. Files];
+        await ExpectAsync(0, "Wrote", export);
+        var set = JsonElement.Parse(File.ReadLines(_folder["file"]).First(line => line.Contains("fired0", StringComparison.Ordinal)));
+        await ExpectAsync(0, "Wrote", [.. export, "--before", $"{set.GetProperty("time").GetDateTimeOffset().AddTicks(1):O}"]);
+        await ExpectAsync(0, "already had 0.", [.. Import, _folder["book"]]);
+
+        await using var book = await At("book", 4, "tenant").OpenAsync(time: new Tomorrow());
+        await Wait.UntilAsync(
+            async () => (await book.ForTenant("north").ReadAsync<Member>("ann")).State!.History == " ann+bob cy+ann fired0", "the timer fired");
+    }
+
+    [Fact]
     public async Task Book_in_use_keeps_its_own_tenant_and_does_not_react_to_the_history()
     {
         var sent = new Mailbox();
@@ -89,8 +104,7 @@ public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture
         await ExpectAsync(0, "already had 0.", [.. Import, _folder["book"], "--placement", "spread"]);
 
         await using var book = await At("book", 1).AddReaction<Welcome>().OpenAsync(services, time: new Tomorrow());
-        await Wait.UntilAsync(async () => await book.StoredEventsAsync().CountAsync(e =>
-            e is { Type: "daybook.value-taken.v1", Metadata.Tenant: "north", Tags: null }) == 2,
+        await Wait.UntilAsync(async () => await book.ForTenant("north").Streams.StreamsAsync("member.email").CountAsync() == 3 + 2,
             "the start has claimed two values under the book's own key");
         await ExpectNorthAsync(book);
         await ExpectRungAsync(book.ForTenant("west"));
@@ -147,8 +161,8 @@ public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture
         var north = book.ForTenant("north");
         await ExpectRungAsync(north);
         Assert.Equal(new Member(null, " cy+ann"), (await north.ReadAsync<Member>("cy")).State);
-        Assert.Equal(withErasure ? book.Partitions.Count : 0,
-            await north.Streams.ReadAllAsync().CountAsync(e => e.Recorded.Type == "daybook.data-subject-forgotten.v1"));
+        Assert.Equal(withErasure ? book.Partitions.Count : 0, await book.Streams.ReadAllAsync()
+            .CountAsync(e => e.Recorded is { Type: "daybook.data-subject-forgotten.v1", Metadata.Tenant: "north" }));
         Assert.Empty((await book.BackfillUniqueValuesAsync()).Conflicts);
         var twice = await north.SendAsync(new Join("dan", "bob@example.org"), new CommandId(Guid.NewGuid()));
         Assert.Equal("email-taken", Assert.IsType<Outcome.Rejected>(twice).Reason);

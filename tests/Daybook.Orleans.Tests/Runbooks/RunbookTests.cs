@@ -1,12 +1,14 @@
 using Daybook.Postgres.Subjects;
 using Daybook.Projections;
 using Daybook.Servers.Debian;
+using Xunit.Abstractions;
 using static Daybook.Orleans.Tests.Runbooks.ShopReleases;
 
 namespace Daybook.Orleans.Tests.Runbooks;
 
 /// <summary>Follows the runbooks step by step, with replicas on a real PostgreSQL.</summary>
-public sealed class RunbookTests
+[Integration]
+public sealed class RunbookTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Changed_event_is_released_in_two_steps()

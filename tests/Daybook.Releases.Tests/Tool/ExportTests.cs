@@ -60,7 +60,24 @@ public sealed class ExportTests
             StringComparison.Ordinal);
     }
 
-    /// <summary>0.1.0 did not record that a partition's timers had started, so its export looks like a filtered one.</summary>
+    [Fact]
+    public async Task Tenant_of_020_moves_into_a_book_with_another_layout()
+    {
+        using var fixture = new Fixture("0.2.0", "tenants");
+        await InProcessTool.RunAsync(["export", "--tenant", "north", "--book", fixture.Sample.BookFolder, "--to", fixture["north"]]);
+
+        await InProcessTool.RunAsync(["import", "jsonl", "--from", fixture["north"], "--book", fixture["book"], "--partitions=5"]);
+
+        var expected = EventsOf(await ExportAsync(fixture.Sample.BookFolder, fixture["before"]))
+            .Where(each => each.Contains("/@tenant:north/", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(expected);
+        Assert.Equal(expected, EventsOf(await ExportAsync(fixture["book"], fixture["after"])));
+
+        static IEnumerable<string> EventsOf(List<JsonObject> lines) => lines.Select(e => $"{e["stream"]} {e["version"]} {e["timer"]}")
+            .Where(each => !each.StartsWith("daybook.", StringComparison.Ordinal)).Order(StringComparer.Ordinal);
+    }
+
+    /// <summary>0.1.0 did not record that a partition's timers had started, so an import would add that record.</summary>
     private static async Task MarkTimersAsync(Fixture fixture)
     {
         await using var book = await fixture.Sample.OpenAsync();

@@ -20,14 +20,6 @@ internal sealed partial record StoredBook
     public async ValueTask<bool> HasReactionsAsync(CancellationToken cancellationToken) =>
         (await Progress.ListAsync(cancellationToken).ConfigureAwait(false)).Count > 0;
 
-    /// <summary>Makes the next start backfill unique values, and optionally compare the key store with all events.</summary>
-    public async Task RepeatChecksAsync(bool ofKeys, CancellationToken cancellationToken)
-    {
-        await CheckRecords.Unique.ChangeAsync(Coordinator, _ => null, cancellationToken).ConfigureAwait(false);
-        if (ofKeys)
-            await CheckRecords.Keys.ChangeAsync(Coordinator, _ => null, cancellationToken).ConfigureAwait(false);
-    }
-
     /// <summary>Checks the records of an export, with the help of an empty coordinator.</summary>
     /// <exception cref="DaybookException">A record is unknown, missing, damaged or of a later release.</exception>
     public static ValueTask CheckExportedAsync(
