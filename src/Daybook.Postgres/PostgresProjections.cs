@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Documents;
+using Daybook.Postgres.Events;
 using Daybook.Postgres.Operations;
 using Daybook.Postgres.Raw;
 using Daybook.Postgres.Reactions;
@@ -22,7 +23,7 @@ namespace Daybook.Postgres;
 /// </summary>
 public sealed class PostgresProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ILevelAwareSink, IVersionedSink,
-        IAsyncDisposable
+        IEventsTableSink, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<BuildKey, PostgresProjectionWriter> _builds = new();
@@ -90,6 +91,12 @@ public sealed class PostgresProjections
     /// <see cref="ProjectionAttribute"/>.</exception>
     public IProjectionWriter Writer(ISchemaProjection projection) =>
         Of(projection, typeof(ISchemaProjection), id => new SchemaTarget(Database, new BuildKey(id), projection));
+
+    IProjectionWriter IEventsTableSink.EventsWriter(object projection) =>
+        Of(projection, typeof(EventRow), id => new EventsTarget(Database, new BuildKey(id)));
+
+    IEventRows IEventsTableSink.RowsOf(IProjectionWriter build) =>
+        new PostgresEventRows(Database, (EventsTarget)((PostgresProjectionWriter)build).Target);
 
     /// <inheritdoc/>
     public ICheckpoints Checkpoints(string name)

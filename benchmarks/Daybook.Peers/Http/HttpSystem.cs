@@ -8,9 +8,10 @@ internal static class HttpSystem
     public const string Postgres = PostgresSystem.Name;
     public const string Sql = "postgres-transfer";
     public const string WithModel = $"{PostgresSystem.Name}-model";
+    public const string WithEvents = $"{PostgresSystem.Name}-events";
     public const string Marten = "marten";
 
-    public static IReadOnlyList<string> All { get; } = [Empty, Folder, Postgres, Sql, WithModel, Marten];
+    public static IReadOnlyList<string> All { get; } = [Empty, Folder, Postgres, Sql, WithModel, WithEvents, Marten];
 
     public static bool HasDatabase(string system) => system is not (Empty or Folder);
 }

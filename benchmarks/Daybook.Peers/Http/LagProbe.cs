@@ -2,12 +2,13 @@ using System.Diagnostics;
 using Daybook.Benchmarks.Measuring;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Projections;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Peers.Http;
 
 /// <summary>Measures the time from the reply to a deposit until the read model shows it. It polls, because waiting for the projection
 /// would make that write sooner.</summary>
-internal sealed class LagProbe(IDaybook book, IReadModel<AccountTotal> totals)
+internal sealed class LagProbe(IDaybook book, IProjections projections, IReadModel<AccountTotal>? totals)
 {
     private const int Accounts = 16;
 
@@ -17,11 +18,12 @@ internal sealed class LagProbe(IDaybook book, IReadModel<AccountTotal> totals)
     private Latencies _lags = new();
     private Task _running = Task.CompletedTask;
 
-    public static async Task<LagProbe> StartAsync(IDaybook book, IReadModel<AccountTotal> totals)
+    public static async Task<LagProbe> StartAsync(IServiceProvider services)
     {
+        var book = services.GetRequiredService<IDaybook>();
         for (var i = 0; i < Accounts; i++)
             BenchmarkBook.Accepted(await book.SendAsync(new OpenAccount(NameOf(i), 0), BenchmarkBook.NewId()));
-        var probe = new LagProbe(book, totals);
+        var probe = new LagProbe(book, services.GetRequiredService<IProjections>(), services.GetService<IReadModel<AccountTotal>>());
         probe._running = probe.RunAsync();
         return probe;
     }
@@ -40,15 +42,21 @@ internal sealed class LagProbe(IDaybook book, IReadModel<AccountTotal> totals)
 
     private static string NameOf(long number) => $"probe-{number % Accounts}";
 
+    /// <summary>Without documents, the read model is the events table, whose checkpoint is committed with its rows.</summary>
+    private async ValueTask<bool> ShowsAsync(long sent, Position position) => totals is null
+        ? projections.Status.Any(status => status.Partition == position.Partition && status.Checkpoint > position.Offset)
+        : (await totals.GetAsync(StreamId.For("account", NameOf(sent)).Value))?.Count > sent / Accounts;
+
     private async Task RunAsync()
     {
         for (var sent = 0L; ; sent++)
         {
-            BenchmarkBook.Accepted(await book.SendAsync(new Deposit(NameOf(sent), 1), BenchmarkBook.NewId()));
+            var outcome = await book.SendAsync(new Deposit(NameOf(sent), 1), BenchmarkBook.NewId());
+            BenchmarkBook.Accepted(outcome);
             var replied = Stopwatch.GetTimestamp();
             do
                 await Task.Delay(s_poll);
-            while (((await totals.GetAsync(StreamId.For("account", NameOf(sent)).Value))?.Count ?? 0) <= sent / Accounts);
+            while (!await ShowsAsync(sent, ((Outcome.Accepted)outcome).Position));
             lock (_lock)
                 _lags.Add(Stopwatch.GetTimestamp() - replied);
         }

@@ -6,7 +6,6 @@ using Daybook.Benchmarks.Scenarios;
 using Daybook.Embedded;
 using Daybook.Hosting;
 using Daybook.Postgres;
-using Daybook.Projections;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
@@ -37,9 +36,7 @@ internal static class TransferServer
         await app.StartAsync();
         if (HasBook(settings))
             await BenchmarkBook.OpenAccountsAsync(app.Services.GetRequiredService<IDaybook>(), settings.Accounts, settings.Groups);
-        var lag = app.Services.GetService<IReadModel<AccountTotal>>() is { } totals
-            ? await LagProbe.StartAsync(app.Services.GetRequiredService<IDaybook>(), totals)
-            : null;
+        var lag = settings.System is HttpSystem.WithModel or HttpSystem.WithEvents ? await LagProbe.StartAsync(app.Services) : null;
         Console.WriteLine(app.Urls.Single());
         await Task.Factory.StartNew(
             () => Report(settings, lag), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -47,7 +44,7 @@ internal static class TransferServer
     }
 
     private static bool HasBook(ServerSettings settings) =>
-        settings.System is HttpSystem.Folder or HttpSystem.Postgres or HttpSystem.WithModel;
+        settings.System is HttpSystem.Folder or HttpSystem.Postgres or HttpSystem.WithModel or HttpSystem.WithEvents;
 
     private static void Configure(DaybookBuilder book, ServerSettings settings)
     {
@@ -55,6 +52,8 @@ internal static class TransferServer
             .UseAccounts().UseGroups(settings.Groups).Configure(options => options.Partitions = settings.Partitions);
         if (settings.System == HttpSystem.WithModel)
             book.AddProjection<AccountTotals, AccountTotal>();
+        if (settings.System == HttpSystem.WithEvents)
+            book.AddEventsTable();
     }
 
     private static async Task MapAsync(WebApplication app, ServerSettings settings)

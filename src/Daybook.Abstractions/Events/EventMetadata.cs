@@ -30,4 +30,6 @@ public sealed record EventMetadata
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     internal BranchSize Size { get; init; }
+
+    internal RecordOrigin Origin { get; init; }
 }

@@ -106,7 +106,20 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     /// <summary>Removes the traces of deleted rows if that is needed, or if an earlier attempt has not finished.</summary>
     /// <param name="isNeeded">Whether the last transaction may have deleted personal data.</param>
     /// <param name="rewrites">Whether it deleted single rows, which can have copies in the pages that stay.</param>
-    internal ValueTask ScrubAsync(bool isNeeded, bool rewrites) => isNeeded || _scrubber.IsUnfinished ? ScrubAsync(rewrites) : default;
+    internal ValueTask ScrubAsync(bool isNeeded, bool rewrites) =>
+        isNeeded || _scrubber.IsUnfinished ? Writes.WhenIdleAsync(() => Scrub(rewrites, anySize: false)) : default;
+
+    /// <summary>Removes the traces of deleted rows from a file of any size. All other writes wait meanwhile.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: a reader keeps them in the write-ahead log.</exception>
+    internal async ValueTask PurgeAsync()
+    {
+        await Writes.WhenIdleAsync(() => Scrub(rewrites: false, anySize: false)).ConfigureAwait(false);
+        if (!_scrubber.IsUnfinished) // otherwise each attempt would add a copy of the file to the log
+            await Writes.WhenIdleAsync(() => Scrub(rewrites: true, anySize: true)).ConfigureAwait(false);
+        if (_scrubber.IsUnfinished)
+            throw new DaybookException(ErrorCode.Unavailable,
+                $"A reader of '{Path}' keeps deleted rows in its write-ahead log. End that reader's transaction.");
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -169,19 +182,19 @@ internal sealed class SqliteDatabase : IAsyncDisposable
         }
     }
 
-    private ValueTask ScrubAsync(bool rewrites) => Writes.WhenIdleAsync(() =>
+    private void Scrub(bool rewrites, bool anySize)
     {
         try
         {
             if (_writer is { } writer)
-                _scrubber.Run(writer, rewrites);
+                _scrubber.Run(writer, rewrites, anySize);
         }
         catch (SqliteException error)
         {
             CloseWriter();
             throw SqliteErrors.From(error, Path);
         }
-    });
+    }
 
     private void CloseWriter()
     {

@@ -12,7 +12,7 @@ namespace Daybook.Embedded.Sqlite;
 /// version of a projection fills tables of its own from the first event, and the lower one's are dropped when it has caught up.
 /// </summary>
 public sealed class SqliteProjections
-    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IAsyncDisposable
+    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IEventsTableSink, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
@@ -75,6 +75,11 @@ public sealed class SqliteProjections
         ArgumentNullException.ThrowIfNull(projection);
         return _writers.GetOrAdd(ProjectionId.Of(projection.GetType()), id => new SqliteRelationalWriter(Database, id, projection));
     }
+
+    IProjectionWriter IEventsTableSink.EventsWriter(object projection) =>
+        _writers.GetOrAdd(ProjectionId.Of(projection.GetType()), id => new SqliteEventsWriter(Database, id));
+
+    IEventRows IEventsTableSink.RowsOf(IProjectionWriter build) => (SqliteEventsWriter)build;
 
     /// <inheritdoc/>
     public ICheckpoints Checkpoints(string name) => new SqliteReactionCheckpoints(Database, name);

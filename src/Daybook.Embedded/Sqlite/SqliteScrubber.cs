@@ -21,12 +21,13 @@ internal sealed class SqliteScrubber(SqliteProjectionOptions options)
 
     /// <param name="writer">The writing connection, outside a transaction.</param>
     /// <param name="rewrites">Whether to rewrite the file if it is small.</param>
+    /// <param name="anySize">Whether to rewrite a large one too.</param>
     /// <exception cref="SqliteException">The file cannot be written.</exception>
-    internal void Run(SqliteSession writer, bool rewrites)
+    internal void Run(SqliteSession writer, bool rewrites, bool anySize)
     {
         var wait = _isUnfinished ? 0 : ReaderWaitMilliseconds;
         _isUnfinished = true;
-        if (rewrites && writer.Scalar("PRAGMA page_count") * writer.Scalar("PRAGMA page_size") <= MostRewrittenBytes)
+        if (rewrites && (anySize || writer.Scalar("PRAGMA page_count") * writer.Scalar("PRAGMA page_size") <= MostRewrittenBytes))
             writer.Execute("VACUUM");
         writer.Execute($"PRAGMA busy_timeout = {wait}");
         try

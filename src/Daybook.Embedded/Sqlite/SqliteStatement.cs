@@ -48,6 +48,10 @@ internal sealed class SqliteStatement : IDisposable
         }
     }
 
+    internal SqliteStatement BindOrNull(int ordinal, string? text) => text is null ? BindNull(ordinal) : Bind(ordinal, text);
+
+    internal SqliteStatement BindOrNull(int ordinal, byte[]? utf8) => utf8 is null ? BindNull(ordinal) : Bind(ordinal, utf8);
+
     /// <summary>Goes to the next row; false when there is none. The bindings stay.</summary>
     internal bool Step()
     {
@@ -89,4 +93,10 @@ internal sealed class SqliteStatement : IDisposable
     internal void Reset() => raw.sqlite3_reset(_statement);
 
     public void Dispose() => _statement.Dispose();
+
+    private SqliteStatement BindNull(int ordinal)
+    {
+        SqliteException.ThrowExceptionForRC(raw.sqlite3_bind_null(_statement, ordinal), _database);
+        return this;
+    }
 }

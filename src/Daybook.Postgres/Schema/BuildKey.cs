@@ -26,6 +26,9 @@ internal readonly partial record struct BuildKey(ProjectionId Projection, int Nu
     /// <summary>For a shadow, the table that holds the last event that changed each key.</summary>
     internal string EventsTable => Identifier.Fitted($"{WholeTable}_e");
 
+    /// <summary>For the events table, the table that shows which rows may differ from the journal.</summary>
+    internal string MarksTable => Identifier.Fitted($"daybook_marks_{Projection.Name}_v{Projection.Version}_b{Number}");
+
     /// <summary>The schemas of a projection that has its own, in lower case so that they need no quotes.</summary>
     internal ProjectionSchemas SchemasIn(SchemaName book)
     {

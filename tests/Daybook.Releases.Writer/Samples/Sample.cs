@@ -55,9 +55,9 @@ internal abstract class Sample(string folder) : IServiceProvider
         await File.WriteAllLinesAsync(PathOf("retries.txt"), retries);
     }
 
-    public async Task<Book> OpenAsync(TimeProvider? time = null)
+    public async Task<Book> OpenAsync(TimeProvider? time = null, Func<DaybookBuilder, DaybookBuilder>? with = null)
     {
-        var book = await Builder().OpenAsync(this, time);
+        var book = await (with?.Invoke(Builder()) ?? Builder()).OpenAsync(this, time);
         await book.SettleAsync();
         return book;
     }

@@ -98,16 +98,18 @@ public sealed partial class DaybookBuilder
         _projectionOptions.Validate();
         projections.Check();
         var (scheduler, json) = (Scheduler, DocumentJson); // as they are now: the builder may go on to open another book
+        var models = (decoder as CodecDecoder)?.Models;
         return new ReadModelPlan
         {
             Sink = _sink ?? (_ => new(new MemoryProjections(json))),
             Projections = (sink, time) =>
-                [.. projections.Open(sink, new ProjectionParts(services, scheduler, time) { WrapReaction = Setup.WrapReaction })],
+                [.. projections.Open(sink, new(services, scheduler, time) { WrapReaction = Setup.WrapReaction, Models = models })],
             Options = _projectionOptions,
             Documents = projections.Documents,
             Names = [.. projections.Names.Select(each => each.Name)],
             Reactions = projections.Starts,
             SendsTimers = projections.SendsTimers,
+            HasEventsTable = projections.HasEventsTable,
             Decoder = decoder,
             Scheduler = scheduler,
         };

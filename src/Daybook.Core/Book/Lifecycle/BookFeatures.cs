@@ -27,6 +27,11 @@ internal static class BookFeatures
         if (engine.Plan.Retention is { } rules)
             book.Expiry = engine.Parts.Own(new ExpiryWorker(
                 engine.Storage, engine.Router, engine.Services, rules, engine.Client.Partitions, engine.Projections.SettleAsync));
+        if (engine.Plan.ReadModels.HasEventsTable)
+        {
+            var follower = engine.Parts.Own(new EventsTableFollower(engine.Router, engine.Services, engine.Projections.OpenedAsync));
+            (engine.Projections.EventsTable = follower).Start();
+        }
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
         book.AllPersonalData = new BookPersonalData(book.Checked, book.Client.Streams, book, engine.Router);
         if (ForgottenSubjects.Following(book.Checked, engine.Router) is { } following)

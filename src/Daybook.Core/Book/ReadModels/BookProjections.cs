@@ -40,6 +40,9 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Refills the timer table of a truncated book; null in a book that sends no timers.</summary>
     public TimerRecovery? Timers { get; set; }
 
+    /// <summary>Keeps the events table equal to the journals; null in a book without it.</summary>
+    public EventsTableFollower? EventsTable { get; set; }
+
     /// <summary>Why some read models cannot be read; null when all can.</summary>
     public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);
 
@@ -149,6 +152,10 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Checks the program's own consumers against the upcasts of a model that plugins are about to bring.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one would miss its events.</exception>
     public void Check(RegisteredEvents events) => ConsumerChecks.RequireEvents(own.Models.Opening.Value?.Projections ?? [], events);
+
+    /// <summary>Waits until the program's sink is open, and its projections run on a partition.</summary>
+    public async ValueTask<(ProjectionHost Host, IProjectionSink Sink)> OpenedAsync(PartitionId partition, CancellationToken token) =>
+        (await own.OpenedAsync(partition, token).ConfigureAwait(false), own.Models.Opened().Sink);
 
     /// <summary>Waits until the program's projections run on every partition that is owned now.</summary>
     public Task AttachedAsync() => own.AttachedAsync();

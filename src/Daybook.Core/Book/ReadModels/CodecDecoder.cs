@@ -6,6 +6,8 @@ namespace Daybook;
 /// <summary>Reads event bodies for projections with the book's codec.</summary>
 internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedactingDecoder
 {
+    public CurrentModel Models => models;
+
     IReadOnlyList<string>? IEventDecoder.AllowedPrefixes => models.Now.Codec.Reserved.AllowedPrefixes;
 
     RegisteredEvents IEventDecoder.Registered => models.Now.Codec.Registered;

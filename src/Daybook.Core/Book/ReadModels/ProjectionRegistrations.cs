@@ -17,6 +17,9 @@ internal sealed record ProjectionParts(IServiceProvider? Services, Scheduler Sch
 {
     /// <inheritdoc cref="BookSetup.WrapReaction"/>
     public Func<IReaction, IReaction>? WrapReaction { get; init; }
+
+    /// <summary>The model of the whole book; null for the projections of a plugin.</summary>
+    public CurrentModel? Models { get; init; }
 }
 
 /// <summary>The projections and reactions that were added to a book: checked before anything is opened, made when the sink is.</summary>
@@ -128,7 +131,8 @@ internal sealed partial class ProjectionRegistrations
                 "document type for each");
     }
 
-    internal IEnumerable<OpenProjection> Open(IProjectionSink sink, ProjectionParts parts) => _all.Select(r => r.Open(sink, parts));
+    internal IEnumerable<OpenProjection> Open(IProjectionSink sink, ProjectionParts parts) =>
+        _all.Select(r => r.Open(sink, parts)).OfType<OpenProjection>();
 
     private EventAudience AudienceOf(Type reader) => reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers
         : HandledEvents.TryGetValue(reader, out var handled) ? EventAudience.Of(reader) with { Uses = () => EventUses.Of(handled()) }
@@ -167,5 +171,5 @@ internal sealed partial class ProjectionRegistrations
         where T : class => (T)new InjectedClass(typeof(T)).Make(services);
 
     private sealed record Registration(Type Class, Type? Document, Func<Type, ProjectionId> IdOf,
-        Func<IProjectionSink, ProjectionParts, OpenProjection> Open, ReactionStart? Start = null);
+        Func<IProjectionSink, ProjectionParts, OpenProjection?> Open, ReactionStart? Start = null);
 }

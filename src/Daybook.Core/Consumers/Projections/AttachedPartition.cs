@@ -49,8 +49,10 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
         var setup = new RunnerSetup(build, Partition, context, random) { Guard = guard, Completeness = completeness };
         return new ProjectionRunner(build.IsAtomic
             ? new AtomicBatches(setup, (PartitionFeed)feed, Source!)
-            : new PartitionBatches(setup, feed, isWhole ? _tail.Join() : null));
+            : new PartitionBatches(setup, feed, isWhole && !IsMirror(build.Writer) ? _tail.Join() : null));
     }
+
+    private bool IsMirror(IProjectionWriter writer) => context.Audiences.GetValueOrDefault(writer.Projection.Name)?.Mirror is not null;
 
     private CheckpointGuard? GuardOf(IProjectionWriter writer, IEnumerable<PartitionId> partitions) =>
         context.Watch is { } watch
@@ -63,7 +65,7 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     private Completeness? CompletenessOf(IProjectionWriter writer) =>
         Incomplete is { } record && feed is PartitionFeed owned
         && context.Audiences.GetValueOrDefault(writer.Projection.Name) is not { GetsNamedOnly: true }
-            ? new(record, writer, owned, context.Logger)
+            ? new(record, writer, owned, context.Logger) { IsMirror = IsMirror(writer) }
             : null;
 
     private void RolledBack(ProjectionId projection, JournalOffset from, JournalOffset to)

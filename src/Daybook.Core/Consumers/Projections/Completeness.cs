@@ -14,6 +14,9 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
     private volatile bool _isAccepted;
     private bool _isLoaded;
 
+    /// <summary>Whether the read model must not have deleted events anyway; see <see cref="EventAudience.Mirror"/>.</summary>
+    public bool IsMirror { get; init; }
+
     private string Remedy =>
         $"If the read model does not need them, run 'daybook projections accept {writer.Projection.Name}' " +
         "or call IProjections.AcceptIncompleteAsync.";
@@ -21,7 +24,7 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
     /// <summary>Call it after the claim, when no earlier owner can apply another batch.</summary>
     public async ValueTask LoadAsync(JournalOffset checkpoint, CancellationToken cancellationToken)
     {
-        if (_isLoaded || checkpoint.Value == 0)
+        if (IsMirror || _isLoaded || checkpoint.Value == 0)
             return;
         Learn(await record.ReadAsync(writer.Projection, cancellationToken).ConfigureAwait(false));
         if (feed.BeganWithoutEvents && !_lacksEvents) // 0.1.0 passed over the gaps without a record
@@ -48,7 +51,8 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
     }
 
     /// <summary>Records that events were passed over. Await it before the sink gets the batch.</summary>
-    public ValueTask NoteLossAsync(CancellationToken cancellationToken) => _lacksEvents ? default : MarkAsync(cancellationToken);
+    public ValueTask NoteLossAsync(CancellationToken cancellationToken) =>
+        IsMirror || _lacksEvents ? default : MarkAsync(cancellationToken);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: no operator has accepted the loss.</exception>
     public async ValueTask RequireAcceptedAsync(DaybookException truncated, CancellationToken cancellationToken)
@@ -59,9 +63,9 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
 
     public async ValueTask<bool> IsAcceptedAsync(CancellationToken cancellationToken)
     {
-        if (!_isAccepted)
+        if (!IsMirror && !_isAccepted)
             Learn(await record.ReadAsync(writer.Projection, cancellationToken).ConfigureAwait(false));
-        return _isAccepted;
+        return IsMirror || _isAccepted;
     }
 
     public async ValueTask AcceptAsync(CancellationToken cancellationToken) =>

@@ -25,6 +25,10 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Whether it gets only the events that it names, as the engine's own readers do.</summary>
     public bool GetsNamedOnly { get; init; }
 
+    /// <summary>Set for a read model that shows the journal as it is stored, and so is complete without deleted events. It decodes its
+    /// events instead of the book's decoder.</summary>
+    public IEventDecoder? Mirror { get; init; }
+
     /// <summary>Finds the types that its code uses; null if that cannot be read.</summary>
     public Func<EventUses?> Uses { get; init; } = static () => null;
 

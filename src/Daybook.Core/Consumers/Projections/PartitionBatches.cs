@@ -21,7 +21,9 @@ internal sealed class PartitionBatches : BatchSource
         : base(setup)
     {
         var (context, machine, guard, completeness) = (setup.Context, setup.Machine, setup.Guard, setup.Completeness);
-        (_writer, _bounds, _feed) = (setup.Writer, CheckpointBounds.On(feed), setup.Build.Feed?.Invoke(feed) ?? feed);
+        var isMirror = EventAudience.In(context, setup.Writer.Projection.Name).Mirror is not null;
+        (_writer, _bounds) = (setup.Writer, CheckpointBounds.On(feed));
+        _feed = setup.Build.Feed?.Invoke(isMirror && feed is PartitionFeed owned ? new KeptFeed(owned) : feed) ?? feed;
         _reader = new RunnerReader(_writer, _feed, tail, context, machine, () => setup.Pace) { Guard = guard, Completeness = completeness };
         Status = new RunnerStatus(_writer, _feed, context, machine) { Guard = guard, Completeness = completeness };
     }

@@ -188,6 +188,11 @@ public sealed partial class ProjectionHost(
         }
     }
 
+    /// <summary>The builds of a projection on an owned partition that readers see, or may see one day.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: it does not run there.</exception>
+    internal AttachedBuild[] WholeBuilds(string projection, PartitionId partition) =>
+        Array.FindAll(Find(projection, partition), build => build.IsWhole);
+
     private async ValueTask RemoveAsync(PartitionId partition)
     {
         AttachedPartition? attached;

@@ -80,8 +80,9 @@ internal sealed class RunnerReader(
         if (batch.First != from || batch.Next <= from)
             throw new InvalidOperationException(
                 $"The feed of partition {feed.Partition} was read from {from} but returned {batch.First} to {batch.Next}.");
-        await context.Decoder.PrepareAsync(batch.Events, stop).ConfigureAwait(false);
-        return BatchDecoder.Decode(batch, head, writer.Projection.Name, context.Decoder, skips, StaysUndecoded);
+        var decoder = _audience.Mirror ?? context.Decoder;
+        await decoder.PrepareAsync(batch.Events, stop).ConfigureAwait(false);
+        return BatchDecoder.Decode(batch, head, writer.Projection.Name, decoder, skips, StaysUndecoded);
     }
 
     private ValueTask<FeedBatch> ReadFeedAsync(JournalOffset from, int records, RangeFilter? filter, CancellationToken stop) =>

@@ -56,7 +56,8 @@ internal readonly ref struct RecordedCommand
     }
 
     /// <param name="isBranch">Whether the record is a part of a transaction across partitions.</param>
-    public EventMetadata Metadata(bool isBranch = false)
+    /// <param name="origin">How its events are stored.</param>
+    public EventMetadata Metadata(bool isBranch = false, RecordOrigin origin = default)
     {
         var decoder = new RecordDecoder(_bytes);
         decoder.Skip(TimeAt);
@@ -73,6 +74,7 @@ internal readonly ref struct RecordedCommand
             TraceParent = Has(HeaderFields.Trace) ? decoder.ReadText() : null,
             Headers = headers,
             Size = new BranchSize(isBranch, events),
+            Origin = origin,
         };
     }
 

@@ -43,7 +43,7 @@ internal sealed class RecordReader(JournalReader journal)
         if (record.Step == TransactionStep.Prepared)
             (_prepared ??= new()).Add(entry);
         return record.Step == TransactionStep.Committed
-            ? PreparedSlicesAsync(record.PreparedAt, record.Previous(), offset, cancellationToken)
+            ? PreparedSlicesAsync(record.PreparedAt, record.Previous(), offset, at.Ledger, cancellationToken)
             : new(record.IsAccepted ? Slices(entry.Data[cursor.BodyStart..], record, [], offset) : []);
     }
 
@@ -112,11 +112,12 @@ internal sealed class RecordReader(JournalReader journal)
     }
 
     private async ValueTask<StreamSlice[]> PreparedSlicesAsync(Location at, Location[] previous, JournalOffset offset,
-        CancellationToken cancellationToken) =>
-        PreparedSlices(await EntryAsync(at, cancellationToken).ConfigureAwait(false), at, previous, offset);
+        LedgerId committedIn, CancellationToken cancellationToken) =>
+        PreparedSlices(await EntryAsync(at, cancellationToken).ConfigureAwait(false), at, previous, offset, at.Ledger != committedIn);
 
     /// <summary>The events of a prepared record, by stream, with the links and the offset of the record that commits them.</summary>
-    public static StreamSlice[] PreparedSlices(JournalEntry entry, Location at, Location[] previous, JournalOffset offset)
+    public static StreamSlice[] PreparedSlices(
+        JournalEntry entry, Location at, Location[] previous, JournalOffset offset, bool isLate = false)
     {
         var cursor = entry.RecordAt(at.Byte);
         var record = cursor.Read();
@@ -124,16 +125,17 @@ internal sealed class RecordReader(JournalReader journal)
             throw new DaybookException(ErrorCode.Corrupted,
                 $"A transaction points to byte {at.Byte} of entry {entry.Entry}, where nothing was prepared.");
         return previous.Length == 0 || previous.Length == record.Groups.Left
-            ? Slices(entry.Data[cursor.BodyStart..], record, previous, offset)
+            ? Slices(entry.Data[cursor.BodyStart..], record, previous, offset, isLate ? at.Ledger : null)
             : throw new DaybookException(ErrorCode.Corrupted,
                 $"The commit of transaction {record.Transaction} links {previous.Length} streams, but {record.Groups.Left} were prepared.");
     }
 
     /// <summary>The events that a record stores, by stream.</summary>
-    public static StreamSlice[] Slices(ReadOnlyMemory<byte> body, in JournalRecord record, Location[] previous, JournalOffset offset)
+    public static StreamSlice[] Slices(
+        ReadOnlyMemory<byte> body, in JournalRecord record, Location[] previous, JournalOffset offset, LedgerId? preparedIn = null)
     {
         var groups = record.Groups;
-        var metadata = record.Command.Metadata(isBranch: record.Step != TransactionStep.None);
+        var metadata = record.Command.Metadata(isBranch: record.Step != TransactionStep.None, new(record.Transaction, preparedIn));
         var slices = new StreamSlice[groups.Left];
         for (var i = 0; i < slices.Length; i++)
         {

@@ -15,7 +15,7 @@ internal static class ReleaseCheck
         DaybookBuilder builder, Func<string, StreamId, StreamVersion, string, T> failure, IProgress<long>? progress,
         CancellationToken cancellationToken)
     {
-        var isProjected = builder.Projections.Classes.Count > 0;
+        var isProjected = builder.Projections.Classes.Count > (builder.Projections.HasEventsTable ? 1 : 0); // it takes any event
         builder.Register(model => model.IsTrial = true);
         var book = await builder.WithoutProjections().AllowMissingSubjectKeys().OpenAsync(cancellationToken: cancellationToken)
             .ConfigureAwait(false);

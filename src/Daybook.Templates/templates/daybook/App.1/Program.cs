@@ -19,6 +19,9 @@ builder.AddDaybook(book =>
         book.UsePostgres(builder.Configuration, "Daybook").OnReplicas();
 
     book.Configure(options => settings.Bind(options)).AddHandlersFrom<Item>().AddReaction<Notifications>();
+
+    // For support and BI tools: select * from daybook.projection_events, or from projection_events in data/read-models.db
+    book.AddEventsTable();
 });
 var app = builder.Build();
 

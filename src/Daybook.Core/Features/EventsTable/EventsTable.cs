@@ -1,0 +1,13 @@
+using Daybook.Projections;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// Names the projection that keeps every event as a row. A runner inserts the rows that <see cref="EventRowDecoder"/> makes. When the
+/// journal loses or changes events later, <see cref="EventsTableFollower"/> makes the rows equal to it again.
+/// </summary>
+[Projection(Name)]
+internal sealed class EventsTable
+{
+    public const string Name = "events";
+}

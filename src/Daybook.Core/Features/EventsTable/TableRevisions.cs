@@ -1,0 +1,129 @@
+using Daybook.Core.Log;
+using Daybook.Projections;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// One pass that makes a build's rows of one partition equal to the journal. It compares the build's marks with the manifest, and reads
+/// only the ledgers that differ. A mark changes after its rows, so a pass that is interrupted is simply repeated.
+/// </summary>
+/// <param name="table">The rows.</param>
+/// <param name="decoder">Makes rows.</param>
+/// <param name="journal">A reader with a whole manifest that does not change.</param>
+/// <param name="head">The end of the journal under that manifest. The build has applied everything before it.</param>
+/// <param name="epoch">The epoch of the partition's owner.</param>
+/// <param name="pace">Leaves time to others.</param>
+internal sealed class TableRevisions(
+    IEventRows table, EventRowDecoder decoder, JournalReader journal, Position head, Epoch epoch, Func<CancellationToken, ValueTask> pace)
+{
+    private const int RecordsAtOnce = 2048;
+
+    private ILookup<string, TableMark> _marks = null!;
+    private TableMark[] _revision = [];
+
+    /// <summary>Whether it has written anything.</summary>
+    public bool HasRevised { get; private set; }
+
+    private JournalManifest Manifest => journal.Manifest;
+
+    public async ValueTask RunAsync(CancellationToken cancellationToken)
+    {
+        var (marks, first) = await table.ReadAsync(head.Partition, cancellationToken).ConfigureAwait(false);
+        _marks = marks.ToLookup(mark => mark.Kind, StringComparer.Ordinal);
+        _revision = [.. _marks[TableMark.OfRevision]];
+        var late = _marks[TableMark.OfLateCommit].Where(mark => mark.NameAsNumber < head.Offset.Value).ToLookup(mark => mark.ValueAsNumber);
+        await FollowTruncationAsync(first ?? Manifest.Start, late, cancellationToken).ConfigureAwait(false);
+        await FollowRewritesAsync(late, cancellationToken).ConfigureAwait(false);
+        await FollowPersonalMembersAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask FollowTruncationAsync(JournalOffset first, ILookup<long, TableMark> late, CancellationToken cancellationToken)
+    {
+        await ReplaceAsync(first, Manifest.Start, cancellationToken).ConfigureAwait(false);
+        var kept = Manifest.Ledgers.Select(link => link.Id.Value).ToHashSet();
+        var cut = late.Where(commits => !kept.Contains(commits.Key)).SelectMany(commits => commits).ToList();
+        await ReplaceAsync(cut.Where(mark => mark.NameAsNumber >= Manifest.Start.Value), cancellationToken).ConfigureAwait(false);
+        cut.AddRange(_marks[TableMark.OfLedger].Where(mark => !kept.Contains(mark.NameAsNumber)));
+        if (cut.Count > 0)
+            await MarkAsync(cut, [], cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask FollowRewritesAsync(ILookup<long, TableMark> late, CancellationToken cancellationToken)
+    {
+        var (links, known) = (Manifest.Ledgers, _marks[TableMark.OfLedger].ToLookup(mark => mark.NameAsNumber));
+        for (var i = 0; i < links.Count; i++)
+        {
+            var (id, end) = (links[i].Id.Value, i + 1 < links.Count ? links[i + 1].First : head.Offset);
+            TableMark[] now = links[i].Rewritten is { } rewritten ? [TableMark.Of(TableMark.OfLedger, id, rewritten.Value)] : [];
+            if (known[id].SequenceEqual(now))
+                continue;
+            await ReplaceAsync(links[i].First, end, cancellationToken).ConfigureAwait(false);
+            await ReplaceAsync(late[id], cancellationToken).ConfigureAwait(false);
+            await MarkAsync(known[id], now, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A release may mark members as personal that existing rows show.</summary>
+    private async ValueTask FollowPersonalMembersAsync(CancellationToken cancellationToken)
+    {
+        var exposed = _marks[TableMark.OfType].Where(mark => decoder.Bodies.OmitsMore(mark.Name, mark.Value)).ToList();
+        if (exposed.Count == 0)
+            return;
+        await ReplaceAsync(Manifest.Start, head.Offset, cancellationToken).ConfigureAwait(false);
+        await MarkAsync(exposed, [], cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask ReplaceAsync(IEnumerable<TableMark> lateCommits, CancellationToken cancellationToken)
+    {
+        foreach (var offset in lateCommits.Select(mark => new JournalOffset(mark.NameAsNumber)))
+            await ReplaceAsync(offset, offset.Plus(1), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The range lies either before the start of the journal or after it.</summary>
+    private async ValueTask ReplaceAsync(JournalOffset from, JournalOffset end, CancellationToken cancellationToken)
+    {
+        var cursor = new FeedCursor(head.Partition, journal, from);
+        await using var closing = cursor.ConfigureAwait(false);
+        while (from < end)
+        {
+            var batch = from < Manifest.Start ? new FeedBatch(from, from.Plus(RecordsAtOnce), [])
+                : await ReadAsync(cursor, end, cancellationToken).ConfigureAwait(false);
+            var to = batch.Next < end ? batch.Next : end;
+            List<EventRow> rows = [.. batch.Events.Where(e => e.Position.Offset < to && !decoder.Ignores(e)).Select(decoder.RowOf)];
+            await ReviseAsync((from, to, rows), [], TableMark.Of(rows), cancellationToken).ConfigureAwait(false);
+            from = to;
+        }
+    }
+
+    /// <summary>The store's reader may learn a little later of what is durable.</summary>
+    private async ValueTask<FeedBatch> ReadAsync(FeedCursor cursor, JournalOffset end, CancellationToken cancellationToken)
+    {
+        for (var mayGrow = true; ; mayGrow = await cursor.WaitAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (await cursor.ReadAsync(end, RecordsAtOnce, cancellationToken).ConfigureAwait(false) is { } batch)
+                return batch;
+            if (!mayGrow)
+                throw new DaybookException(ErrorCode.Corrupted,
+                    $"The journal of partition {head.Partition} ends before offset {cursor.Next}, though {head.Offset} is durable.");
+        }
+    }
+
+    private ValueTask MarkAsync(IEnumerable<TableMark> removed, IEnumerable<TableMark> added, CancellationToken cancellationToken) =>
+        ReviseAsync((default, default, []), removed, added, cancellationToken);
+
+    private async ValueTask ReviseAsync(
+        (JournalOffset From, JournalOffset To, List<EventRow> Rows) range, IEnumerable<TableMark> removed, IEnumerable<TableMark> added,
+        CancellationToken cancellationToken)
+    {
+        var next = TableMark.Of(TableMark.OfRevision, 0, _revision.Sum(mark => mark.ValueAsNumber) + 1);
+        var revision = new TableRevision(head.Partition, epoch, range.From, range.To, range.Rows)
+        {
+            Removed = [.. _revision, .. removed],
+            Added = [next, .. added],
+        };
+        HasRevised = true;
+        await table.ReviseAsync(revision, cancellationToken).ConfigureAwait(false);
+        _revision = [next];
+        await pace(cancellationToken).ConfigureAwait(false);
+    }
+}
