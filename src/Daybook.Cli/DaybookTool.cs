@@ -16,9 +16,11 @@ using Daybook.Cli.Ledgers;
 using Daybook.Cli.Outcomes;
 using Daybook.Cli.Plugins;
 using Daybook.Cli.Projections;
+using Daybook.Cli.Redactions;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Status;
 using Daybook.Cli.Streams;
+using Daybook.Cli.Tenants;
 using Daybook.Cli.Transactions;
 using Daybook.Cli.Upgrades;
 using Daybook.Files;
@@ -117,6 +119,8 @@ internal static class DaybookTool
             ProjectionCommands.Create(variable, time),
             ReactionCommands.Create(variable),
             DeadLetterCommands.Create(variable),
+            RedactCommand.Create(variable),
+            TenantCommands.Create(variable),
             BackupCommands.Backup(time ?? TimeProvider.System),
             BackupCommands.Restore(),
             BackupCommands.Verify(),

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Daybook.Core.Features;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
@@ -32,6 +33,8 @@ internal static class Catalog
         RejectedReport.OfPartition,
         TransactionsReport.InDoubt,
         LetterQueries.List,
+        RemovalQuery.Unfinished,
+        TenantOperations.List,
         UpgradeQuery.Status,
         SideEffectsReport.Status,
     ];
@@ -46,6 +49,9 @@ internal static class Catalog
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
         OwnerQueries.Register(RejectedQuery.Number, RejectedQuery.Read);
+        OwnerQueries.Register(TenantOrderQuery.Number, TenantOrderQuery.Read);
+        OwnerQueries.Register(TenantStepQuery.Number, TenantStepQuery.Read);
+        OwnerQueries.Register(TenantNamesQuery.Number, TenantNamesQuery.Read);
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);
         OwnerQueries.Register(ReplayLetterQuery.Number, ReplayLetterQuery.Read);
         OwnerQueries.Register(DropLetterQuery.Number, DropLetterQuery.Read);
@@ -53,5 +59,8 @@ internal static class Catalog
         OwnerQueries.Register(ParkedLetterQuery.Number, ParkedLetterQuery.Read);
         OwnerQueries.Register(ParkedNotesQuery.Number, ParkedNotesQuery.Read);
         OwnerQueries.Register(DropParkedQuery.Number, DropParkedQuery.Read);
+        OwnerQueries.Register(PlaceRemovalQuery.Number, PlaceRemovalQuery.Read);
+        OwnerQueries.Register(RemovalsQuery.Number, RemovalsQuery.Read);
+        OwnerQueries.Register(OutcomePartitionQuery.Number, OutcomePartitionQuery.Read);
     }
 }

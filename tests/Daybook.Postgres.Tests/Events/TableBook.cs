@@ -71,7 +71,7 @@ internal sealed class TableBook(string? database) : IAsyncDisposable
     public async Task PurgeAsync()
     {
         foreach (var status in Book.Partitions)
-            await Book.Running.EventsTable!.PurgeAsync(Book.OwnerOf(status.Partition), Limit);
+            await Book.Removals.AfterRewrite(Book.OwnerOf(status.Partition), Limit);
     }
 
     /// <summary>Waits until the table has every event.</summary>

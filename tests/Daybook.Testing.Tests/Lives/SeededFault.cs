@@ -45,6 +45,10 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         },
         ["an inline state is used after erasure"] = Inlining(Operation.Forget, "customer", aggregate => aggregate.Dependency = null),
         ["an inline state is used after a changed fold"] = Inlining(Operation.Deploy, "score", aggregate => aggregate.Fold = new(1)),
+        ["a deletion skips a partition"] = During(Operation.DeleteTenant, Offboarding.Subject, FinishRemovalEarly) with
+        {
+            Script = [Operation.FinalizeUpgrade, Operation.DeleteTenant],
+        },
         ["a tenant's alarms are set for another"] = new(Operation.Wait, "alarm", MisdirectAlarms),
         ["the ids of a tenant's orders are not scoped"] = new(Operation.Work, nameof(DaybookException), ShareIdsOfOrders),
     };
@@ -115,6 +119,13 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         var records = life.Deployment.Site.Records;
         foreach (var key in Done(records.ListAsync(prefix)).Where(key => key.StartsWith($"{prefix}/{name}", StringComparison.Ordinal)))
             records.DeleteAsync(key, Done(records.ReadAsync(key))!.Version).AsTask().GetAwaiter().GetResult();
+    }
+
+    private static void FinishRemovalEarly(Life life)
+    {
+        var store = new RemovalStore(life.Deployment.Site.Records, life.Deployment.Site.Layout.Map);
+        foreach (var order in Done(store.ListAsync(default)))
+            store.SaveAsync(order, new PartitionId(1), new(order.Token, RemovalStep.Done), default).AsTask().GetAwaiter().GetResult();
     }
 
     private static void DropCarriedTimers(Life life)

@@ -30,6 +30,8 @@ internal enum Operation
     LoseBrokerTail,
     FinalizeUpgrade,
     Import,
+    Redact,
+    DeleteTenant,
 }
 
 /// <summary>What can happen to a real database. Only lives in PostgreSQL have these.</summary>

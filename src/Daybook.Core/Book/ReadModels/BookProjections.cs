@@ -23,6 +23,8 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     public BookProgress Progress => progress;
 
+    public IReadOnlyList<ProjectionSet> Sets => _sets;
+
     public IReadOnlyList<ProjectionId> Registered => [.. _sets.SelectMany(set => set.Host?.Registered ?? [])];
 
     public IReadOnlyList<ProjectionStatus> Status =>
@@ -39,9 +41,6 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     /// <summary>Refills the timer table of a truncated book; null in a book that sends no timers.</summary>
     public TimerRecovery? Timers { get; set; }
-
-    /// <summary>Keeps the events table equal to the journals; null in a book without it.</summary>
-    public EventsTableFollower? EventsTable { get; set; }
 
     /// <summary>Why some read models cannot be read; null when all can.</summary>
     public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);

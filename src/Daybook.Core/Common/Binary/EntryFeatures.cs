@@ -20,4 +20,10 @@ internal enum EntryFeatures : ushort
 
     /// <summary>Several prepared transactions on one stream, or one end for several transactions.</summary>
     Batches = 16,
+
+    /// <summary>Records whose length changed after they were written.</summary>
+    Resized = 32,
+
+    /// <summary>Records of a deleted tenant were removed.</summary>
+    Removed = 64,
 }

@@ -30,6 +30,9 @@ internal static class BookKeys
     /// <summary>Exists while a copy is being made a separate book, and has the id for it.</summary>
     public const string Separating = "separating";
 
+    /// <summary>The token of the last removal that was completed.</summary>
+    public const string LastRemoval = "last-removal";
+
     public const string KeysCheck = "checks/subject-keys";
     public const string UniqueCheck = "checks/unique-values";
 
@@ -40,10 +43,13 @@ internal static class BookKeys
     public const string Subscriptions = "subscriptions";
     public const string SubscriptionProgress = "subscription-progress";
     public const string Reactions = "reactions";
+    public const string Tenants = "tenants";
     public const string Attempts = "attempts";
     public const string DeadLetters = "dead-letters";
     public const string Offloaded = "offloaded";
     public const string Incomplete = "incomplete";
+    public const string Removals = "removals";
+    public const string RemovalProgress = "removal-progress";
     public const string FormerRoots = "former-roots";
     public const string RetentionChecks = "checks/retention";
     public const string TimerChecks = "checks/timers";
@@ -68,6 +74,8 @@ internal static class BookKeys
     /// </summary>
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [
+        // First: a copy must not record a step of a deletion as done while it has data from before that step.
+        (Tenants, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (Subscriptions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (SubscriptionProgress, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (Reactions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
@@ -79,6 +87,7 @@ internal static class BookKeys
         (Naming, false, CopyKind.Backup | CopyKind.Promotion | CopyKind.Export),
         (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
         (SideEffectsOff, false, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
+        (Removals, true, CopyKind.Backup | CopyKind.Promotion | CopyKind.Repartition), // without their progress: a copy starts over
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
         (Incomplete, true, CopyKind.Promotion), // every other copy builds its read models again
         (Journals, true, CopyKind.Rebuilt),

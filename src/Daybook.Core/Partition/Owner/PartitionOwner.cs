@@ -61,7 +61,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _watch = new HandlerWatch();
         _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)
         {
-            Naming = services.Models.Naming ?? BookNaming.Exact,
+            Naming = services.Models.Naming ?? BookNaming.Exact, Tenants = services.Models.Tenants,
         });
         _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler)
         {
@@ -136,6 +136,13 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         await Task.WhenAny(taken, _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token)).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="RecoveryPointWriter.Demand"/>
+    public void DemandRecoveryPoint()
+    {
+        _recoveryPoints.Demand();
+        Post(new Tick());
+    }
+
     /// <summary>Takes the next recovery point early if that saves the next opening enough. Otherwise it stores the dirty heads, whose
     /// states the next owner would have to fold.</summary>
     public Task PrepareToCloseAsync() =>
@@ -156,6 +163,16 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
 
     /// <summary>Stops: everything pending is answered with <paramref name="why"/> or as in doubt.</summary>
     public void Stop(DaybookException why) => Post(new OwnershipEnding(why));
+
+    /// <summary>Whether it was stopped by <see cref="Restart"/>, which is no failure.</summary>
+    public bool IsRestarting { get; private set; }
+
+    /// <summary>Stops, so that this process takes the partition over again.</summary>
+    public void Restart()
+    {
+        IsRestarting = true;
+        Stop(PartitionErrors.Restarts());
+    }
 
     /// <summary>Ends the ownership if its thread is stuck in a handler: that command failed,
     /// the others are answered as for any failure.</summary>
