@@ -95,10 +95,10 @@ public sealed class RemovedValueTests(SharedPostgres postgres)
     {
         var database = await postgres.DatabaseAsync();
         var stream = new StreamId("note/1");
-        var old = await new DaybookBuilder().UsePostgres(database).OpenAsync();
+        var old = await OnPostgres().OpenAsync();
         EventData[] note = [new("note", Encoding.UTF8.GetBytes($$"""{"card":"{{Secret}}"}"""))];
         await old.Streams.AppendAsync(stream, ExpectedVersion.Any, note, CommandId.From("note", "1"));
-        await using var next = new DaybookBuilder().UsePostgres(database).AddEventsTable().Start();
+        await using var next = OnPostgres().AddEventsTable().Start();
         await using (old)
         {
             const string Views = "select count(*) from pg_views where viewname = 'projection_events'";
@@ -107,6 +107,8 @@ public sealed class RemovedValueTests(SharedPostgres postgres)
             await old.Admin.RedactAsync(new RedactionRequest(stream, [1], [new("card")], "PCI"), TableBook.Limit);
         }
         await Wait.UntilAsync(async () => await CardAsync() == "[redacted]", "the new owner has followed");
+
+        DaybookBuilder OnPostgres() => new DaybookBuilder().UsePostgres(database, o => o with { RequiresFsync = false });
 
         Task<string> CardAsync() => Sql.QueryAsync(database, "select body ->> 'card' from daybook.projection_events");
     }
