@@ -14,7 +14,7 @@ namespace Daybook.Embedded.Sqlite;
 /// </summary>
 public sealed class SqliteProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IPurgingStore, ITenantSink,
-        IAsyncDisposable
+        IEventsTableSink, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
@@ -88,6 +88,11 @@ public sealed class SqliteProjections
         ArgumentNullException.ThrowIfNull(projection);
         return _writers.GetOrAdd(ProjectionId.Of(projection.GetType()), id => new SqliteRelationalWriter(Database, id, projection));
     }
+
+    IProjectionWriter IEventsTableSink.EventsWriter(object projection) =>
+        _writers.GetOrAdd(ProjectionId.Of(projection.GetType()), id => new SqliteEventsWriter(Database, id));
+
+    IEventRows IEventsTableSink.RowsOf(IProjectionWriter build) => (SqliteEventsWriter)build;
 
     /// <inheritdoc/>
     public ICheckpoints Checkpoints(string name) => new SqliteReactionCheckpoints(Database, name);

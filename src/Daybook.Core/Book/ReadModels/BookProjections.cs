@@ -152,6 +152,10 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one would miss its events.</exception>
     public void Check(RegisteredEvents events) => ConsumerChecks.RequireEvents(own.Models.Opening.Value?.Projections ?? [], events);
 
+    /// <summary>Waits until the program's sink is open, and its projections run on a partition.</summary>
+    public async ValueTask<(ProjectionHost Host, IProjectionSink Sink)> OpenedAsync(PartitionId partition, CancellationToken token) =>
+        (await own.OpenedAsync(partition, token).ConfigureAwait(false), own.Models.Opened().Sink);
+
     /// <summary>Waits until the program's projections run on every partition that is owned now.</summary>
     public Task AttachedAsync() => own.AttachedAsync();
 

@@ -28,6 +28,10 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Whether it skips the events that an import has marked as history. The engine's own readers never do.</summary>
     public bool SkipsHistory { get; init; }
 
+    /// <summary>Set for a read model that shows the journal as it is stored, and so is complete without deleted events. It decodes its
+    /// events instead of the book's decoder.</summary>
+    public IEventDecoder? Mirror { get; init; }
+
     /// <summary>Finds the types that its code uses; null if that cannot be read.</summary>
     public Func<EventUses?> Uses { get; init; } = static () => null;
 
