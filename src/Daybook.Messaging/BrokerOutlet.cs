@@ -80,10 +80,7 @@ internal sealed class BrokerOutlet(
         {
             if (last.Offset >= batch.Next)
                 return [];
-            while (at < batch.Events.Count && !IsOf(last, batch.Events[at].Recorded))
-                at++;
-            if (at++ == batch.Events.Count)
-                throw last.Diverged(_name);
+            at = IndexAfter(last, batch.Events);
         }
         claim.Last = null;
         var (messages, countOf) = (new List<OutgoingMessage>(batch.Events.Count - at), EventCountsIn(batch));
@@ -93,6 +90,19 @@ internal sealed class BrokerOutlet(
                 messages.Add(message);
         }
         return messages;
+    }
+
+    /// <summary>Where to continue in a batch that has the record of the last message.</summary>
+    private int IndexAfter(LastMessage last, IReadOnlyList<ProjectedEvent> events)
+    {
+        for (var at = 0; at < events.Count; at++)
+        {
+            if (IsOf(last, events[at].Recorded))
+                return at + 1;
+        }
+        return HasDeletedTenants && events.All(each => each.Recorded.Position.Offset != last.Offset)
+            ? events.Count(each => each.Recorded.Position.Offset < last.Offset)
+            : throw last.Diverged(_name);
     }
 
     private bool IsOf(LastMessage last, RecordedEvent recorded) =>

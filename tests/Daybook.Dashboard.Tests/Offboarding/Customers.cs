@@ -4,12 +4,12 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Dashboard.Tests.Offboarding;
 
-public sealed record Enroll(string Customer, string Email, string Town);
+public sealed record Enroll(string Customer, [PersonalData] string Email, string Town);
 
 public sealed record Remind(string Customer, string Text);
 
 [EventType("shop.enrolled.v1")]
-public sealed record Enrolled([PersonalData] string? Email, [Tag("town")] string Town, string Note);
+public sealed record Enrolled([DataSubject("customer")] string Customer, [PersonalData] string? Email, [Tag("town")] string Town);
 
 public sealed record Customer([Unique("email-taken")] string? Email)
 {
@@ -27,7 +27,7 @@ public sealed record Town(int Customers)
 public static class Customers
 {
     public static Decision Handle(Enroll c, Customer? customer, CommandContext context) => Decision
-        .Emit(new Enrolled(c.Email, c.Town, $"from {c.Town}")).Schedule(new Remind(c.Customer, c.Town), context.Time.AddDays(9), "remind");
+        .Emit(new Enrolled(c.Customer, c.Email, c.Town)).Schedule(new Remind(c.Customer, c.Town), context.Time.AddDays(9), "remind");
 
     public static Decision Handle(Remind c, Customer customer) => Decision.Nothing;
 

@@ -25,7 +25,8 @@ public sealed class OffboardingRunbookTests : IDisposable
     public async Task Tenant_leaves_a_folder()
     {
         var place = _folder["data"];
-        await RunAsync(place, book => book.UseEmbedded(place), mark => Task.FromResult(new LeakSearch(mark).InFolder(place).Places.ToList()));
+        await RunAsync(place, book => book.UseEmbedded(place),
+            mark => Task.FromResult(new LeakSearch(mark).InFolder(place).Places.ToList()));
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]

@@ -16,9 +16,13 @@ namespace Daybook;
 internal abstract partial class Outlet(MethodInfo selector)
 {
     private readonly EventAudience _published = EventAudience.Of(selector);
+    private IEventDecoder? _decoder;
 
     /// <summary>The id of the book; known before the first partition is claimed.</summary>
     protected Guid BookId { get; private set; }
+
+    /// <summary>Whether a published event may be missing from its batch because its tenant was deleted.</summary>
+    protected bool HasDeletedTenants => _decoder?.HasDeletedTenants == true;
 
     /// <summary>Registers an outlet.</summary>
     /// <param name="builder">The book.</param>
@@ -83,7 +87,11 @@ internal abstract partial class Outlet(MethodInfo selector)
 
         public override void Identify(Guid book) => outlet.BookId = book;
 
-        public override PartitionEffect On(EffectRun run) => new PublishedPartition(outlet, Name, run);
+        public override PartitionEffect On(EffectRun run)
+        {
+            outlet._decoder = run.Context.Decoder;
+            return new PublishedPartition(outlet, Name, run);
+        }
     }
 
     private sealed class PublishedPartition(Outlet outlet, string name, EffectRun run) : PartitionEffect

@@ -29,6 +29,8 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedact
 
     bool IEventDecoder.IsDeleted(RecordedEvent recorded) => models.Tenants.IsDeleted(recorded.Stream);
 
+    bool IEventDecoder.HasDeletedTenants => models.Tenants.IsAnyDeleted;
+
     bool IEventDecoder.Applies(TenantDeleted notice) => models.Tenants.IsDeleted(notice.Tenant);
 
     bool IEventDecoder.IsForeign(RecordedEvent recorded) =>

@@ -20,6 +20,9 @@ public interface IEventDecoder
     /// <summary>Whether an event belongs to a deleted tenant. That may have changed since it was decoded.</summary>
     internal bool IsDeleted(RecordedEvent recorded) => false;
 
+    /// <summary>Whether a tenant was deleted, so that a record may lack the events that it once had.</summary>
+    internal bool HasDeletedTenants => false;
+
     /// <summary>False for a notice that was imported from another book. This book may have a living tenant of that name.</summary>
     internal bool Applies(TenantDeleted notice) => true;
 

@@ -23,7 +23,8 @@ internal sealed class TenantDesk : ITenantDesk
     }
 
     /// <summary>What the order of a deletion removes from a partition.</summary>
-    public Removal RemovalFor(RemovalOrder order, RemovalContext context) => new TenantRemoval(_book, JournalRemoval.NoticeOf(order), context);
+    public Removal RemovalFor(RemovalOrder order, RemovalContext context) =>
+        new TenantRemoval(_book, JournalRemoval.NoticeOf(order), context);
 
     public ValueTask<long> StepAsync(PartitionId partition, TenantStep step, string tenant, CancellationToken cancellationToken) =>
         _steps.TakeAsync(_book.Router.OwnerOf(partition), step, TenantScope.Named(tenant), cancellationToken);

@@ -22,6 +22,8 @@ internal sealed class ClosedTenants
 
     public bool HasSuspended => _isDeleted?.Values.Contains(false) == true;
 
+    public bool IsAnyDeleted => _isDeleted?.Values.Contains(true) == true;
+
     /// <summary>The error for a request to a deleted tenant.</summary>
     public static DaybookException Deleted() => new(ErrorCode.TenantDeleted,
         "The tenant was deleted, and its name cannot be used again in this book. Nothing was written. Choose another name.");

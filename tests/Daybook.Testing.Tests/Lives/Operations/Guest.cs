@@ -5,8 +5,6 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>A tenant that uses every feature and is then deleted. The model does not follow it, so a restore may undo its visits.</summary>
 internal sealed class Guest(Life life, int number)
 {
-    private const string Subscription = "visits";
-
     private int _sent;
 
     public string Name { get; } = $"guest{number}";
@@ -82,7 +80,7 @@ internal sealed class Guest(Life life, int number)
         using var stop = new CancellationTokenSource(TimeSpan.FromMilliseconds(50), life.Deployment.Scheduler.Time);
         try
         {
-            await foreach (var e in Scope.In(life.Deployment.Book).Streams.SubscribeAsync(Subscription, cancellationToken: stop.Token))
+            await foreach (var e in Scope.In(life.Deployment.Book).Streams.SubscribeAsync($"visit{_sent}", cancellationToken: stop.Token))
             {
                 if (e.Deserialize() is Placed)
                     e.Park($"No address for {Secret}.");
