@@ -18,7 +18,7 @@ public sealed class RunningShop : IAsyncDisposable
     private bool _isClosed;
 
     private RunningShop(Action<WebApplicationBuilder>? services, Action<WebApplication>? map, int partitions,
-        Action<DaybookBuilder>? configure, string environment)
+        Action<DaybookBuilder>? configure, string environment, Action<DaybookBuilder>? store)
     {
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = environment });
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -26,7 +26,8 @@ public sealed class RunningShop : IAsyncDisposable
         builder.Services.AddSingleton<Superstition>();
         builder.AddDaybook(book =>
         {
-            book.UseEmbedded(_folder.Path).AddHandlers(typeof(StockHandlers)).AddProjection<Levels, Level>().AddReaction<Refill>()
+            (store ?? (each => each.UseEmbedded(_folder.Path)))(book);
+            book.AddHandlers(typeof(StockHandlers)).AddProjection<Levels, Level>().AddReaction<Refill>()
                 .Configure(options => options.Partitions = partitions);
             configure?.Invoke(book);
         });
@@ -52,9 +53,9 @@ public sealed class RunningShop : IAsyncDisposable
 
     public static async Task<RunningShop> StartAsync(
         Action<WebApplicationBuilder>? services = null, Action<WebApplication>? map = null, int partitions = 4,
-        Action<DaybookBuilder>? configure = null, string environment = "Development")
+        Action<DaybookBuilder>? configure = null, string environment = "Development", Action<DaybookBuilder>? store = null)
     {
-        var shop = new RunningShop(services, map, partitions, configure, environment);
+        var shop = new RunningShop(services, map, partitions, configure, environment, store);
         await shop._app.StartAsync();
         await shop.Services.GetRequiredService<IBookStatus>().ReadyAsync();
         shop.Client.BaseAddress = shop.Address = new Uri($"{shop._app.Urls.Single()}/dashboard/");
@@ -62,9 +63,10 @@ public sealed class RunningShop : IAsyncDisposable
     }
 
     /// <summary>An application in which <c>ada</c> may act.</summary>
-    public static Task<RunningShop> StartWithOperatorAsync(Action<DaybookBuilder>? configure = null, int partitions = 4) =>
+    public static Task<RunningShop> StartWithOperatorAsync(
+        Action<DaybookBuilder>? configure = null, int partitions = 4, Action<DaybookBuilder>? store = null) =>
         StartAsync(Users.Add, app => app.MapDaybookDashboard(configure: options => options.ActionPolicy = Users.Operators), partitions,
-            configure);
+            configure, store: store);
 
     /// <summary>Takes an action as the page does.</summary>
     public async Task<HttpResponseMessage> ActAsync(string name, string json, string? user = "ada", string? site = "same-origin")

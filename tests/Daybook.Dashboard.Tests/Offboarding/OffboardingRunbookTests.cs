@@ -51,7 +51,7 @@ public sealed class OffboardingRunbookTests : IDisposable
     }
 
     private static Task<RunningShop> StartAsync(Action<DaybookBuilder> store) =>
-        RunningShop.StartWithOperatorAsync(book => store(Customers.Register(book)));
+        RunningShop.StartWithOperatorAsync(book => Customers.Register(book), store: store);
 
     private async Task RunAsync(string place, Action<DaybookBuilder> store, Func<string, Task<List<string>>> search)
     {

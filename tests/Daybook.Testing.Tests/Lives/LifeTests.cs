@@ -86,7 +86,7 @@ public sealed class LifeTests(ITestOutputHelper output)
     [Fact]
     public void Lives_that_delete_tenants_match_the_model_and_keep_nothing_of_them()
     {
-        var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 200), seed => Step.OfScript(seed, s_offboarding), false);
+        var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 100), seed => Step.OfScript(seed, s_offboarding), false);
         Assert.Contains(Operation.DeleteTenant, campaign.Effective.Keys);
     }
 

@@ -14,7 +14,7 @@ internal sealed class Guest(Life life, int number)
 
     private Scope Scope => new(Name);
 
-    /// <summary>Leaves events, snapshots, transactions, a rejection, tags, timers, a saga, a dead letter and a parked event.</summary>
+    /// <summary>Leaves snapshots, batched transactions, a rejection, tags, timers, a saga, a dead letter and a parked event.</summary>
     public async Task VisitAsync(Random random)
     {
         var (a, b, later) = ($"{Secret}a", $"{Secret}b", life.Now.Today + random.Next(1, 300));
@@ -24,6 +24,7 @@ internal sealed class Guest(Life life, int number)
         await SendAsync(new Transfer(a, b, 5, Ticket()), new Transfer(b, a, 5, Ticket()), new Stock(a, b, 0), new Arm(a, later, 2),
             new Place($"{Secret}{Ticket()}", CardWorks: false, AddressWorks: false, later));
         await ExpectAsync(new Transfer(b, a, AccountHandlers.Credit, Ticket()), "insufficient-funds");
+        await Task.WhenAll(Enumerable.Range(0, random.Next(8)).Select(_ => SendAsync(new Purchase(a, b, $"{Secret}f", 1, Ticket()))));
         await ParkAsync();
     }
 
