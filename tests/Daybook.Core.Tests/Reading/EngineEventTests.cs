@@ -52,11 +52,12 @@ public sealed class EngineEventTests
     });
 
     [Fact]
-    public void Every_event_type_of_the_engine_is_listed_but_the_erasure() => Assert.Equal(
-        ["daybook.data-subject-forgotten.v1"],
+    public void Every_event_type_of_the_engine_is_listed_but_the_erasure_and_the_deletion() => Assert.Equal(
+        ["daybook.data-subject-forgotten.v1", "daybook.tenant-deleted.v1"],
         typeof(Book).Assembly.GetTypes().Concat(typeof(Decision).Assembly.GetTypes())
             .Where(type => type.DeclaringType != typeof(WarmUp)) // its sample book is separate from the application's
-            .Select(type => type.GetCustomAttribute<EventTypeAttribute>()?.Name).OfType<string>().Where(name => !EngineEvents.Has(name)));
+            .Select(type => type.GetCustomAttribute<EventTypeAttribute>()?.Name).OfType<string>().Where(name => !EngineEvents.Has(name))
+            .Order(StringComparer.Ordinal));
 
     /// <summary>One timer fires, and a second is cancelled.</summary>
     private static async Task FillAsync(SimulatedBook book, Func<DaybookBuilder, DaybookBuilder> readers)
