@@ -85,7 +85,8 @@ public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture
 
         await using var book = await At("book", 4, "tenant").OpenAsync(time: new Tomorrow());
         await Wait.UntilAsync(
-            async () => (await book.ForTenant("north").ReadAsync<Member>("ann")).State!.History == " ann+bob cy+ann fired0", "the timer fired");
+            async () => (await book.ForTenant("north").ReadAsync<Member>("ann")).State!.History == " ann+bob cy+ann fired0",
+            "the timer fired");
     }
 
     [Fact]
