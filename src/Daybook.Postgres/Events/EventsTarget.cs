@@ -45,6 +45,7 @@ internal sealed class EventsTarget(PostgresDatabase database, BuildKey build) : 
                 command_id uuid not null, transaction_id text collate "C" not null, correlation_id text collate "C",
                 causation_id text collate "C", tags jsonb, body jsonb, primary key ({Key}))
             """,
+            $"alter table {Table} alter body set statistics 0", // samples are slow to take, and would keep redacted values
             .. s_indexes.Select(index => $"create index on {Table} {index}"),
             $"create table {Marks} (partition integer, kind text, name text, value text, primary key (partition, kind, name, value))",
             .. build.IsShadow ? [ShadowEvents.Create(database.Schema, build, s_keyColumns, Key)] : Array.Empty<string>(),
