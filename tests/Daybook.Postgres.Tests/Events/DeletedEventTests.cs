@@ -15,7 +15,7 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
     public static TheoryData<string> Sinks => RowTests.Sinks;
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks))]
-    public async Task Expired_events_leave_the_table_even_if_a_later_ledger_commits_them(string sink)
+    public async Task Expired_events_leave_the_table(string sink)
     {
         await using var book = await TableBook.InAsync(sink, postgres);
         await book.OpenAsync();
@@ -33,6 +33,19 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
     }
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks))]
+    public async Task Row_follows_the_ledger_that_stores_its_event_if_a_later_one_commits_it(string sink)
+    {
+        await using var book = await TableBook.InAsync(sink, postgres);
+        await book.OpenAsync();
+        var late = await FillUntilLateCommitAsync(book);
+        var at = $"partition = {late.Partition} and position = {late.Offset}";
+        var row = (await book.SelectAsync("stream, version", at)).Split('|');
+
+        await book.Book.Admin.RedactAsync(new(new(row[0]), [long.Parse(row[1], null)], [new("note")], "PCI"), TableBook.Limit);
+        Assert.Equal("[redacted]", await book.SelectAsync("body ->> 'note'", at));
+    }
+
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks)), Soak]
     public async Task Table_follows_an_expiry_that_happened_without_it(string sink)
     {
         await using var book = await TableBook.InAsync(sink, postgres);
