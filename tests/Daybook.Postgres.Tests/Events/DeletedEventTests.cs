@@ -32,7 +32,7 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
         await AssertSoundAsync(book);
     }
 
-    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks))]
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks)), Soak]
     public async Task Row_follows_the_ledger_that_stores_its_event_if_a_later_one_commits_it(string sink)
     {
         await using var book = await TableBook.InAsync(sink, postgres);
@@ -82,7 +82,7 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
         await AssertSoundAsync(book);
     }
 
-    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks))]
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks)), Soak]
     public async Task Repartitioned_book_has_the_same_rows_at_new_positions(string sink)
     {
         const string Columns = "stream, version, type, time, command_id, body";
@@ -100,7 +100,7 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
         Assert.Equal("", await book.QueryAsync($"select transaction_id from {book.Table} group by 1 having count(*) <> 2"));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Older_sqlite_file_is_filled_again_and_loses_what_has_expired_since()
     {
         await using var book = new TableBook(null);

@@ -33,7 +33,7 @@ public sealed class RemovedValueTests(SharedPostgres postgres)
         await AssertRemovedAsync(book, deletes);
     }
 
-    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Removals))]
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Removals)), Soak]
     public async Task Removal_waits_for_a_table_that_has_read_the_value_but_cannot_write_it_yet(string sink, bool deletes)
     {
         await using var book = await TableBook.InAsync(sink, postgres);
