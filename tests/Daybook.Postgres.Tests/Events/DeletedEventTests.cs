@@ -15,7 +15,7 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
     public static TheoryData<string> Sinks => RowTests.Sinks;
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks))]
-    public async Task Expired_events_leave_the_table_even_if_a_later_ledger_commits_them(string sink)
+    public async Task Expired_events_leave_the_table(string sink)
     {
         await using var book = await TableBook.InAsync(sink, postgres);
         await book.OpenAsync();
@@ -32,7 +32,20 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
         await AssertSoundAsync(book);
     }
 
-    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks))]
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks)), Soak]
+    public async Task Row_follows_the_ledger_that_stores_its_event_if_a_later_one_commits_it(string sink)
+    {
+        await using var book = await TableBook.InAsync(sink, postgres);
+        await book.OpenAsync();
+        var late = await FillUntilLateCommitAsync(book);
+        var at = $"partition = {late.Partition} and position = {late.Offset}";
+        var row = (await book.SelectAsync("stream, version", at)).Split('|');
+
+        await book.Book.Admin.RedactAsync(new(new(row[0]), [long.Parse(row[1], null)], [new("note")], "PCI"), TableBook.Limit);
+        Assert.Equal("[redacted]", await book.SelectAsync("body ->> 'note'", at));
+    }
+
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks)), Soak]
     public async Task Table_follows_an_expiry_that_happened_without_it(string sink)
     {
         await using var book = await TableBook.InAsync(sink, postgres);
@@ -69,7 +82,7 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
         await AssertSoundAsync(book);
     }
 
-    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks))]
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks)), Soak]
     public async Task Repartitioned_book_has_the_same_rows_at_new_positions(string sink)
     {
         const string Columns = "stream, version, type, time, command_id, body";
@@ -87,7 +100,7 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
         Assert.Equal("", await book.QueryAsync($"select transaction_id from {book.Table} group by 1 having count(*) <> 2"));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Older_sqlite_file_is_filled_again_and_loses_what_has_expired_since()
     {
         await using var book = new TableBook(null);
