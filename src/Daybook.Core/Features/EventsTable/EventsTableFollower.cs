@@ -63,11 +63,6 @@ internal sealed partial class EventsTableFollower(
         _closing.Dispose();
     }
 
-    /// <summary>Changes whenever a ledger is truncated or rewritten.</summary>
-    private static string ChainOf(JournalManifest manifest) =>
-        $"{manifest.Start} {string.Join(' ', (manifest.Earlier ?? []).Select(part => part.Name))} " +
-        string.Join(' ', manifest.Recent.Where(link => link.Rewritten is not null).Select(link => link.Stored));
-
     private async Task RunAsync()
     {
         while (!_closing.IsCancellationRequested && !_hasNoTable)
@@ -104,7 +99,8 @@ internal sealed partial class EventsTableFollower(
         var builds = host.WholeBuilds(EventsTable.Name, owner.Id);
         foreach (var build in builds.Where(each => each.Runner.Status.State == ProjectionState.Running))
         {
-            var now = (ChainOf(owner.Journal.Manifest), RuntimeHelpers.GetHashCode(_decoder.Bodies), build.Runner.Guard?.Rollbacks);
+            var chain = TableRevisions.ChainOf(owner.Journal.Manifest);
+            var now = (chain, RuntimeHelpers.GetHashCode(_decoder.Bodies), build.Runner.Guard?.Rollbacks);
             if (_followed.TryGetValue(build.Runner, out var last) && last.State == now && services.Time.GetElapsedTime(last.At) < s_recheck)
                 continue;
             var rows = tables.RowsOf(build.Writer);
@@ -132,10 +128,14 @@ internal sealed partial class EventsTableFollower(
             await runner.WaitForAsync(new Position(owner.Id, head.Offset.Plus(-1)), cancellationToken).ConfigureAwait(false);
             using var turn = await _turns.GetOrAdd(owner.Id, _ => new(services.Scheduler)).EnterAsync(cancellationToken)
                 .ConfigureAwait(false);
-            if (ChainOf(known) != ChainOf(reader.Manifest))
+            if (TableRevisions.ChainOf(known) != TableRevisions.ChainOf(reader.Manifest))
                 continue;
             var uncached = new JournalReader(reader.Store, $"partition {owner.Id}", whole);
-            var pass = new TableRevisions(rows, _decoder, uncached, head, owner.Feed.Epoch, pace);
+            var pass = new TableRevisions(rows, uncached, head, owner.Feed.Epoch, pace)
+            {
+                RowOf = recorded => _decoder.Ignores(recorded) ? null : _decoder.RowOf(recorded),
+                IsExposed = mark => _decoder.Bodies.OmitsMore(mark.Name, mark.Value),
+            };
             await pass.RunAsync(cancellationToken).ConfigureAwait(false);
             return pass.HasRevised;
         }

@@ -1,30 +1,39 @@
-using Daybook.Core.Log;
 using Daybook.Projections;
 
-namespace Daybook.Core.Features;
+namespace Daybook.Core.Log;
 
 /// <summary>
-/// One pass that makes a build's rows of one partition equal to the journal. It compares the build's marks with the manifest, and reads
-/// only the ledgers that differ. A mark changes after its rows, so a pass that is interrupted is simply repeated.
+/// One pass that makes the rows of a partition, in one build of the events table, equal to the journal. It compares the build's marks with
+/// the manifest, and reads only the ledgers that differ. A mark changes after its rows, so an interrupted pass is simply repeated.
 /// </summary>
 /// <param name="table">The rows.</param>
-/// <param name="decoder">Makes rows.</param>
 /// <param name="journal">A reader with a whole manifest that does not change.</param>
 /// <param name="head">The end of the journal under that manifest. The build has applied everything before it.</param>
 /// <param name="epoch">The epoch of the partition's owner.</param>
 /// <param name="pace">Leaves time to others.</param>
 internal sealed class TableRevisions(
-    IEventRows table, EventRowDecoder decoder, JournalReader journal, Position head, Epoch epoch, Func<CancellationToken, ValueTask> pace)
+    IEventRows table, JournalReader journal, Position head, Epoch epoch, Func<CancellationToken, ValueTask> pace)
 {
     private const int RecordsAtOnce = 2048;
 
     private ILookup<string, TableMark> _marks = null!;
     private TableMark[] _revision = [];
 
+    /// <summary>Makes the row of an event; null for one that is not in the table.</summary>
+    public required Func<RecordedEvent, EventRow?> RowOf { get; init; }
+
+    /// <summary>Whether the rows of a <see cref="TableMark.OfType"/> mark may show members that are omitted now.</summary>
+    public required Func<TableMark, bool> IsExposed { get; init; }
+
     /// <summary>Whether it has written anything.</summary>
     public bool HasRevised { get; private set; }
 
     private JournalManifest Manifest => journal.Manifest;
+
+    /// <summary>A text that changes whenever a ledger is truncated or rewritten.</summary>
+    public static string ChainOf(JournalManifest manifest) =>
+        $"{manifest.Start} {string.Join(' ', (manifest.Earlier ?? []).Select(part => part.Name))} " +
+        string.Join(' ', manifest.Recent.Where(link => link.Rewritten is not null).Select(link => link.Stored));
 
     public async ValueTask RunAsync(CancellationToken cancellationToken)
     {
@@ -34,7 +43,7 @@ internal sealed class TableRevisions(
         var late = _marks[TableMark.OfLateCommit].Where(mark => mark.NameAsNumber < head.Offset.Value).ToLookup(mark => mark.ValueAsNumber);
         await FollowTruncationAsync(first ?? Manifest.Start, late, cancellationToken).ConfigureAwait(false);
         await FollowRewritesAsync(late, cancellationToken).ConfigureAwait(false);
-        await FollowPersonalMembersAsync(cancellationToken).ConfigureAwait(false);
+        await FollowOmissionsAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask FollowTruncationAsync(JournalOffset first, ILookup<long, TableMark> late, CancellationToken cancellationToken)
@@ -63,10 +72,10 @@ internal sealed class TableRevisions(
         }
     }
 
-    /// <summary>A release may mark members as personal that existing rows show.</summary>
-    private async ValueTask FollowPersonalMembersAsync(CancellationToken cancellationToken)
+    /// <summary>A release may omit members that existing rows show.</summary>
+    private async ValueTask FollowOmissionsAsync(CancellationToken cancellationToken)
     {
-        var exposed = _marks[TableMark.OfType].Where(mark => decoder.Bodies.OmitsMore(mark.Name, mark.Value)).ToList();
+        var exposed = _marks[TableMark.OfType].Where(IsExposed).ToList();
         if (exposed.Count == 0)
             return;
         await ReplaceAsync(Manifest.Start, head.Offset, cancellationToken).ConfigureAwait(false);
@@ -89,7 +98,7 @@ internal sealed class TableRevisions(
             var batch = from < Manifest.Start ? new FeedBatch(from, from.Plus(RecordsAtOnce), [])
                 : await ReadAsync(cursor, end, cancellationToken).ConfigureAwait(false);
             var to = batch.Next < end ? batch.Next : end;
-            List<EventRow> rows = [.. batch.Events.Where(e => e.Position.Offset < to && !decoder.Ignores(e)).Select(decoder.RowOf)];
+            List<EventRow> rows = [.. batch.Events.Where(e => e.Position.Offset < to).Select(RowOf).OfType<EventRow>()];
             await ReviseAsync((from, to, rows), [], TableMark.Of(rows), cancellationToken).ConfigureAwait(false);
             from = to;
         }
