@@ -37,7 +37,7 @@ internal sealed class TenantRemoval : Removal
         await RenewRecoveryPointAsync(owner, cancellationToken).ConfigureAwait(false);
     }
 
-    public override bool TryEdit(RecordKind kind, ReadOnlySpan<byte> body, RecordEncoder edited) => _editor.TryEdit(kind, body, edited);
+    public override bool TryEdit(in JournalRecord record, RecordEncoder edited) => _editor.TryEdit(record.Kind, record.Body, edited);
 
     public override HeadEdit EditHead(ReadOnlySpan<byte> stream) => _editor.Has(stream) ? HeadEdit.Drop : HeadEdit.Keep;
 
