@@ -57,6 +57,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["postgres-transfer"] = new PostgresPeerScenario("postgres-transfer", transfers: true),
     ["silo-command"] = new SiloScenario("silo-command", (book, arguments) => CommandScenario.Operation(book, arguments.Accounts)),
     ["silo-transfer"] = new SiloScenario("silo-transfer", TransferScenario.Operation),
+    ["silo-group-transfer"] = new GroupGainScenario(),
     ["silo-read"] = new GrainReadScenario(),
     ["silo-restart"] = new RestartScenario(),
     ["failover"] = new FailoverScenario(),

@@ -57,7 +57,7 @@ internal sealed class Comparison(string name, SystemUnderTest daybook, params Sy
 
     private IEnumerable<SystemUnderTest> ChosenPeers(BenchmarkArguments arguments)
     {
-        var names = peers.Select(peer => peer.Name).ToArray();
+        var names = peers.Append(daybook).Select(system => system.Name).ToArray(); // naming only the first system runs it alone
         if (arguments.Peers.Except(names).FirstOrDefault() is { } unknown)
             throw new ArgumentException($"'{name}' has no peer '{unknown}'. Its peers are {string.Join(", ", names)}.");
         return peers.Where(peer => !(arguments.Fee && peer.LacksFees) && (arguments.Peers is [] || arguments.Peers.Contains(peer.Name)));

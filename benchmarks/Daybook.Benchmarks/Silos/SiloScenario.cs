@@ -10,8 +10,8 @@ namespace Daybook.Benchmarks.Silos;
 /// <param name="operation">The work.</param>
 internal sealed class SiloScenario(string name, Func<IDaybook, BenchmarkArguments, Func<int, ValueTask>> operation) : IScenario
 {
+    public const int WarmUpSeconds = 30; // three silos and a client compile for so long on two cores
     private const int Clients = 1000;
-    private const int WarmUpSeconds = 30; // three silos and a client compile for so long on two cores
     private const double TooMuch = 1.5;
     private const int PlainSeconds = 4;
 

@@ -22,7 +22,25 @@ internal sealed class PartitionServer(
 
     /// <summary>The response, or the error in its place. Never throws.</summary>
     public ValueTask<byte[]> AnswerAsync(byte[] request) =>
-        RpcFrame.TicketOf(request) is { } ticket ? PollAsync(ticket, request) : AnswerAsync(request, CancellationToken.None);
+        RpcFrame.TicketOf(request) is { } ticket ? PollAsync(ticket, request)
+        : RpcFrame.IsWrite(request) && !models.MayChange ? DecideAsync(request)
+        : AnswerAsync(request, CancellationToken.None);
+
+    /// <summary>Thousands of commands wait here at once, so each has a single state machine and holds no buffer.</summary>
+    private async ValueTask<byte[]> DecideAsync(byte[] frame)
+    {
+        try
+        {
+            var command = (WriteRpc)ReadOrLog(frame, models.Now);
+            command.Arrived(Instant.Now(time));
+            await arrived(command.Partition, s_longestWait).ConfigureAwait(false);
+            return command.ResponseWith(await command.ExecuteAsync(owners, CancellationToken.None).ConfigureAwait(false));
+        }
+        catch (Exception e)
+        {
+            return ResponseError.ToBytes(e as DaybookException ?? Unexpected(e, CancellationToken.None));
+        }
+    }
 
     private async ValueTask<byte[]> PollAsync(Guid ticket, byte[] request) =>
         await _slow.PollAsync(ticket, abandoned => AnswerAsync(request, abandoned).AsTask()).ConfigureAwait(false)

@@ -11,40 +11,61 @@ namespace Daybook.Core.Rpc;
 /// <param name="time">Measures them.</param>
 internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider time)
 {
-    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(250));
-
     /// <summary>Asks until there is a response.</summary>
     /// <param name="ask">One attempt, given how long it may take.</param>
     /// <param name="isEndless">True for a request that is answered when something has happened: only its caller ends the wait.</param>
     /// <param name="cancellationToken">Ends the pauses.</param>
     /// <exception cref="DaybookException">The last failure. An <see cref="InDoubtException"/> when an attempt may have had its
     /// effect.</exception>
-    public ValueTask<T> RunAsync<T>(Func<TimeSpan, ValueTask<T>> ask, bool isEndless, CancellationToken cancellationToken) =>
-        RunAsync(ask, false, static (_, answer) => answer, TimeSpan.Zero, isEndless, cancellationToken);
-
-    /// <summary>The same for answers that are read first; one that cannot be read, or is an error, ends the attempt. The time
-    /// that the caller has already spent counts toward the limit.</summary>
-    public async ValueTask<T> RunAsync<TRequest, TResponse, T>(Func<TimeSpan, ValueTask<TResponse>> ask, TRequest request,
-        Func<TRequest, TResponse, T> read, TimeSpan spent, bool isEndless, CancellationToken cancellationToken)
+    public async ValueTask<T> RunAsync<T>(Func<TimeSpan, ValueTask<T>> ask, bool isEndless, CancellationToken cancellationToken)
     {
-        var (start, left, doubt) = (time.GetTimestamp(), limit - spent, default(InDoubtException));
-        for (var attempt = 1; ; attempt++)
+        var attempts = new Attempts(limit, isEndless, time);
+        while (true)
         {
             try
             {
-                return read(request, await ask(left).ConfigureAwait(false));
+                return await ask(attempts.Left).ConfigureAwait(false);
             }
-            catch (DaybookException e) when (doubt is not null || IsRetryable(e))
+            catch (DaybookException e) when (attempts.Handles(e))
             {
-                doubt = e as InDoubtException ?? doubt;
-                var before = left;
-                left = isEndless ? limit : limit - spent - time.GetElapsedTime(start) - s_backoff.After(attempt);
-                var needed = e.Code == ErrorCode.Overloaded ? before - left : TimeSpan.Zero; // the next attempt would wait as long
-                if (left <= needed || !IsRetryable(e)) // what the last attempt did not write, an earlier one may have
-                    throw doubt ?? e;
+                attempts.Failed(e);
             }
-            await scheduler.DelayAsync(s_backoff.After(attempt), time, cancellationToken).ConfigureAwait(false);
+            await scheduler.DelayAsync(attempts.Pause, time, cancellationToken).ConfigureAwait(false);
         }
+    }
+}
+
+/// <summary>The attempts of one request: whether another follows, when, and how long it may take.</summary>
+/// <param name="limit">The time for all attempts, or for each if they are endless.</param>
+/// <param name="isEndless">Whether only the caller ends them.</param>
+/// <param name="time">Measures them.</param>
+internal struct Attempts(TimeSpan limit, bool isEndless, TimeProvider time)
+{
+    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(250));
+
+    private readonly TimeSpan _limit = limit;
+    private readonly long _start = time.GetTimestamp();
+    private InDoubtException? _doubt;
+    private int _failed;
+
+    /// <summary>How long the next attempt may take.</summary>
+    public TimeSpan Left { get; private set; } = limit;
+
+    /// <summary>The pause before it.</summary>
+    public readonly TimeSpan Pause => s_backoff.After(_failed);
+
+    /// <summary>Whether an error goes to <see cref="Failed"/> instead of the caller.</summary>
+    public readonly bool Handles(DaybookException error) => _doubt is not null || IsRetryable(error);
+
+    /// <exception cref="DaybookException">No attempt follows.</exception>
+    public void Failed(DaybookException error)
+    {
+        (_doubt, _failed) = (error as InDoubtException ?? _doubt, _failed + 1);
+        var before = Left;
+        Left = isEndless ? _limit : _limit - time.GetElapsedTime(_start) - Pause;
+        var needed = error.Code == ErrorCode.Overloaded ? before - Left : TimeSpan.Zero; // the next attempt would wait as long
+        if (Left <= needed || !IsRetryable(error)) // what the last attempt did not write, an earlier one may have
+            throw _doubt ?? error;
     }
 
     private static bool IsRetryable(DaybookException failure) => failure is InDoubtException || failure.IsTransient;

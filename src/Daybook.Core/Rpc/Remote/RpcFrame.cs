@@ -11,6 +11,10 @@ internal static class RpcFrame
     public const byte TicketFormat = 3;
 
     private const int TicketBytes = 16;
+    private const int BookBytes = 16;
+
+    public static bool IsWrite(ReadOnlySpan<byte> frame) =>
+        frame.Length > 1 + BookBytes && frame[0] == Format && frame[1 + BookBytes] == (byte)RpcKind.Write;
 
     /// <returns>Null for a frame without a ticket.</returns>
     public static Guid? TicketOf(ReadOnlySpan<byte> frame) =>

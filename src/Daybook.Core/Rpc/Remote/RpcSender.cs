@@ -30,16 +30,25 @@ internal sealed class RpcSender(
     /// <summary>Sends a command, again under the same id when an attempt fails, for what is left of its timeout.</summary>
     public async ValueTask<Outcome> SendAsync(WriteRpc command, WindowSlot slot)
     {
-        var spent = Enter(command, slot);
+        var attempts = new Attempts(options.RequestTimeout - Enter(command, slot), isEndless: false, time);
         var (progress, frame) = (_progress[command.Partition.Value], default(byte[]));
         var (outcome, error) = (default(Outcome), default(DaybookException));
         progress.Begin(time.GetTimestamp());
         try
         {
-            return outcome = await _retries.RunAsync(
-                timeout => call(command.Partition, frame ??= RpcFrame.Of(command, book()), timeout),
-                command, static (sent, bytes) => ReadOutcome(sent, bytes), spent, isEndless: false, CancellationToken.None)
-                .ConfigureAwait(false);
+            while (true)
+            {
+                try
+                {
+                    frame ??= RpcFrame.Of(command, book());
+                    return outcome = ReadOutcome(command, await call(command.Partition, frame, attempts.Left).ConfigureAwait(false));
+                }
+                catch (DaybookException e) when (attempts.Handles(e))
+                {
+                    attempts.Failed(e);
+                }
+                await scheduler.DelayAsync(attempts.Pause, time, CancellationToken.None).ConfigureAwait(false);
+            }
         }
         catch (InDoubtException e)
         {
@@ -68,9 +77,9 @@ internal sealed class RpcSender(
             while (true)
             {
                 var (isDone, answer) = await _retries.RunAsync(
-                    timeout => call(request.Partition, frame ??= RpcFrame.Of(request, book(), ticket), timeout),
-                    request, static (asked, bytes) => Read(asked, bytes), TimeSpan.Zero, isEndless: request.Waits, cancellationToken)
-                    .ConfigureAwait(false);
+                    async timeout => Read(request,
+                        await call(request.Partition, frame ??= RpcFrame.Of(request, book(), ticket), timeout).ConfigureAwait(false)),
+                    isEndless: request.Waits, cancellationToken).ConfigureAwait(false);
                 if (isDone)
                     return answer!;
                 cancellationToken.ThrowIfCancellationRequested();

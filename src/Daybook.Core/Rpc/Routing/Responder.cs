@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace Daybook.Core.Rpc;
 
 /// <summary>
@@ -17,31 +15,41 @@ internal sealed class Responder(Func<byte[], ValueTask<byte[]>> answer, Action<L
     /// <summary>The outcome of a command fits. What is larger was read, and can be read again.</summary>
     private const int KeptBytes = 500;
 
-    private readonly ConcurrentDictionary<long, byte[]?> _responses = new(); // null while the request runs
-    private readonly ConcurrentQueue<long> _answered = new();
+    private readonly Lock _lock = new();
+    private readonly Dictionary<long, byte[]?> _responses = []; // null while the request runs
+    private readonly Queue<long> _answered = [];
 
     /// <summary>Takes a request or an inquiry. A request that is known already does not run again.</summary>
     public void Take(Letter letter)
     {
         if (letter.IsInquiry)
             SendAgain(letter.Inquired());
-        else if (_responses.TryAdd(letter.Number, null))
+        else if (TryBegin(letter.Number))
             _ = AnswerAsync(letter);
+    }
+
+    private bool TryBegin(long number)
+    {
+        lock (_lock)
+            return _responses.TryAdd(number, null);
     }
 
     private async Task AnswerAsync(Letter request)
     {
         var bytes = await answer(request.Bytes).ConfigureAwait(false);
         Send(request.Number, bytes);
-        if (bytes.Length > KeptBytes)
+        lock (_lock)
         {
-            _responses.TryRemove(request.Number, out _);
-            return;
+            if (bytes.Length > KeptBytes)
+            {
+                _responses.Remove(request.Number);
+                return;
+            }
+            _responses[request.Number] = bytes;
+            _answered.Enqueue(request.Number);
+            if (_answered.Count > Kept)
+                _responses.Remove(_answered.Dequeue());
         }
-        _responses[request.Number] = bytes;
-        _answered.Enqueue(request.Number);
-        if (_answered.Count > Kept && _answered.TryDequeue(out var oldest))
-            _responses.TryRemove(oldest, out _);
     }
 
     /// <summary>Sends the responses that may have been lost, and an empty one for each request that is not known.</summary>
@@ -49,9 +57,10 @@ internal sealed class Responder(Func<byte[], ValueTask<byte[]>> answer, Action<L
     {
         foreach (var number in requests)
         {
-            if (!_responses.TryGetValue(number, out var bytes))
-                Send(number, []);
-            else if (bytes is not null)
+            byte[]? bytes;
+            lock (_lock)
+                bytes = _responses.GetValueOrDefault(number, []);
+            if (bytes is not null)
                 Send(number, bytes);
         }
     }

@@ -56,6 +56,17 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
         return outcome;
     }
 
+    /// <summary>Encodes the whole response to a command that has an outcome.</summary>
+    public byte[] ResponseWith(Outcome outcome)
+    {
+        var encoder = EncoderPool.Take();
+        MessageBodies.WriteError(encoder, null);
+        WriteResponse(encoder, outcome);
+        var bytes = encoder.WrittenSpan.ToArray();
+        EncoderPool.Return(encoder);
+        return bytes;
+    }
+
     protected override void WriteResponse(RecordEncoder encoder, Outcome response)
     {
         SentOutcome.Write(encoder, response);
