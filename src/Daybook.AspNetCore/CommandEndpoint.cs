@@ -48,7 +48,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         try
         {
             var read = (TBody)(HasBody ? json.Parse(body, typeof(TBody)) : new NoBody());
-            sent.Id = key.Former is null ? key.Id : await retries.IdAsync(CommandOf(read, request)).ConfigureAwait(false);
+            sent.Id = await retries.IdAsync(CommandOf(read, request)).ConfigureAwait(false);
             sent.Command = commandOf(read, sent.Id, request);
         }
         catch (HttpProblemException e) when (e.IsAboutJson)
@@ -64,8 +64,6 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
                 throw;
             return ResultOf(recorded, null, retries.MayBeOfOtherUser);
         }
-        if (key.Former is not null && !ServedBook.IsConnected(context))
-            key.Announce(); // the book behind the application's own IDaybook looks up the former id
         try
         {
             var outcome = await book.SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false);

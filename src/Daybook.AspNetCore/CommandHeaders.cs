@@ -40,9 +40,7 @@ public static class CommandHeaders
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(commandOf);
         var key = RequestKey.Of(request, options.Tenant ?? ServedBook.KeyScopeOf(request.HttpContext));
-        return ServedBook.IsConnected(request.HttpContext)
-            ? new CommandRetries(request.HttpContext, key, options).IdAsync(commandOf)
-            : new(key.Announce());
+        return new CommandRetries(request.HttpContext, key, options).IdAsync(commandOf);
     }
 
     /// <summary>

@@ -15,13 +15,11 @@ internal sealed class CommandRetries(HttpContext context, RequestKey key, Comman
     public bool MayBeOfOtherUser => key.IsGuid
         && (RequestKey.IdOf(context.User) is not null || context.RequestServices.GetService<IAuthenticationSchemeProvider>() is not null);
 
-    /// <summary>The id to send a command with: the former one if its tenant has used that.</summary>
-    public async ValueTask<CommandId> IdAsync<TCommand>(Func<CommandId, TCommand> commandOf)
+    /// <summary>The id to send a command with: the former one if its tenant has used that. The book behind an application's own
+    /// <see cref="IDaybook"/> cannot be asked here, so it looks up the former id itself, until the calling async method returns.</summary>
+    public ValueTask<CommandId> IdAsync<TCommand>(Func<CommandId, TCommand> commandOf)
         where TCommand : notnull =>
-        key.Former is { } former && await ServedBook.GatewayAsync(context).ConfigureAwait(false) is { } gateway
-        && await gateway.HasUsedAsync(commandOf(former), former, options, context.RequestAborted).ConfigureAwait(false)
-            ? former
-            : key.Id;
+        key.Former is { } former && ServedBook.IsConnected(context) ? ChooseAsync(former, commandOf) : new(key.Announce());
 
     /// <summary>The recorded command that a body stands for, although it is not valid today; null when there is none. Sending it has no
     /// second effect, and lets behaviors deny access to its outcome.</summary>
@@ -56,4 +54,11 @@ internal sealed class CommandRetries(HttpContext context, RequestKey key, Comman
             ? await gateway.FindOutcomeAsync(command, id, options, context.RequestAborted).ConfigureAwait(false)
             : null;
     }
+
+    private async ValueTask<CommandId> ChooseAsync<TCommand>(CommandId former, Func<CommandId, TCommand> commandOf)
+        where TCommand : notnull =>
+        await ServedBook.GatewayAsync(context).ConfigureAwait(false) is { } gateway
+        && await gateway.HasUsedAsync(commandOf(former), former, options, context.RequestAborted).ConfigureAwait(false)
+            ? former
+            : key.Id;
 }

@@ -67,6 +67,19 @@ public sealed class RepartitionCommandTests : IDisposable
         Assert.Equal(streams.Count, await imported.Streams.ReadAllAsync(filter: new EventFilter { Group = "7" }).CountAsync());
     }
 
+    [Fact]
+    public async Task Rule_that_matches_no_stream_needs_a_flag()
+    {
+        await (await Book("book", 2).OpenAsync()).DisposeAsync();
+        string[] words = [.. Words(2), "--placement", "prefix : of walet"];
+
+        var (code, output) = await ToolAsync(words);
+
+        Assert.Equal((2, false), (code, Directory.Exists(_folder["new"])));
+        Assert.Contains("'walet'", output, StringComparison.Ordinal);
+        Assert.Equal(0, (await ToolAsync([.. words, "--allow-unmatched"])).Code);
+    }
+
     /// <summary>Runs the tool in a process that is killed after some lines.</summary>
     /// <returns>Whether it was faster.</returns>
     private async Task<bool> RunUntilKilledAsync(int lines)

@@ -28,6 +28,21 @@ public sealed class StatusCommandTests : IDisposable
         Assert.Equal(30, partitions.Sum(each => each.GetProperty("next").GetInt64() - each.GetProperty("first").GetInt64()));
     }
 
+    [Theory]
+    [InlineData("Placement rule: tenant except acme", "status")]
+    [InlineData("\"placement\": \"tenant except acme\"", "status", "--json")]
+    [InlineData("ok     placement: The book has 8 partitions and the placement rule 'tenant except acme'.", "doctor")]
+    public async Task Placement_rule_is_shown(string expected, params string[] words)
+    {
+        var builder = new DaybookBuilder().UseEmbedded(_folder["book"]).UsePlacement(PlacementRule.ByTenant("acme"));
+        await (await builder.OpenAsync()).DisposeAsync();
+
+        var (code, output) = await ToolAsync([.. words, "--book", _folder["book"]]);
+
+        Assert.Equal(0, code);
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Book_without_its_coordination_records_is_not_taken_for_a_wrong_folder()
     {

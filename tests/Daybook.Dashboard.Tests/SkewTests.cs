@@ -23,6 +23,16 @@ public sealed class SkewTests
         Assert.Equal((3, 0.333), LoadOf(await shop.GetAsync("api/partitions/2")));
     }
 
+    [Fact]
+    public async Task Tool_shows_the_rule_of_a_node()
+    {
+        await using var shop = await RunningShop.StartAsync(configure: book => book.UsePlacement(s_map.Rule));
+
+        var (_, output) = await InProcessTool.ToolAsync("status", "--book", $"{shop.Address}");
+
+        Assert.Contains("Placement rule: prefix :", output, StringComparison.Ordinal);
+    }
+
     /// <summary>Partition 2 gets six commands, of which two cross, and partition 0 gets two.</summary>
     internal static async Task<RunningShop> StartSkewedAsync()
     {

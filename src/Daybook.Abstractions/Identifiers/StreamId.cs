@@ -50,6 +50,9 @@ public readonly record struct StreamId : IComparable<StreamId>
     /// <summary>Orders by ordinal name.</summary>
     public static bool operator >=(StreamId left, StreamId right) => left.CompareTo(right) >= 0;
 
+    /// <summary>Whether a stored key starts with <see cref="TenantMark"/>.</summary>
+    internal static bool HasTenantMark(ReadOnlySpan<char> key) => key is ['@', ..] && key.StartsWith(TenantMark, StringComparison.Ordinal);
+
     private static string Validated(string value)
     {
         if (string.IsNullOrEmpty(value))

@@ -14,6 +14,8 @@ public sealed record EventFilter
     /// <summary>The streams of one placement group: those whose keys have this prefix under the book's rule, such as <c>17</c> for
     /// <c>customer/17</c> and <c>wallet/17:eur</c>. Only the group's partition is read. The reader also gets the events that are tagged
     /// with one of these streams, and the notices about forgotten data subjects. Default: all streams.</summary>
+    /// <remarks>Reading fails with <see cref="ErrorCode.InvalidArgument"/> if the value is empty, contains the rule's separator, or is
+    /// the name of a stream, such as <c>customer/17</c>.</remarks>
     public string? Group { get; init; }
 
     /// <summary>One partition. Default: all of them.</summary>

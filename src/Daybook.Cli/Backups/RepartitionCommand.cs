@@ -24,11 +24,15 @@ internal static class RepartitionCommand
         var partitions = new Option<int?>("--partitions") { HelpName = "NUMBER",
             Description = "The partition count of the new book. Default: the current count." };
         var placement = BookLayout.PlacementOption("the current rule");
+        var unmatched = new Option<bool>("--allow-unmatched")
+        {
+            Description = "Accept a placement rule with a category, tenant or separator that no stream has yet.",
+        };
         var database = new ReadModelOptions(variable);
         var command = new Command("repartition",
             "Replace a book with a copy that has a different partition count or placement rule. If it is interrupted, run it again.")
         {
-            to, partitions, placement, database.Connection, database.Schema,
+            to, partitions, placement, unmatched, database.Connection, database.Schema,
         };
         from.AddTo(command);
         command.Validators.Add(result =>
@@ -41,9 +45,8 @@ internal static class RepartitionCommand
             var (place, output) = (words.GetRequiredValue(to), words.InvocationConfiguration.Output);
             var (source, address) = (from.Find(words)!, from.Find(words, place));
             await using var book = await from.OpenAsync(words, token).ConfigureAwait(false);
-            var count = words.GetValue(partitions) ?? await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false);
-            var rule = words.GetValue(placement)
-                ?? await StoredBook.ReadPlacementAsync(book.Coordinator, token).ConfigureAwait(false) ?? PlacementRule.Spread;
+            var layout = await BookLayout.ReadAsync(book.Coordinator, token).ConfigureAwait(false) ?? throw StoredBook.Missing();
+            var (count, rule) = (words.GetValue(partitions) ?? layout.Partitions, words.GetValue(placement) ?? layout.Placement);
             var readModels = database.Find(words);
             var inFolder = readModels is null
                 ? await SinkProgress.ReadAsync(words, book, source, token).ConfigureAwait(false)
@@ -51,8 +54,9 @@ internal static class RepartitionCommand
             var (keys, advice) = (source.OpenKeys()?.Store, await KeysAdvice.AfterMoveAsync(source, address, token).ConfigureAwait(false));
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {
+                var target = address.Choose().UsePlacement(rule, words.GetValue(unmatched));
                 await RepartitionExtensions.RepartitionAsync(
-                    new MeteredLedgers(book.Ledgers, meter), book.Coordinator, keys, address.Choose().UsePlacement(rule), count,
+                    new MeteredLedgers(book.Ledgers, meter), book.Coordinator, keys, target, count,
                     () => readModels is null ? Task.FromResult(inFolder) : ReactionsAsync(book, readModels, token),
                     ProgressBar.IsShown(words) ? null : new Tenths(output), token).ConfigureAwait(false);
                 return meter.Done;

@@ -10,8 +10,7 @@ internal sealed record BookLayout(int Partitions, PlacementRule Placement)
 {
     /// <returns>Null if there is no book.</returns>
     public static async Task<BookLayout?> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
-        await StoredBook.ReadPartitionsAsync(coordinator, cancellationToken).ConfigureAwait(false) is { } partitions
-        && await StoredBook.ReadPlacementAsync(coordinator, cancellationToken).ConfigureAwait(false) is { } placement
+        await StoredBook.ReadLayoutAsync(coordinator, cancellationToken).ConfigureAwait(false) is var (partitions, placement)
             ? new(partitions, placement)
             : null;
 

@@ -1,11 +1,11 @@
 using Daybook.Cli.Books;
 using Daybook.Cli.Upgrades;
-using Daybook.Core.Log;
 using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Diagnosis;
 
-/// <summary>Mentions a book that is below the newest level, and reports older processes that can no longer run on it.</summary>
+/// <summary>Mentions a book that has a placement rule or is below the newest level, and reports older processes that can no longer run on
+/// it.</summary>
 internal static class LevelDoctor
 {
     private const string Check = "level";
@@ -15,7 +15,9 @@ internal static class LevelDoctor
     {
         try
         {
-            var status = await ReadAsync(address, cancellationToken).ConfigureAwait(false);
+            var (layout, status) = await ReadAsync(address, cancellationToken).ConfigureAwait(false);
+            if (layout is { Placement.IsSpread: false })
+                checkup.Add(new CheckReport("placement", true, $"The book has {layout}."));
             if (status is { IsFinalized: false })
                 checkup.Add(new CheckReport(Check, !status.IsFinalizing, UpgradeCommands.Describe(status)));
             else if (status is { OlderProcesses: [_, ..] older })
@@ -28,13 +30,14 @@ internal static class LevelDoctor
         }
     }
 
-    /// <returns>Null if there is no book yet.</returns>
-    private static async Task<UpgradeStatus?> ReadAsync(BookAddress.Stored address, CancellationToken cancellationToken)
+    /// <returns>Nulls if there is no book yet.</returns>
+    private static async Task<(BookLayout? Layout, UpgradeStatus? Status)> ReadAsync(
+        BookAddress.Stored address, CancellationToken cancellationToken)
     {
         var book = await AttachedBook.OpenAsync(address, cancellationToken).ConfigureAwait(false);
         await using var operations = BookOperations.Of(book.Stored, null, book.ExpectReadableAsync);
-        return await StoredBook.ReadPartitionsAsync(book.Coordinator, cancellationToken).ConfigureAwait(false) is null
-            ? null
-            : await operations.QueryAsync<UpgradeStatus>(cancellationToken).ConfigureAwait(false);
+        return await BookLayout.ReadAsync(book.Coordinator, cancellationToken).ConfigureAwait(false) is { } layout
+            ? (layout, await operations.QueryAsync<UpgradeStatus>(cancellationToken).ConfigureAwait(false))
+            : default;
     }
 }

@@ -17,7 +17,7 @@ internal static class StatusCommand
             ("partition", each => each.Partition), ("epoch", each => each.Epoch), ("first record", each => each.First),
             ("next record", each => each.Next),
             ("ledgers", each => each.Ledgers), ("to replay", each => each.Replayed), ("owner", each => each.Owner));
-        var command = new Command("status", "Show the owner and journal range of each partition.");
+        var command = new Command("status", "Show the owner and journal range of each partition, and the placement rule.");
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>
@@ -25,6 +25,8 @@ internal static class StatusCommand
             await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             var partitions = await book.PartitionsAsync(withJournals: true, token).ConfigureAwait(false);
             await report.WriteAsync(words, partitions).ConfigureAwait(false);
+            if (!report.IsJson(words) && partitions[0].Placement is var rule && rule != PlacementRule.Spread.ToString())
+                await words.InvocationConfiguration.Output.WriteLineAsync($"Placement rule: {rule}").ConfigureAwait(false);
             if (await AreSideEffectsOffAsync(book, token).ConfigureAwait(false))
                 await words.InvocationConfiguration.Error.WriteLineAsync(SideEffectCommands.AreOff).ConfigureAwait(false);
         });

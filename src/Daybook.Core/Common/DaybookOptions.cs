@@ -13,6 +13,9 @@ public sealed partial class DaybookOptions
     /// <summary>The rule of <see cref="PlacementExtensions.UsePlacement"/>; null if the application has not chosen one.</summary>
     internal PlacementRule? Placement { get; set; }
 
+    /// <summary>Whether a repartitioning accepts a rule with parts that match no stream.</summary>
+    internal bool AllowsUnmatchedPlacement { get; set; }
+
     /// <summary>
     /// For how long a retry finds the first outcome of its command, at any rate of commands; zero to 36,500 days. Default 1 d. A later
     /// retry may count as a new command. The commands of reactions and timers are remembered for ever.

@@ -34,6 +34,9 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
     /// <summary>The categories that the rule names.</summary>
     internal IReadOnlyList<string> Categories => _parts.Categories;
 
+    /// <summary>The tenants that the rule names.</summary>
+    internal IReadOnlyList<string> SpreadTenants => _parts.SpreadTenants ?? [];
+
     /// <summary>Makes each tenant a group, with its tags and unique values. Streams without a tenant stay spread.</summary>
     /// <param name="except">Tenants that are too large for one partition. They stay spread, or follow a key prefix.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a name is invalid, or there are too many.</exception>
@@ -91,8 +94,10 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
 
     internal bool GroupsTenant(ReadOnlySpan<char> tenant) => _parts.SpreadTenants is not null && !_spreadTenants.Contains(tenant);
 
-    internal bool GroupsCategory(ReadOnlySpan<char> category) => Separator is not null
-        && !category.StartsWith(EngineCategories, StringComparison.Ordinal) && (Categories.Count == 0 || _categories.Contains(category));
+    internal static bool IsOfEngine(ReadOnlySpan<char> category) => category.StartsWith(EngineCategories, StringComparison.Ordinal);
+
+    internal bool GroupsCategory(ReadOnlySpan<char> category) =>
+        Separator is not null && !IsOfEngine(category) && (Categories.Count == 0 || _categories.Contains(category));
 
     /// <summary>The part of a stream's name that chooses its partition. Stored books depend on it.</summary>
     internal ReadOnlySpan<char> HashedPartOf(ReadOnlySpan<char> stream)
@@ -100,7 +105,7 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
         if (IsSpread || stream.IndexOf('/') is not (>= 0 and var slash))
             return stream;
         var key = stream[(slash + 1)..];
-        if (IsMarked(key) && key.IndexOf('/') is > 0 and var end && GroupsTenant(key[StreamId.TenantMark.Length..end]))
+        if (StreamId.HasTenantMark(key) && key.IndexOf('/') is > 0 and var end && GroupsTenant(key[StreamId.TenantMark.Length..end]))
             return key[..(end + 1)];
         return GroupsCategory(stream[..slash]) ? PrefixOf(key) : stream;
     }
@@ -110,12 +115,15 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
         stream.IndexOf('/') is >= 0 and var slash && GroupsCategory(stream[..slash])
         && PrefixOf(stream[(slash + 1)..]).SequenceEqual(group);
 
-    private static bool IsMarked(ReadOnlySpan<char> key) => key.StartsWith(StreamId.TenantMark, StringComparison.Ordinal);
+    /// <summary>Whether a stream is in a grouped category, and its key has the separator.</summary>
+    internal bool HasSeparator(ReadOnlySpan<char> stream) =>
+        stream.IndexOf('/') is >= 0 and var slash && GroupsCategory(stream[..slash])
+        && PrefixOf(stream[(slash + 1)..]).Length < stream.Length - slash - 1;
 
     /// <summary>A tenant's prefix may contain the separator, so the search starts after it.</summary>
     private ReadOnlySpan<char> PrefixOf(ReadOnlySpan<char> key)
     {
-        var start = !IsMarked(key) ? 0 : key.IndexOf('/') is > 0 and var slash ? slash + 1 : key.Length;
+        var start = !StreamId.HasTenantMark(key) ? 0 : key.IndexOf('/') is > 0 and var slash ? slash + 1 : key.Length;
         return key[start..].IndexOf(Separator.GetValueOrDefault()) is >= 0 and var length ? key[..(start + length)] : key;
     }
 }

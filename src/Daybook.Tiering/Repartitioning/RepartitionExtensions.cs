@@ -25,9 +25,10 @@ public static class RepartitionExtensions
     /// <param name="progress">Receives how far it is, some times a second; may be null.</param>
     /// <param name="cancellationToken">Stops it. The book stays where it is.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is a book in the new stores, nothing would
-    /// change, or the count is out of range. <see cref="ErrorCode.Truncated"/>: the book was truncated again and again before its
-    /// events were placed. Any other: a store failed, for example since it is full. After every failure the book is where it was. Call it
-    /// again: it removes what the attempt has left.</exception>
+    /// change, the count is out of range, or the new rule has a category, tenant or separator that no stream has.
+    /// <see cref="ErrorCode.Truncated"/>: the book was truncated repeatedly before its events were placed. Any other: a store failed, for
+    /// example because it is full. After every failure the book is where it was. Call it again: it removes what the attempt has
+    /// left.</exception>
     public static async ValueTask RepartitionAsync(
         this IDaybook book, DaybookBuilder target, int partitions, IProgress<RepartitionProgress>? progress = null,
         CancellationToken cancellationToken = default)

@@ -51,6 +51,10 @@ public sealed class GroupedBookTests
     [InlineData("prefix :", "1:a", null, "before the first ':'")]
     [InlineData("prefix -", "@tenant:north/1", null, "without the tenant's prefix")]
     [InlineData("prefix : of member", "1", "squad", "does not group the category 'squad'")]
+    [InlineData("prefix :", "", null, "It is empty")]
+    [InlineData("prefix : of member", "member/17", null, "without 'member/'")]
+    [InlineData("prefix :", "note/17", "note", "without 'note/'")]
+    [InlineData("prefix :", "17\n", null, "control character")]
     public async Task Filter_that_names_no_group_is_explained(string rule, string group, string? category, string message)
     {
         await using var book = await Builder(new MemoryCoordinator(), PlacementRule.Parse(rule)).OpenAsync();
@@ -58,6 +62,18 @@ public sealed class GroupedBookTests
             async () => await book.Streams.ReadAllAsync(filter: new EventFilter { Group = group, Category = category }).CountAsync());
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Group_may_have_a_slash_but_is_not_the_name_of_an_aggregate() => ClubBook.Run(async club =>
+    {
+        await club.AcceptAsync(club.Book, new Join("eu/17:a", "17@club", "s"));
+
+        Assert.Equal(1, await CountAsync("eu/17"));
+        var error = await Assert.ThrowsAsync<DaybookException>(() => CountAsync("member/17"));
+        Assert.Contains("the name of a stream", error.Message, StringComparison.Ordinal);
+
+        async Task<int> CountAsync(string group) => await club.Book.Streams.ReadAllAsync(filter: new() { Group = group }).CountAsync();
+    }, builder => builder.UsePlacement(PlacementRule.ByKeyPrefix(':')));
 
     [Theory]
     [InlineData("tenant", null)]

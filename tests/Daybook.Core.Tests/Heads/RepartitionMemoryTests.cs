@@ -27,7 +27,8 @@ public sealed class RepartitionMemoryTests
         var identity = new JournalIdentity(Guid.NewGuid(), 1, default) { Level = BookLevels.V03 };
         var target = new TargetJournal(new MemoryLedgerStore(), identity, new Epoch(100), s_options, _memory);
         var source = new SourceJournal(_book.Ledgers, _book.Records, default, _memory);
-        await using var merge = new JournalMerge([source], [target], new MapChange(new(1), new(1)), new Epoch(100));
+        using var notes = new CopyNotes(new MemoryLedgerStore(), identity.Origin(LedgerPurpose.Heads, new Epoch(100)), _memory);
+        await using var merge = new JournalMerge([source], [target], new MapChange(new(1), new(1)), new Epoch(100), notes);
         await source.RefreshAsync(default);
         await target.BeginLedgerAsync(default);
 
@@ -37,6 +38,31 @@ public sealed class RepartitionMemoryTests
         await merge.CompleteAsync(source, source.PointIfTruncated!, () => Task.CompletedTask, default);
 
         Assert.All([afterTimers, target.State.Streams.Count], heads => Assert.InRange(heads, 1, MostHeads));
+    }
+
+    [Fact]
+    public async Task Notes_about_copies_leave_the_memory_and_keep_their_last_values()
+    {
+        const int Limit = 100;
+        var ledgers = new MemoryLedgerStore();
+        var origin = new JournalIdentity(Guid.NewGuid(), 1, default).Origin(LedgerPurpose.Heads, new Epoch(100));
+        using var notes = new CopyNotes(ledgers, origin, _memory, Limit);
+        var (expected, random) = (new Dictionary<string, long>(), new Random(1));
+        for (var step = 0; step < 2000; step++)
+        {
+            string[] keys = [.. Enumerable.Range(0, 5).Select(_ => $"record/{random.Next(Seats)}")];
+            await notes.LoadAsync(() => keys, default);
+            foreach (var key in keys)
+            {
+                Assert.Equal(expected.GetValueOrDefault(key), notes[key]);
+                expected[key] = notes[key] = random.Next(3) * 50;
+            }
+            Assert.InRange(notes.Count, 1, 2 * Limit);
+        }
+
+        await notes.DeleteAsync(default);
+
+        Assert.Empty(await ledgers.ListAsync().ToListAsync());
     }
 
     private async Task<JournalOffset> WriteTruncatedAsync()

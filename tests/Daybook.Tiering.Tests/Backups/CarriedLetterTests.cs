@@ -39,7 +39,7 @@ public sealed class CarriedLetterTests : IDisposable
         await ExpectAsync(Narrower("again"));
 
         DaybookBuilder Narrower(string name) =>
-            _books.Book(name).Configure(o => o.Partitions = 3).UsePlacement(PlacementRule.ByKeyPrefix(':'));
+            _books.Book(name).Configure(o => o.Partitions = 3).UsePlacement(PlacementRule.ByKeyPrefix(':'), allowUnmatched: true);
     }
 
     [Fact, Soak]

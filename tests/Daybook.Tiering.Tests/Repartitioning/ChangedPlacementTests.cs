@@ -34,7 +34,7 @@ public sealed class ChangedPlacementTests : IDisposable
         await fair.RepeatAsync(moved);
         Assert.Equal(all, await FairBook.ReadAsync(moved));
 
-        DaybookBuilder New() => fair.Open("new", newCount).UsePlacement(PlacementRule.Parse(newRule));
+        DaybookBuilder New() => fair.Open("new", newCount).UsePlacement(PlacementRule.Parse(newRule), allowUnmatched: true);
     }
 
     [Fact]
@@ -114,7 +114,8 @@ public sealed class ChangedPlacementTests : IDisposable
 
         Assert.InRange(records[^1], commands.Length, 2 * records[1]);
 
-        DaybookBuilder BuilderOf(int step) => _books.Book($"book{step}").UsePlacement(PlacementRule.Parse(rules[step]));
+        DaybookBuilder BuilderOf(int step) =>
+            _books.Book($"book{step}").UsePlacement(PlacementRule.Parse(rules[step]), allowUnmatched: true);
     }
 
     [Fact]

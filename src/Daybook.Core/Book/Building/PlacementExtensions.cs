@@ -9,10 +9,12 @@ public static class PlacementExtensions
     /// </summary>
     /// <param name="builder">The builder.</param>
     /// <param name="rule">Which streams form a group, such as <see cref="PlacementRule.ByTenant"/>.</param>
-    public static DaybookBuilder UsePlacement(this DaybookBuilder builder, PlacementRule rule)
+    /// <param name="allowUnmatched">Only for the target of a repartitioning, which fails if the rule adds a category, tenant or separator
+    /// that no stream has. Pass true if such streams are still to come.</param>
+    public static DaybookBuilder UsePlacement(this DaybookBuilder builder, PlacementRule rule, bool allowUnmatched = false)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(rule);
-        return builder.Configure(options => options.Placement = rule);
+        return builder.Configure(options => (options.Placement, options.AllowsUnmatchedPlacement) = (rule, allowUnmatched));
     }
 }

@@ -26,7 +26,7 @@ internal sealed class EventSelection
         if (filter?.Category is { } category)
             (_categories, _prefix) = ([category], Prefix(category) + _scope.Prefix);
         if (filter?.Group is { } group)
-            _group = new KeyGroup(map.Rule, _scope, group, filter.Category);
+            _group = new KeyGroup(map.Rule, _scope, group, filter.Category, models.Now.Aggregates.Select(each => each.Category));
         if (filter?.Types is { } types)
             _types = types.Count > 0 && !types.Any(string.IsNullOrEmpty)
                 ? [.. types]

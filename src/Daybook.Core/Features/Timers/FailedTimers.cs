@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Projections;
@@ -14,7 +15,8 @@ internal sealed class FailedTimers : IReaction
 {
     public static ProjectionId Id { get; } = ProjectionId.OfReaction(typeof(FailedTimers));
 
-    public bool Concerns(ProjectedEvent projected) => projected.Body is TimersEnded { Failed: not null } or TimersLost;
+    public bool Concerns(ProjectedEvent projected) =>
+        projected.Body is TimersEnded { Failed: not null } or TimersLost && !CustomHeaders.IsCopy(projected.Recorded.Metadata);
 
     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {

@@ -11,6 +11,9 @@ internal static class CustomHeaders
     /// <summary>Counts the commands that reactions send in a row. In records of earlier releases it is their only mark.</summary>
     public const string Chain = "daybook.chain";
 
+    /// <summary>Marks a record about timers that a re-partitioning also gave to another partition, which handles its failure.</summary>
+    public const string Copy = "daybook.copy";
+
     /// <summary>Holds <see cref="CommandOptions.CausedAt"/>. Earlier releases pass it on like any header; this one hides it.</summary>
     private const string Cause = "daybook.cause";
 
@@ -24,6 +27,16 @@ internal static class CustomHeaders
     /// <summary>The options for the branches of a command that has so many events; unchanged for 0.</summary>
     public static CommandOptions WithEventCount(CommandOptions options, int events) =>
         events == 0 ? options : options.With(EventCount, events.ToString(CultureInfo.InvariantCulture));
+
+    public static bool IsCopy(EventMetadata metadata) => metadata.Headers?.ContainsKey(Copy) == true;
+
+    /// <summary>Adds or removes the header <see cref="Copy"/>.</summary>
+    public static CommandOptions AsCopy(CommandOptions options, bool isCopy) => isCopy ? options.With(Copy, "1") : options with
+    {
+        Headers = options.Headers?.Where(each => each.Key != Copy).ToDictionary(StringComparer.Ordinal) is { Count: > 0 } rest
+            ? rest
+            : null,
+    };
 
     public static bool AreIn(CommandOptions options) =>
         options.Headers is not null || options.CausedAt != 0 || options.OriginalTime.HasValue;

@@ -29,6 +29,10 @@ internal sealed class BookRepartition(
         var before = await from.ReadMapAsync(cancellationToken).ConfigureAwait(false);
         var maps = new MapChange(before, new PartitionMap(options.Partitions, options.Placement ?? before.Rule));
         maps.Check((await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level);
+        var hasEnded = await from.ReadIdAsync(cancellationToken).ConfigureAwait(false) is null; // then only the last step is left
+        if (!options.AllowsUnmatchedPlacement && !hasEnded)
+            await new PlacementCheck(before.Rule, maps.After.Rule).RunAsync(from, before.Count, scheduler, cancellationToken)
+                .ConfigureAwait(false);
         var to = await openTarget(cancellationToken).ConfigureAwait(false);
         await using var closing = to.ConfigureAwait(false);
         if (await from.ResumeMoveAsync(to, scheduler, cancellationToken).ConfigureAwait(false) is not { } book)

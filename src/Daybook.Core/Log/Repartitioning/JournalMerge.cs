@@ -6,7 +6,9 @@ namespace Daybook.Core.Log;
 /// <param name="to">Those of the other.</param>
 /// <param name="maps">The partitions of both.</param>
 /// <param name="epoch">The epoch that the other begins with.</param>
-internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, MapChange maps, Epoch epoch) : IAsyncDisposable
+/// <param name="notes">Keeps the copies of a record from multiplying.</param>
+internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, MapChange maps, Epoch epoch, CopyNotes notes)
+    : IAsyncDisposable
 {
     private const int RecordsToMark = 100;
     private const int StreamsAtOnce = 1024;
@@ -15,7 +17,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
     /// <summary>The coordinator has room for about half of them.</summary>
     private const int MostOffsets = 1 << 14;
 
-    private readonly RecordPlacement _placement = new(to, maps, epoch);
+    private readonly RecordPlacement _placement = new(to, maps, epoch, notes);
     private List<long[]> _marks = [];
     private long _records;
     private long _marked;
@@ -59,7 +61,9 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
             await source.ReadKeptAsync(
                 async kept =>
                 {
-                    _placement.Place(source, kept.Span);
+                    await _placement.ResolveAsync(source, kept, cancellationToken).ConfigureAwait(false);
+                    foreach (var each in kept)
+                        _placement.Place(source, each.Span);
                     foreach (var journal in to)
                         await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
                 },
@@ -75,12 +79,14 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
     public async ValueTask<long> CatchUpAsync(JournalOffset[] ends, Action<long> placed, CancellationToken cancellationToken)
     {
         var (before, next) = (_records, new PriorityQueue<(SourceJournal, EntrySlice), (DateTimeOffset Time, int Starts)>());
+        var (starts, isCounted) = (Array.ConvertAll(from, source => source.Next), false);
         Mark();
         foreach (var source in from)
             await MoveAsync(source, source.Next).ConfigureAwait(false);
         while (next.TryDequeue(out var first, out _))
         {
             var (source, slice) = first;
+            isCounted = isCounted || await TryCountAsync(source, starts, ends, cancellationToken).ConfigureAwait(false);
             if (slice.HasEvents)
                 Starts.Reach(source.Partition, slice.First);
             await _placement.ResolveAsync(source, cancellationToken).ConfigureAwait(false);
@@ -138,6 +144,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
         foreach (var journal in from)
             Starts.Reach(journal.Partition, journal.Next);
         await _placement.EndAsync(cancellationToken).ConfigureAwait(false);
+        await notes.DeleteAsync(cancellationToken).ConfigureAwait(false);
         Mark();
     }
 
@@ -147,6 +154,21 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
             await journal.DisposeAsync().ConfigureAwait(false);
         foreach (var journal in to)
             await journal.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Reads all journals ahead if the entry of one has a record whose copies must be counted. Most books have none.</summary>
+    private async ValueTask<bool> TryCountAsync(
+        SourceJournal reached, JournalOffset[] starts, JournalOffset[] ends, CancellationToken cancellationToken)
+    {
+        if (OwnStreams.SharedIn(reached).Count == 0)
+            return false;
+        foreach (var (i, source) in from.Index())
+        {
+            var ahead = source.ReadFrom(source.Entry.Frame.First > starts[i] ? source.Entry.Frame.First : starts[i]);
+            await using var closing = ahead.ConfigureAwait(false);
+            await _placement.CountAsync(ahead, ends[i], cancellationToken).ConfigureAwait(false);
+        }
+        return true;
     }
 
     private void Report(Action<long> placed)

@@ -8,6 +8,7 @@ namespace Daybook.Core.Log;
 internal sealed class MapChange(PartitionMap before, PartitionMap after)
 {
     private readonly PartitionId[]?[] _heirs = new PartitionId[before.Count][];
+    private readonly HeirShare[]?[] _shares = new HeirShare[before.Count][];
 
     public PartitionMap Before => before;
 
@@ -31,6 +32,14 @@ internal sealed class MapChange(PartitionMap before, PartitionMap after)
 
     public IReadOnlyList<PartitionId> HeirsOf(PartitionId partition) =>
         _heirs[partition.Value] ??= [.. before.Overlapping(partition, after)];
+
+    /// <summary>The heirs in disjoint shares. Under the same rule, only the first and the last may have other old partitions too.</summary>
+    public IReadOnlyList<HeirShare> SharesOf(PartitionId partition) => _shares[partition.Value] ??= HeirsOf(partition).ToArray() switch
+    {
+        var all when ChangesRule => [new(all)],
+        [var first, .. { Length: > 0 } inner, var last] => [new([first]), new(inner), new([last])],
+        var few => Array.ConvertAll(few, heir => new HeirShare([heir])),
+    };
 
     /// <summary>The heirs that may have an aggregate of a command. Under a new rule that is every partition, unless the command is in
     /// the scope of a tenant that becomes a group.</summary>

@@ -1,35 +1,49 @@
+using System.Globalization;
+
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// Notes which new partitions have a record of each recent command. An earlier re-partitioning leaves a record of a command in several
-/// partitions, and giving each of those to every heir would multiply them again.
+/// Gives each heir one record of a remembered command. An earlier re-partitioning leaves a copy in several partitions, and giving each of
+/// those to every heir would multiply them. The order of these records does not matter, so the first copy wins.
 /// </summary>
-/// <remarks>Records of one command have the same time, so the merge brings them close together. One that comes much later, such as
-/// an outcome that truncation kept, goes to every heir again.</remarks>
-internal sealed class PlacedCommands
+/// <param name="maps">The old and the new partitions.</param>
+/// <param name="notes">Has a note for each command and share of heirs that got it.</param>
+internal sealed class PlacedCommands(MapChange maps, CopyNotes notes)
 {
-    /// <summary>Two generations take about 4 MB.</summary>
-    private const int Generation = 25_000;
+    /// <summary>What all copies of a command have in common. Different commands may share an id if their first aggregates were in
+    /// different partitions. The time comes first, which keeps the notes of an entry close together.</summary>
+    public static string NameOf(in RecordedCommand command) =>
+        string.Create(CultureInfo.InvariantCulture, $"{command.Ticks:x}/{command.Id.Value:N}/{command.Fingerprint:x}");
 
-    private Dictionary<Key, IReadOnlyList<PartitionId>> _newer = [];
-    private Dictionary<Key, IReadOnlyList<PartitionId>> _older = [];
-
-    /// <summary>Returns the heirs that have no record of a command yet. The caller must give them one.</summary>
-    public IReadOnlyList<PartitionId> Claim(in RecordedCommand command, IReadOnlyList<PartitionId> heirs)
+    /// <summary>The notes that the entry of a journal needs.</summary>
+    public List<string> KeysIn(SourceJournal from)
     {
-        if (_newer.Count == Generation)
+        var keys = new List<string>();
+        for (var cursor = from.Entry.Records; from.MayHaveCopies && cursor.MoveNext();)
         {
-            (_older, _newer) = (_newer, _older);
-            _newer.Clear();
+            if (cursor.Read() is { HasOutcome: true } record && from.Remembers(record.Command))
+                keys.AddRange(KeysOf(from, record.Command));
         }
-        var key = new Key(command.Id, command.Ticks, command.Fingerprint);
-        if (!_newer.TryGetValue(key, out var served) && !_older.TryGetValue(key, out served))
-            return _newer[key] = heirs;
-        PartitionId[] missing = served == heirs ? [] : [.. heirs.Except(served)];
-        _newer[key] = missing.Length == 0 ? served : [.. served, .. missing];
-        return missing;
+        return keys;
     }
 
-    /// <summary>Different commands may share an id if their first aggregates were in different partitions.</summary>
-    private readonly record struct Key(CommandId Id, long Ticks, ulong Fingerprint);
+    /// <summary>The notes that a command needs.</summary>
+    public IEnumerable<string> KeysOf(SourceJournal from, in RecordedCommand command) =>
+        from.MayHaveCopies && NameOf(command) is var name ? maps.SharesOf(from.Partition).Select(share => share.KeyOf(name)) : [];
+
+    /// <summary>Returns the heirs that have no record of a command yet. The caller must give them one.</summary>
+    public IReadOnlyList<PartitionId> Claim(SourceJournal from, in RecordedCommand command)
+    {
+        if (!from.MayHaveCopies)
+            return maps.HeirsOf(from.Partition, command);
+        var (name, missing) = (NameOf(command), new List<PartitionId>());
+        foreach (var share in maps.SharesOf(from.Partition))
+        {
+            if (share.KeyOf(name) is var key && notes[key] > 0)
+                continue;
+            notes[key] = 1;
+            missing.AddRange(share.Heirs);
+        }
+        return missing.Count == 0 ? [] : [.. missing.Intersect(maps.HeirsOf(from.Partition, command))];
+    }
 }

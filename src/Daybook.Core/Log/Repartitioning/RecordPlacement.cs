@@ -16,10 +16,12 @@ namespace Daybook.Core.Log;
 /// <param name="journals">The new journals, by partition.</param>
 /// <param name="maps">The old and the new partitions.</param>
 /// <param name="epoch">Higher than all that the old book had, so that its transactions have other ids.</param>
-internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, Epoch epoch)
+/// <param name="notes">Keeps the copies of a record from multiplying.</param>
+internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, Epoch epoch, CopyNotes notes)
 {
     private readonly GroupRouting _routing = new(journals, maps.After);
-    private readonly PlacedCommands _placed = new();
+    private readonly PlacedCommands _placed = new(maps, notes);
+    private readonly OwnStreams _own = new(journals, maps, notes);
     private readonly PartitionMap _map = maps.After;
     private readonly Dictionary<(PartitionId Partition, TransactionId Transaction), Pending> _prepared = [];
     private readonly HashSet<TransactionId> _decided = [];
@@ -27,9 +29,21 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     private long _number;
     private long _order;
 
-    /// <summary>Looks up the streams of a journal's entry, and of the transactions that it commits. Call it before each slice.</summary>
-    public ValueTask ResolveAsync(SourceJournal from, CancellationToken cancellationToken) =>
-        _routing.ResolveAsync(() => StreamsIn(from.Entry, from.Partition), cancellationToken);
+    /// <inheritdoc cref="OwnStreams.CountAsync"/>
+    public ValueTask CountAsync(SourceJournal ahead, JournalOffset end, CancellationToken cancellationToken) =>
+        _own.CountAsync(ahead, end, cancellationToken);
+
+    /// <summary>Looks up the notes and streams of a journal's entry, and the streams of the transactions that it commits. Call it before
+    /// each slice.</summary>
+    public async ValueTask ResolveAsync(SourceJournal from, CancellationToken cancellationToken)
+    {
+        await notes.LoadAsync(() => _placed.KeysIn(from).Concat(_own.KeysIn(from)), cancellationToken).ConfigureAwait(false);
+        await _routing.ResolveAsync(() => StreamsIn(from.Entry, from.Partition), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Looks up the notes of some kept outcomes. Call it before they are placed.</summary>
+    public ValueTask ResolveAsync(SourceJournal from, ReadOnlyMemory<byte>[] kept, CancellationToken cancellationToken) =>
+        notes.LoadAsync(() => kept.SelectMany(each => _placed.KeysOf(from, KeptOutcome.Read(each.Span).Command)), cancellationToken);
 
     /// <summary>Looks up the streams of an entry of timers. Call it before <see cref="PlaceTimers"/>.</summary>
     public ValueTask ResolveAsync(PartitionId from, JournalEntry timers, TimerSearch search, CancellationToken cancellationToken) =>
@@ -166,16 +180,18 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     {
         var transaction = events.Step == TransactionStep.None ? new TransactionId(from.Partition, epoch, ++_number) : events.Transaction;
         var participants = events.Participants.Count == 0 ? [] : events.Participants.ToArray();
-        if (events.Groups is { Left: 1 } only && PartitionMap.IsOwnStream(only.Next().Stream))
+        if (OwnRecord.Is(events))
         {
-            Repeat(from, events, features);
+            if (events.Groups.Next().FirstVersion == 1)
+                _wholeOwnStreams.Add(from.Partition);
+            _own.Place(from, events, features);
             return;
         }
         _routing.Route(events.Groups);
         var isFirstKnown = _routing.Partitions.Count == 1 && CommandFingerprint.IsOf(CommandFingerprint.Append, events.Command.Fingerprint);
         var (holders, others) = (_routing.Partitions, _routing.Partitions);
         if (isRemembered && !isFirstKnown)
-            holders = [.. HeirsWithout(from, events.Command).Union(holders)];
+            holders = [.. _placed.Claim(from, events.Command).Union(holders)];
         foreach (var participant in participants)
             others = [.. maps.HeirsOf(participant, events.Command).Union(others)];
         foreach (var partition in holders)
@@ -195,31 +211,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
         }
     }
 
-    private IReadOnlyList<PartitionId> HeirsWithout(SourceJournal from, in RecordedCommand command) =>
-        _placed.Claim(command, maps.HeirsOf(from.Partition, command));
-
     private static PartitionId[] Without(PartitionId partition, IReadOnlyList<PartitionId> others) =>
         others.Count == 1 && others[0] == partition ? [] : [.. others.Where(other => other != partition)];
-
-    /// <summary>A partition's own stream does not name the aggregates of its timers. Every heir gets all of it:
-    /// records about other partitions' timers have no effect there.</summary>
-    private void Repeat(SourceJournal from, in JournalRecord events, EntryFeatures features)
-    {
-        var group = events.Groups.Next();
-        if (group.FirstVersion == 1)
-            _wholeOwnStreams.Add(from.Partition);
-        foreach (var partition in maps.HeirsOf(from.Partition))
-        {
-            var journal = journals[partition.Value];
-            var head = journal.State.Streams.GetOrAdd(_map.OwnStreamOf(partition).Value);
-            var (at, encoder) = journal.Begin(RecordKind.Events, features);
-            EventsRecord.Write(encoder, events.Command, head.Version + group.Count, groups: 1);
-            journal.WriteGroup(head, group.Count, group.Events, group.HasExpired);
-            journal.Complete();
-            head.Advance(head.Version + group.Count, at);
-            journal.Remember(events.Command, at, isIndexed: from.Remembers(events.Command));
-        }
-    }
 
     /// <summary>Places the events of a participant, once they are committed.</summary>
     private void Commit(byte[] body, EntryFeatures features)
@@ -260,7 +253,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     {
         var record = new JournalRecord(kind, body);
         var outcome = record.Outcome(default);
-        var holders = outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : HeirsWithout(from, record.Command);
+        var holders = outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : _placed.Claim(from, record.Command);
         foreach (var partition in holders)
             journals[partition.Value].Remember(record.Command, journals[partition.Value].Copy(kind, body, features), isIndexed: true);
     }

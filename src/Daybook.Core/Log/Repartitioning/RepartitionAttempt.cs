@@ -40,14 +40,15 @@ internal sealed class RepartitionAttempt(
         var naming = await from.ReadNamingAsync(cancellationToken).ConfigureAwait(false);
         var level = (await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level;
         var memory = new HeadMemory(MemoryShares.Of(options), scheduler);
-        var targets = Enumerable.Range(0, options.Partitions)
+        var identities = Enumerable.Range(0, options.Partitions)
             .Select(i => new JournalIdentity(_id, options.Partitions, new PartitionId(i))
             {
                 PreviewNames = naming.HasPreviewNames, Level = level > BookLevels.V02 ? level : null, Placement = maps.After.Rule,
             })
-            .Select(identity => new TargetJournal(to.Ledgers, identity, epoch, options, memory))
             .ToArray();
-        var merge = new JournalMerge(_sources, targets, maps, epoch);
+        var targets = Array.ConvertAll(identities, identity => new TargetJournal(to.Ledgers, identity, epoch, options, memory));
+        using var notes = new CopyNotes(to.Ledgers, identities[0].Origin(LedgerPurpose.Heads, epoch), memory);
+        var merge = new JournalMerge(_sources, targets, maps, epoch, notes);
         await using var closing = merge.ConfigureAwait(false);
         await CopyWhileRunningAsync(merge, targets, cancellationToken).ConfigureAwait(false);
 
@@ -76,8 +77,10 @@ internal sealed class RepartitionAttempt(
     /// <returns>An epoch above any that the sources can have by the time they stop.</returns>
     private async ValueTask<Epoch> PrepareAsync(CancellationToken cancellationToken)
     {
+        var former = await FormerPositions.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var source in _sources)
         {
+            source.PlacedEnd = new JournalOffset(former?.Marks[^1][former.Partitions + source.Partition.Value] ?? 0);
             await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
             await source.RememberAsync(options.CommandWindow, cancellationToken).ConfigureAwait(false);
         }

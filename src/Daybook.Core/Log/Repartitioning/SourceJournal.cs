@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Text;
 using Daybook.Coordination;
 using Daybook.Ledgers;
 
@@ -12,6 +14,7 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     : IAsyncDisposable
 {
     private const int Attempts = 10;
+    private const int KeptAtOnce = 256;
 
     private readonly string _key = BookKeys.Manifest(partition);
     private readonly ManifestRecord _record = new(coordinator, BookKeys.Manifest(partition));
@@ -30,6 +33,12 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
 
     /// <summary>When its first command was decided, as far as that can be seen.</summary>
     public DateTimeOffset Time { get; private set; }
+
+    /// <summary>The offset after the records that an earlier re-partitioning has placed.</summary>
+    public JournalOffset PlacedEnd { get; set; }
+
+    /// <summary>Whether other partitions may have copies of the entry's records, or before the first entry, of kept outcomes.</summary>
+    public bool MayHaveCopies => Entry.Frame.First < PlacedEnd;
 
     /// <summary>Whether its first records were deleted.</summary>
     public bool IsTruncated => _reader?.Manifest.Start.Value > 0;
@@ -57,21 +66,36 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
 
     /// <summary>The <see cref="KeptOutcome"/> of each remembered command that was truncated. Call it before the first entry.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a run was replaced meanwhile.</exception>
-    public ValueTask ReadKeptAsync(Func<ReadOnlyMemory<byte>, ValueTask> place, CancellationToken cancellationToken) =>
+    public ValueTask ReadKeptAsync(Func<ReadOnlyMemory<byte>[], ValueTask> place, CancellationToken cancellationToken) =>
         ReadReplaceableAsync("A run of the command index", async () =>
         {
             foreach (var run in _reader?.Manifest.Commands?.Before(Next).Runs.Where(run => run.HasOutcomes) ?? [])
             {
-                await foreach (var each in new RunReader(ledgers, run.Layout).ReadAllAsync(cancellationToken).ConfigureAwait(false))
-                {
-                    for (var block = each; block.TryRead(out var item);)
-                    {
-                        if (run.Includes(item.Offset))
-                            await place(item.Value).ConfigureAwait(false);
-                    }
-                }
+                var kept = new RunReader(ledgers, run.Layout).ReadAllAsync(cancellationToken).SelectMany(block => KeptIn(block, run));
+                await foreach (var some in kept.Chunk(KeptAtOnce).ConfigureAwait(false))
+                    await place(some).ConfigureAwait(false);
             }
         });
+
+    /// <summary>A second reader of the same journal, which starts at an offset.</summary>
+    public SourceJournal ReadFrom(JournalOffset start) =>
+        new(ledgers, coordinator, partition, memory) { _reader = _reader, Next = start, PlacedEnd = PlacedEnd };
+
+    /// <summary>The names of its streams up to an offset, some of them repeatedly. The journal cannot be placed afterwards.</summary>
+    public async IAsyncEnumerable<string> ReadNamesAsync(JournalOffset end, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await RefreshAsync(cancellationToken).ConfigureAwait(false);
+        var state = Heads is null && PointIfTruncated is { } point ? await ReadStateAsync(point, cancellationToken).ConfigureAwait(false)
+            : new PartitionState(1);
+        Next = HasLaterHeads ? Heads!.End : Next;
+        await foreach (var stream in ListAsync(state, "", cancellationToken).ConfigureAwait(false))
+            yield return stream.Name;
+        while (await MoveAsync(end, cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var name in NamesIn(Entry))
+                yield return name;
+        }
+    }
 
     /// <summary>Reads the manifest again, since the chain may have grown.</summary>
     public async ValueTask RefreshAsync(CancellationToken cancellationToken)
@@ -189,6 +213,26 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
         {
             throw new DaybookException(ErrorCode.Truncated, $"{what} of the journal '{_key}' is gone: {e.Message}", e);
         }
+    }
+
+    private static IEnumerable<ReadOnlyMemory<byte>> KeptIn(RunBlock block, CommandRun run)
+    {
+        while (block.TryRead(out var item))
+        {
+            if (run.Includes(item.Offset))
+                yield return item.Value;
+        }
+    }
+
+    private static List<string> NamesIn(JournalEntry entry)
+    {
+        var names = new List<string>();
+        for (var record = entry.Records; record.MoveNext();)
+        {
+            for (var groups = record.Read().Groups; groups.Left > 0;)
+                names.Add(Encoding.UTF8.GetString(groups.Next().Stream));
+        }
+        return names;
     }
 
     private static int CommandsIn(JournalEntry entry)

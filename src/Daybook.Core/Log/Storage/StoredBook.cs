@@ -129,6 +129,17 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     public static async ValueTask<PlacementRule?> ReadPlacementAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
         (await PartitionsRecord.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false))?.Placement;
 
+    /// <summary>The number of partitions and the placement rule of the book in a coordinator; null if there is no book.</summary>
+    public static async ValueTask<(int Partitions, PlacementRule Placement)?> ReadLayoutAsync(
+        ICoordinator coordinator, CancellationToken cancellationToken) =>
+        await PartitionsRecord.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false) is { } record
+            ? (record.Count, record.Placement)
+            : null;
+
+    /// <summary>The error for stores that have no book.</summary>
+    public static DaybookException Missing() =>
+        new(ErrorCode.InvalidArgument, "There is no book here: no process has opened one yet. Check the folder or the address.");
+
     /// <summary>The same book, read through a store that wraps its own. Takes ownership of that store.</summary>
     public StoredBook Through(ILedgerStore tiers) => this with { Ledgers = Parts.Own(tiers) };
 
@@ -138,9 +149,7 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
 
     /// <inheritdoc cref="CountPartitionsAsync"/>
     public async ValueTask<PartitionMap> ReadMapAsync(CancellationToken cancellationToken) =>
-        (await PartitionsRecord.ReadAsync(Coordinator, cancellationToken).ConfigureAwait(false))?.ToMap()
-            ?? throw new DaybookException(ErrorCode.InvalidArgument,
-                "There is no book here: no process has opened one yet. Check the folder or the address.");
+        (await PartitionsRecord.ReadAsync(Coordinator, cancellationToken).ConfigureAwait(false))?.ToMap() ?? throw Missing();
 
     /// <inheritdoc cref="SideEffectRecord.IsOffAsync"/>
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) =>

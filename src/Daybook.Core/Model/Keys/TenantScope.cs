@@ -53,7 +53,7 @@ internal readonly record struct TenantScope
             : default;
     }
 
-    public static bool IsMarked(ReadOnlySpan<char> key) => key is ['@', ..] && key.StartsWith(Mark, StringComparison.Ordinal);
+    public static bool IsMarked(ReadOnlySpan<char> key) => StreamId.HasTenantMark(key);
 
     public static ReadOnlySpan<char> KeyOf(string stream) =>
         stream.IndexOf('/', StringComparison.Ordinal) is var slash and >= 0 ? stream.AsSpan(slash + 1) : [];

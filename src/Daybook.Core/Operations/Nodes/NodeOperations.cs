@@ -17,19 +17,20 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
 
     public override async Task<IReadOnlyList<PartitionSummary>> PartitionsAsync(bool withJournals, CancellationToken cancellationToken)
     {
-        var rows = new List<PartitionRow>();
+        var (rows, rule) = (new List<PartitionRow>(), PlacementRule.Spread.ToString());
         for (var count = 1; rows.Count < count;)
         {
             var page = await RunAsync(PartitionQueries.List, [("from", Text(rows.Count))], cancellationToken).ConfigureAwait(false);
             rows.AddRange(page.Rows);
-            count = page.Count;
+            (count, rule) = (page.Count, page.Placement ?? rule);
         }
         return await ForEachAsync(rows.Count, async (partition, token) =>
         {
             var details = withJournals
                 ? await RunAsync(PartitionQueries.Details, [("partition", Text(partition))], token).ConfigureAwait(false)
                 : null;
-            return PartitionSummary.Of(partition, rows[partition].Owner, rows[partition].Epoch, rows[partition].Head, details?.Journal);
+            var row = rows[partition];
+            return PartitionSummary.Of(partition, row.Owner, row.Epoch, row.Head, details?.Journal) with { Placement = rule };
         }, cancellationToken).ConfigureAwait(false);
     }
 

@@ -79,6 +79,9 @@ internal sealed record LedgerRow(long Id, long First, long? RewrittenAs);
 /// <param name="Replayed">How many records the next owner replays; null if the journal was not read.</param>
 internal sealed record PartitionSummary(int Partition, string? Owner, long? Epoch, long? First, long? Next, int? Ledgers, long? Replayed)
 {
+    /// <summary>The text of the book's placement rule.</summary>
+    public string Placement { get; init; } = PlacementRule.Spread.ToString();
+
     public static PartitionSummary Of(int partition, string? owner, long? epoch, long? head, JournalReport? journal) =>
         new(partition, owner, epoch, journal?.Start, head, journal?.Ledgers.Count, head - journal?.RecoveryPoint);
 }

@@ -15,7 +15,8 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
 
     public override async Task<IReadOnlyList<PartitionSummary>> PartitionsAsync(bool withJournals, CancellationToken cancellationToken)
     {
-        var rows = new PartitionSummary[await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)];
+        var map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
+        var rows = new PartitionSummary[map.Count];
         var ends = withJournals ? await MeasureAsync(rows.Length, cancellationToken).ConfigureAwait(false) : null;
         for (var i = 0; i < rows.Length; i++)
         {
@@ -27,7 +28,7 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
                 : PartitionSummary.Of(
                     i, owner, (await book.ReadJournalAsync(partition, cancellationToken).ConfigureAwait(false))?.Epoch.Value, null, null);
         }
-        return rows;
+        return Array.ConvertAll(rows, row => row with { Placement = map.Rule.ToString() });
     }
 
     public override Task FinalizeUpgradeAsync(CancellationToken cancellationToken) =>

@@ -5,7 +5,7 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>Changes the partition count of a book, its placement rule, or both. The life continues with the new book.</summary>
 internal sealed class Repartitions(Life life)
 {
-    /// <summary>Each re-partitioning multiplies the records of remembered commands.</summary>
+    /// <summary>Each re-partitioning may give every partition a record of each remembered command.</summary>
     private int _left = 2;
 
     private Deployment Deployment => life.Deployment;
@@ -66,7 +66,8 @@ internal sealed class Repartitions(Life life)
     private Task RepartitionAsync(Site site, CancellationToken cancellationToken)
     {
         var (partitions, groups) = site.Layout;
-        var target = groups == Deployment.Site.Layout.Groups ? site.AsTarget() : site.AsTarget().UsePlacement(groups.Rule);
+        var target = groups == Deployment.Site.Layout.Groups ? site.AsTarget()
+            : site.AsTarget().UsePlacement(groups.Rule, allowUnmatched: true); // the life may not have written such keys yet
         return Deployment.Book.RepartitionAsync(target, partitions, cancellationToken: cancellationToken).AsTask();
     }
 }
