@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Daybook.Core.Log;
+using static Daybook.Cli.Tests.InProcessTool;
 
 namespace Daybook.Dashboard.Tests;
 
@@ -28,7 +29,7 @@ public sealed class SkewTests
     {
         await using var shop = await RunningShop.StartAsync(configure: book => book.UsePlacement(s_map.Rule));
 
-        var (_, output) = await InProcessTool.ToolAsync("status", "--book", $"{shop.Address}");
+        var (_, output) = await ToolAsync("status", "--book", $"{shop.Address}");
 
         Assert.Contains("Placement rule: prefix :", output, StringComparison.Ordinal);
     }
