@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
@@ -47,7 +48,8 @@ public static class CommandHeaders
 
     /// <summary>
     /// The options of the command: the versions that <c>If-Match</c> and <c>If-None-Match</c> allow for its aggregate (RFC 9110), and the
-    /// ids in <see cref="CorrelationId"/> and <see cref="CausationId"/>. Each header may be missing.
+    /// ids in <see cref="CorrelationId"/> and <see cref="CausationId"/>. Each header may be missing. In a gateway's group with
+    /// <see cref="DaybookHttpOptions.RecordUser"/>, they also have the authenticated user.
     /// </summary>
     /// <exception cref="HttpProblemException">400: a precondition is neither <c>*</c> nor a list of entity tags.</exception>
     public static CommandOptions OptionsOf(HttpRequest request)
@@ -62,7 +64,12 @@ public static class CommandHeaders
         CorrelationId = TextOf(request, CorrelationId),
         CausationId = TextOf(request, CausationId),
         Tenant = tenant,
+        User = ServedBook.OptionsOf(request.HttpContext) is { RecordUser: true } ? UserOf(request.HttpContext.User) : null,
     };
+
+    /// <summary>Ignores the claims of identities that are not authenticated.</summary>
+    private static string? UserOf(ClaimsPrincipal user) =>
+        RequestKey.IdOf(new ClaimsPrincipal(user.Identities.Where(identity => identity.IsAuthenticated))) is { Length: > 0 } id ? id : null;
 
     /// <summary>The text of a header; null when it is missing or empty.</summary>
     internal static string? TextOf(HttpRequest request, string header) => request.Headers[header].ToString() is { Length: > 0 } text ? text

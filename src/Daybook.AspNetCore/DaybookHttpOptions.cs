@@ -37,6 +37,10 @@ public sealed class DaybookHttpOptions
     /// </summary>
     public Func<HttpContext, string?> TenantOf { get; set; } = static context => CommandHeaders.TextOf(context.Request, TenantHeader);
 
+    /// <summary>Whether commands record the authenticated user (<see cref="CommandOptions.User"/>): the name identifier claim, or else the
+    /// <c>sub</c> claim or the name. No header or body can set it, and anonymous requests record none. Default false.</summary>
+    public bool RecordUser { get; set; }
+
     /// <summary>
     /// Serves each request in its tenant's scope (<see cref="TenantExtensions.ForTenant"/>): commands, aggregates, events, idempotency
     /// keys and entity tags, and the book's services wherever the request uses them. A request without a valid tenant gets 403.

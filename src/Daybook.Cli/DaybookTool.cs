@@ -106,6 +106,8 @@ internal static class DaybookTool
             EventCommands.Create(variable),
             AggregateCommands.Create(variable),
             OutcomeCommand.Create(variable),
+            RejectionsCommand.Create(variable),
+            TimelineCommand.Create(variable),
             TransactionCommands.Create(variable),
             LedgerCommands.Create(),
             FolderCommands.Doctor(variable),

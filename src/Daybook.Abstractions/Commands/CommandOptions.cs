@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 
 namespace Daybook;
 
-/// <summary>The options of a command, given to <see cref="IDaybook.SendAsync{TCommand}"/>.
-/// Events carry the first four as <see cref="EventMetadata"/>.</summary>
+/// <summary>The options of a command, for <see cref="IDaybook.SendAsync{TCommand}"/>. The ids, the tenant, the user and the headers are
+/// recorded with its outcome, and its events carry them as <see cref="EventMetadata"/>.</summary>
 public sealed record CommandOptions
 {
     /// <summary>The default: no options.</summary>
@@ -18,8 +18,12 @@ public sealed record CommandOptions
     /// <summary>On whose behalf it is sent; at most 200 characters. Default null.</summary>
     public string? Tenant { get; init; }
 
-    /// <summary>What the application records beside the events, such as the user, by name. A name has 1 to 200 characters, a value at most
-    /// 4,000. Do not change them before the outcome is there. Default null.</summary>
+    /// <summary>Who sent the command; at most 4,000 characters. Default null. Events have it as the header <c>daybook.user</c>, which
+    /// <see cref="Headers"/> cannot set. It is not encrypted and cannot be erased, so use an opaque id.</summary>
+    public string? User { get; init; }
+
+    /// <summary>Further values to record with the command, by name. A name has 1 to 200 characters, and a value at most 4,000. Do not
+    /// change the dictionary until the command has its outcome. Default null.</summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     /// <summary>The version at which a command for one aggregate must find it. Default: any version.

@@ -15,6 +15,7 @@ public sealed class IdentifierConverter : JsonConverterFactory
     private static readonly Dictionary<Type, JsonConverter> s_converters = new JsonConverter[]
     {
         new OfPosition(),
+        new OfStreams(),
         new Of<StreamId, string?>(id => id.Value, value => new(value!), JsonMetadataServices.StringConverter),
         new Of<CommandId, Guid>(id => id.Value, value => new(value), JsonMetadataServices.GuidConverter),
         new Of<PartitionId, int>(id => id.Value, value => new(value), JsonMetadataServices.Int32Converter),
@@ -53,6 +54,20 @@ public sealed class IdentifierConverter : JsonConverterFactory
 
         private static JsonTypeInfo<TValue>? InfoIn(JsonSerializerOptions options) =>
             options.TryGetTypeInfo(typeof(TValue), out var info) ? (JsonTypeInfo<TValue>)info : null;
+    }
+
+    private sealed class OfStreams : JsonConverter<IReadOnlyList<StreamId>>
+    {
+        public override IReadOnlyList<StreamId> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            [.. JsonElement.ParseValue(ref reader).EnumerateArray().Select(name => new StreamId(name.GetString()!))];
+
+        public override void Write(Utf8JsonWriter writer, IReadOnlyList<StreamId> value, JsonSerializerOptions options)
+        {
+            writer.WriteStartArray();
+            foreach (var stream in value)
+                writer.WriteStringValue(stream.Value);
+            writer.WriteEndArray();
+        }
     }
 
     private sealed class OfPosition : JsonConverter<Position>

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Daybook.Cli.Views;
 
 namespace Daybook.Cli.Outcomes;
@@ -15,10 +14,13 @@ internal sealed class CommandKey
     {
         HelpName = "USER", Description = "The authenticated user who sent the Idempotency-Key: the subject claim, or else the name.",
     };
-    private readonly Option<string?> _tenant = new("--tenant") { HelpName = "TENANT", Description = "The tenant of the HTTP request." };
+    private readonly Option<string?> _tenant = new("--tenant")
+    {
+        HelpName = "TENANT", Description = "The tenant of the HTTP request, or the one in whose scope the command was sent.",
+    };
     private readonly Option<string?> _scope = new("--scope")
     {
-        HelpName = "TENANT", Description = "The tenant in whose scope the command was sent. Use it instead of --tenant.",
+        HelpName = "TENANT", Description = "The tenant in whose scope the command was sent. It also works with --source.",
     };
     private readonly Option<string?> _source = new("--source")
     {
@@ -41,6 +43,21 @@ internal sealed class CommandKey
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a text is empty, or the options conflict.</exception>
     public CommandId IdOf(ParseResult words) => words.GetValue(_scope) is { } scope ? SentIdOf(words).InScopeOf(scope) : SentIdOf(words);
 
+    /// <summary>The id that the command has if the tenant of its request was a scope; null if that cannot be.</summary>
+    public CommandId? ScopedIdOf(ParseResult words)
+    {
+        if (words.GetValue(_tenant) is not { } tenant)
+            return null;
+        try
+        {
+            return HttpKeys.IdOf(words.GetRequiredValue(_key), words.GetValue(_user), tenant: null).InScopeOf(tenant);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
+        {
+            return null; // a header may name a tenant that no scope can have
+        }
+    }
+
     private CommandId SentIdOf(ParseResult words)
     {
         var (key, user, tenant) = (words.GetRequiredValue(_key), words.GetValue(_user), words.GetValue(_tenant));
@@ -53,16 +70,7 @@ internal sealed class CommandKey
             ({ } source, { } sentAt) => CommandId.From(source, key, sentAt),
             ({ } source, null) => CommandId.From(source, key),
             (null, not null) => throw new DaybookException(ErrorCode.InvalidArgument, "--sent-at requires --source."),
-            _ => Guid.TryParse(key, out var id) ? new CommandId(id) : CommandId.From(HttpSourceOf(user, tenant), key),
+            _ => HttpKeys.IdOf(key, user, tenant),
         };
-    }
-
-    /// <summary>The source that the HTTP gateway gives a text key. Stored ids depend on it, so it never changes.</summary>
-    private static string HttpSourceOf(string? user, string? tenant)
-    {
-        var sender = user is null ? "http" : $"http/{user}";
-        return string.IsNullOrEmpty(tenant)
-            ? sender
-            : string.Create(CultureInfo.InvariantCulture, $"tenant/{tenant.Length}/{tenant}/{sender}");
     }
 }

@@ -14,8 +14,9 @@ internal static class OutcomeCommand
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable)
     {
-        var (key, place, report) = (new CommandKey(), new ViewedPlace(variable), new Report<OutcomeReport>(Text));
-        var command = new Command("outcome", "Show the outcome of a command. Exits with 1 if the command is not found.");
+        var (key, place, report) = (new CommandKey(), new ViewedPlace(variable), new Report<OutcomeReport>(Lines));
+        var command = new Command("outcome",
+            "Show the outcome, time, type, aggregates and user of a command. Exits with 1 if it is not found.");
         key.AddTo(command);
         place.AddTo(command);
         report.AddTo(command);
@@ -24,6 +25,10 @@ internal static class OutcomeCommand
             var id = key.IdOf(words);
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var outcome = await book.QueryAsync<OutcomeReport>(token, ("id", id.ToString())).ConfigureAwait(false);
+            if (outcome.Outcome == "unknown" && key.ScopedIdOf(words) is { } scoped
+                && await book.QueryAsync<OutcomeReport>(token, ("id", scoped.ToString())).ConfigureAwait(false)
+                    is { Outcome: not "unknown" } its)
+                (id, outcome) = (scoped, its);
             await report.WriteAsync(words, [outcome]).ConfigureAwait(false);
             var isFound = outcome.Outcome != "unknown";
             if (key.IsDerived(words) && !report.IsJson(words))
@@ -34,13 +39,6 @@ internal static class OutcomeCommand
         return command;
     }
 
-    private static string Text(OutcomeReport outcome) => outcome.Outcome switch
-    {
-        "accepted" => $"Accepted at position {outcome.Position}; its aggregate has version {outcome.Version}.",
-        "rejected" => $"Rejected: {outcome.Reason}{(outcome.Detail is { } detail ? $" ({detail})" : "")}.",
-        "conflict" => $"Conflict: stream '{outcome.Stream}' had version {outcome.Version}, not the expected one.",
-        "inDoubt" => $"In doubt: {outcome.Reason}",
-        _ => $"Unknown: command {outcome.Command} was not found. It was never decided, or it is older than the command retention. " +
-            "If it was sent in a tenant's scope, pass --scope.",
-    };
+    private static IEnumerable<string> Lines(IReadOnlyCollection<OutcomeReport> outcomes) =>
+        outcomes.SelectMany(outcome => OutcomeText.Facts(outcome).Prepend(OutcomeText.Sentence(outcome)));
 }

@@ -112,6 +112,22 @@ internal abstract class BookOperations : IAsyncDisposable
     public async Task<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) =>
         (await QueryAsync<SideEffectsReport>(cancellationToken).ConfigureAwait(false)).AreOff;
 
+    /// <inheritdoc cref="RejectionsReport"/>
+    public async Task<(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)> RejectionsAsync(
+        CancellationToken cancellationToken, params (string Name, string? Value)[] arguments)
+    {
+        var report = await QueryAsync<RejectionsReport>(cancellationToken, arguments).ConfigureAwait(false);
+        return (report.Commands, report.HasMore, report.Notes);
+    }
+
+    /// <inheritdoc cref="TimelineReport"/>
+    public async Task<(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)> TimelineAsync(
+        CancellationToken cancellationToken, params (string Name, string? Value)[] arguments)
+    {
+        var report = await QueryAsync<TimelineReport>(cancellationToken, arguments).ConfigureAwait(false);
+        return (report.Commands, report.HasMore, report.Notes);
+    }
+
     /// <summary>The plugins that serve in the node.</summary>
     public async Task<IReadOnlyList<PluginRow>> PluginsAsync(CancellationToken cancellationToken) =>
         (await QueryAsync<PartsReport>(cancellationToken).ConfigureAwait(false)).Plugins;

@@ -28,6 +28,9 @@ internal static class Catalog
         ExportedBook.Describe,
         SharePage.OfPartition,
         OutcomeReport.OfCommand,
+        KeyReport.OfKey,
+        RejectionsReport.OfStream,
+        TimelineReport.OfCorrelation,
         TrailSearch.Trail,
         RejectedReport.OfPartition,
         TransactionsReport.InDoubt,
@@ -46,6 +49,8 @@ internal static class Catalog
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
         OwnerQueries.Register(RejectedQuery.Number, RejectedQuery.Read);
+        OwnerQueries.Register(CommandQuery.Number, CommandQuery.Read);
+        OwnerQueries.Register(CommandSearchQuery.Number, CommandSearchQuery.Read);
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);
         OwnerQueries.Register(ReplayLetterQuery.Number, ReplayLetterQuery.Read);
         OwnerQueries.Register(DropLetterQuery.Number, DropLetterQuery.Read);

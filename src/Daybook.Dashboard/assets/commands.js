@@ -1,11 +1,14 @@
 import { activity } from './activity.js';
 import { el, fetchJson, plural, text, when } from './dom.js';
+import { facts } from './facts.js';
+import { isId, keyForm, keys } from './keys.js';
 
-const isId = value => /^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/i.test(value);
+const otherSearches = () => el('p.soft', null, 'Without an id or key, list ', el('a', { href: '#/rejections' }, 'the rejections of an aggregate'),
+  ', or follow ', el('a', { href: '#/timeline' }, 'a correlation'), '.');
 
 const outcomeOf = found => found.outcome ? `It was ${found.outcome.replace(/\.$/, '')}.`
   : found.commands.length ? 'Its outcome has expired.'
-  : 'No command with this id was found. If it is older than the command window, open it from one of its events.';
+  : 'No command with this id was found. If it was sent in a tenant’s scope, enter the tenant. If it is older than the command retention, open it from one of its events.';
 
 const eventItem = event => el('div.did', null,
   el('p', null,
@@ -16,19 +19,12 @@ const eventItem = event => el('div.did', null,
 
 /** What a command has done, and what followed from it. */
 export function commands(main, [id = '', suffix]) {
+  if (id && !isId(id)) return keys(main, [id]);
   // The lookup decrypts the detail of a rejection, so the list marks the links whose detail is personal.
   const hidesDetail = suffix === 'personal', at = hidesDetail ? null : suffix;
   const note = el('p.lead', { role: 'status' }), trail = el('ol.trail', { 'aria-label': 'The command and the commands that it caused' });
-  const input = el('input', {
-    type: 'search', 'aria-label': 'Command id', placeholder: 'Find a command by its id', spellcheck: 'false', autocomplete: 'off',
-    input: () => {
-      const typed = input.value.trim();
-      if (isId(typed)) location.hash = `#/commands/${typed}`;
-      else text(note, typed ? 'A command id has 32 hexadecimal digits. To look up an idempotency key, use daybook outcome.' : '');
-    },
-  });
-  input.value = id;
-  main.replaceChildren(el('h1', null, 'Commands'), el('div.search', null, input), note, trail);
+  const form = keyForm(id), input = form.elements[0];
+  main.replaceChildren(el('h1', null, 'Commands'), form, note, id ? facts(id) : otherSearches(), trail);
   if (id) {
     show();
     return null;

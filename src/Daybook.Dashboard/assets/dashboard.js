@@ -1,12 +1,15 @@
 import { commands } from './commands.js';
+import { keys } from './keys.js';
 import { letters } from './letters.js';
 import { overview } from './overview.js';
 import { partition } from './partition.js';
+import { rejections } from './rejections.js';
 import { streams } from './streams.js';
+import { timeline } from './timeline.js';
 import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
-const pages = { '': overview, partitions: partition, streams, commands, timers, 'dead-letters': letters };
+const pages = { '': overview, partitions: partition, streams, commands, keys, rejections, timeline, timers, 'dead-letters': letters };
 let refresh = null, timer = 0;
 
 function show() {

@@ -28,6 +28,7 @@ function stream(main, name, wanted) {
   const panel = el('section.past', { 'aria-label': 'State', hidden: true }, el('div.head', null, title, note), slider, state);
   let events = [], chosen = null, last = 0, turn = 0, looks = 0;
   main.replaceChildren(el('p.path', null, el('a', { href: '#/streams' }, 'Streams'), ` / ${category}`), el('h1', null, key.join('/') || name), lead, timers,
+    el('p.soft', null, el('a', { href: `#/rejections/${encodeURIComponent(name)}` }, 'Rejections')),
     el('div.stream', null, el('section', { 'aria-label': 'Events' }, list, more), panel));
 
   function show() {

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
@@ -17,6 +18,9 @@ public sealed class OwnerQueryTests
         Assert.Equal("0F01700106", BytesOf(new ResumeQuery("p", s_second, new JournalOffset(5))));
         Assert.Equal("1001", BytesOf(new LockWaitsQuery(s_second)));
         Assert.Equal("490105", BytesOf(new RejectedQuery(s_second, 5)));
+        Assert.Equal($"6A01{new string('0', 32)}", BytesOf(new CommandQuery(s_second, default)));
+        Assert.Equal("6B01010173008020E8070000000000000000000000",
+            BytesOf(new CommandSearchQuery(s_second, new(SearchKind.Rejections, "s") { Time = default })));
         Assert.Equal("110100", BytesOf(new InDoubtQuery(s_second, asksAgain: false)));
 
         var letter = new LetterAddress(s_second, "r", new StreamId("s"), new StreamVersion(2));

@@ -22,6 +22,7 @@ public static class Orders
         await book.SendAsync(new PayOrder("42", 3), CommandId.From("orders", "m-981"));
         for (var amount = 4; amount <= 7; amount++)
             await book.SendAsync(new PayOrder("42", amount), new CommandId(Guid.NewGuid()));
+        await book.SendAsync(new QuestionOrder("43"), CommandId.From("http/amy", "ask-43"), new() { CorrelationId = "7f3a", User = "amy" });
         await PayAllAsync(book);
     }
 

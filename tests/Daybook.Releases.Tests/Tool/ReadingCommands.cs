@@ -18,6 +18,8 @@ internal static class ReadingCommands
         ["aggregates", "show", "account/a0", "--app", typeof(Sample).Assembly.Location],
         ["aggregates", "diff", "account/a0", "2", "--app", typeof(Sample).Assembly.Location],
         ["outcome", $"{Step.IdOf(101).Value}"],
+        ["rejections", "account/a0"],
+        ["timeline", "7f3a"],
         ["transactions", "list"],
         ["transactions", "show", "0.1.1"],
         ["dead-letters", "list"],

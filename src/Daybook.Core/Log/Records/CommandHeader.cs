@@ -20,6 +20,7 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
             CausationId = metadata.CausationId,
             CorrelationId = metadata.CorrelationId,
             Tenant = metadata.Tenant,
+            User = metadata.Headers?.GetValueOrDefault(CustomHeaders.User),
             Headers = metadata.Headers,
             TraceParent = metadata.TraceParent,
         },

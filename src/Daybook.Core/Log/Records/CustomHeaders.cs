@@ -11,6 +11,9 @@ internal static class CustomHeaders
     /// <summary>Counts the commands that reactions send in a row. In records of earlier releases it is their only mark.</summary>
     public const string Chain = "daybook.chain";
 
+    /// <summary>Holds <see cref="CommandOptions.User"/>. An application's headers may come from a client, so they cannot set it.</summary>
+    public const string User = "daybook.user";
+
     /// <summary>Holds <see cref="CommandOptions.CausedAt"/>. Earlier releases pass it on like any header; this one hides it.</summary>
     private const string Cause = "daybook.cause";
 
@@ -26,7 +29,7 @@ internal static class CustomHeaders
         events == 0 ? options : options.With(EventCount, events.ToString(CultureInfo.InvariantCulture));
 
     public static bool AreIn(CommandOptions options) =>
-        options.Headers is not null || options.CausedAt != 0 || options.OriginalTime.HasValue;
+        options.Headers is not null || options.User is not null || options.CausedAt != 0 || options.OriginalTime.HasValue;
 
     public static void Write(RecordEncoder encoder, CommandOptions options, long writtenTicks)
     {
@@ -42,9 +45,14 @@ internal static class CustomHeaders
             encoder.WriteText(Written);
             encoder.WriteText(writtenTicks.ToString(CultureInfo.InvariantCulture));
         }
+        if ((options.User ?? (options.OriginalTime.HasValue ? options.Headers?.GetValueOrDefault(User) : null)) is { } user)
+        {
+            encoder.WriteText(User);
+            encoder.WriteText(user);
+        }
         foreach (var (name, value) in options.Headers ?? ImmutableDictionary<string, string>.Empty)
         {
-            if (name == Written) // an export of an earlier release passes on that of a former import
+            if (name is User or Written) // an export of an earlier release passes on that of a former import
                 continue;
             encoder.WriteText(name);
             encoder.WriteText(value);
@@ -61,6 +69,19 @@ internal static class CustomHeaders
         var hasHidden = headers.Remove(Cause) | headers.Remove(Written) | headers.Remove(EventCount, out var count);
         return (hasHidden && headers.Count == 0 ? null : headers,
             int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var events) ? events : 0);
+    }
+
+    /// <summary>The value of a stored header with an ASCII name, in UTF-8; empty if there is none.</summary>
+    public static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> block, string name)
+    {
+        for (var decoder = new RecordDecoder(block); !decoder.AtEnd;)
+        {
+            var isWanted = Ascii.Equals(decoder.ReadBytes(), name);
+            var value = decoder.ReadBytes();
+            if (isWanted)
+                return value;
+        }
+        return default;
     }
 
     /// <summary>The time of writing among stored headers; null if they have none.</summary>

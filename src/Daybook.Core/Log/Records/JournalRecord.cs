@@ -62,7 +62,12 @@ internal readonly ref struct JournalRecord
     public bool IsAccepted => _kind is RecordKind.Events or RecordKind.Decision;
 
     /// <summary>Whether the record holds the outcome of its command, which a retry is answered with.</summary>
-    public bool HasOutcome => IsAccepted || _kind is RecordKind.Rejected or RecordKind.Conflict;
+    public bool HasOutcome => IsAccepted || IsFailure;
+
+    /// <summary>Whether the record holds a rejection or a conflict.</summary>
+    public bool IsFailure => _kind is RecordKind.Rejected or RecordKind.Conflict;
+
+    public bool IsConflict => _kind == RecordKind.Conflict;
 
     /// <summary>The version that an accepted command reports to its client.</summary>
     public long ResultVersion { get; }

@@ -42,6 +42,12 @@ internal readonly ref struct RecordedCommand
     /// <inheritdoc cref="CommandOptions.CausedAt"/>
     public long CausedAt => Has(HeaderFields.Custom) ? CustomHeaders.CausedAt(BlockAfter(HeaderFields.Texts)) : 0;
 
+    /// <summary>Whether it has a correlation id; false for the default value.</summary>
+    public bool IsCorrelated => !_bytes.IsEmpty && Has(HeaderFields.Correlation);
+
+    /// <summary>The correlation id in UTF-8; empty for none.</summary>
+    public ReadOnlySpan<byte> Correlation => IsCorrelated ? After(HeaderFields.Causation).ReadBytes() : default;
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static RecordedCommand Read(scoped ref RecordDecoder decoder)
     {
@@ -79,12 +85,18 @@ internal readonly ref struct RecordedCommand
     /// <summary>What the handler returned beside its events; null for nothing.</summary>
     public EventData? Result() => Has(HeaderFields.Attributes) ? CommandAttributes.Result(BlockAfter(~HeaderFields.Attributes)) : null;
 
-    private ReadOnlySpan<byte> BlockAfter(HeaderFields earlier)
+    /// <inheritdoc cref="CustomHeaders.Find"/>
+    public ReadOnlySpan<byte> Header(string name) =>
+        Has(HeaderFields.Custom) ? CustomHeaders.Find(BlockAfter(HeaderFields.Texts), name) : default;
+
+    private ReadOnlySpan<byte> BlockAfter(HeaderFields earlier) => After(earlier).ReadBlock();
+
+    private RecordDecoder After(HeaderFields earlier)
     {
         var decoder = new RecordDecoder(_bytes);
         decoder.Skip(Has(HeaderFields.Fingerprint) ? FingerprintAt + sizeof(ulong) : FingerprintAt);
         SkipFields(ref decoder, (HeaderFields)_bytes[FieldsAt] & earlier);
-        return decoder.ReadBlock();
+        return decoder;
     }
 
     private static void SkipFields(ref RecordDecoder decoder, HeaderFields fields)

@@ -68,12 +68,19 @@ internal sealed class StoredPartition : IStreamPlaces
         from, to);
 
     /// <summary>Null for a command that the partition does not remember.</summary>
-    public async ValueTask<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken)
+    public async ValueTask<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken) =>
+        (await FindAsync(command, cancellationToken).ConfigureAwait(false))?.Outcome;
+
+    /// <summary>The same with the header of its record.</summary>
+    public async ValueTask<FoundCommand?> FindAsync(CommandId command, CancellationToken cancellationToken)
     {
         if (_state.Commands.Find(command) is { } at
             && await _journal.FindLinkAsync(at.Ledger, cancellationToken).ConfigureAwait(false) is not null)
-            return (await new RecordReader(_journal).ReadCommandAsync(Id, at, cancellationToken).ConfigureAwait(false)).Outcome;
+        {
+            var (outcome, header) = await new RecordReader(_journal).ReadCommandAsync(Id, at, cancellationToken).ConfigureAwait(false);
+            return new FoundCommand(outcome, header);
+        }
         var runs = CommandRuns.WithoutFilters(_journal);
-        return (await runs.FindAsync(_journal, Id, command, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false))?.Outcome;
+        return await runs.FindAsync(_journal, Id, command, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -38,6 +38,12 @@ internal sealed class RangeFilter(int[] categories, int[] types, int[] tenants, 
             tenant is null ? [] : [tenant.Value], RangeTraits.None);
     }
 
+    /// <summary>The filter for the rejected commands that named one of some streams.</summary>
+    public static RangeFilter OfRejections(string[] streams) => new(KeysOf(streams, SummaryKeys.OfRejected), [], [], RangeTraits.None);
+
+    /// <summary>The filter for the ranges with one of some traits. It asks for a key that no name has, so it cannot be sent.</summary>
+    public static RangeFilter OfTraits(RangeTraits traits) => new([-1], [], [], traits);
+
     /// <summary>Reads with the current filter, and again if that has changed meanwhile: a plugin may add a version of a type.</summary>
     public static async ValueTask<T> ReadAsync<T>(Func<RangeFilter?> current, Func<RangeFilter?, ValueTask<T>> read)
     {

@@ -33,7 +33,7 @@ internal sealed record RangeSummary(
 
 /// <summary>The <see cref="SummaryKeys"/> of some events, in ascending order.</summary>
 /// <param name="Traits">What the keys do not tell.</param>
-/// <param name="Names">The keys of categories and event types.</param>
+/// <param name="Names">The keys of categories, event types, and the streams of rejected commands.</param>
 /// <param name="Tenants">The keys of tenants; null if they were not read.</param>
 internal readonly record struct RangeKeys(RangeTraits Traits, int[] Names, int[]? Tenants)
 {
@@ -60,4 +60,7 @@ internal enum RangeTraits : byte
 
     /// <summary>Some of its events had expired when it was summarized, so their types and tags are unknown.</summary>
     Expired = 16,
+
+    /// <summary>It has a command with a correlation id.</summary>
+    Correlated = 32,
 }

@@ -58,6 +58,10 @@ internal sealed class SummaryBuilder(int rangeBytes, Action<RangeSummary> finish
     {
         var keys = record.Step == TransactionStep.Prepared ? _prepared : _keys;
         keys.Add(record.Groups);
+        if (record.IsFailure)
+            _keys.AddRejected(RejectionHeaders.StreamsIn(record));
+        if (record.Command.IsCorrelated)
+            _keys.Traits |= RangeTraits.Correlated;
         if (record.Step is not (TransactionStep.None or TransactionStep.Ended))
             keys.Traits |= RangeTraits.Branches;
         if (record.Step == TransactionStep.Committed)

@@ -25,6 +25,9 @@ internal sealed class SummaryKeys
 
     public static int OfTenant(ReadOnlySpan<byte> tenant) => (int)Crc32C.Append(3, tenant) & Mask;
 
+    /// <summary>The key of a stream that a rejected command named. The empty name stands for a record that names none.</summary>
+    public static int OfRejected(ReadOnlySpan<byte> stream) => (int)Crc32C.Append(4, stream) & Mask;
+
     /// <summary>The keys that a stream's name has, or that all names with a prefix have; null where there is none.</summary>
     public static (int? Category, int? Tenant) OfStream(ReadOnlySpan<byte> name)
     {
@@ -47,6 +50,13 @@ internal sealed class SummaryKeys
             else
                 AddEvents(group);
         }
+    }
+
+    /// <summary>Adds the result of <see cref="RejectionHeaders.StreamsIn"/>.</summary>
+    public void AddRejected(ReadOnlySpan<byte> streams)
+    {
+        foreach (var stream in streams.Split(RejectionHeaders.Separator))
+            Add(_names, OfRejected(streams[stream]), RangeTraits.AnyEvent);
     }
 
     public void Add(RangeKeys keys)

@@ -22,21 +22,18 @@ internal sealed record RejectedReport(IReadOnlyList<RejectedCommand> Commands)
             throw new DaybookException(ErrorCode.InvalidArgument, $"'records' must be at least 1, but is {records}.");
         var query = new RejectedQuery(new PartitionId(arguments.Required<int>("partition")), records);
         var found = await book.QueryAsync(query, cancellationToken).ConfigureAwait(false);
-        var model = (await book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Models.Now;
-        return new RejectedReport([.. found.Select(command => command with { Type = TypeOf(command.Fingerprint, model) })]);
+        var journals = new OwnerJournals(await book.ConnectedAsync(cancellationToken).ConfigureAwait(false));
+        return new RejectedReport([.. found.Select(command => command with { Type = journals.TypeOf(command.Fingerprint) })]);
     }
-
-    private static string? TypeOf(ulong fingerprint, BookModel model) =>
-        model.NameOf(fingerprint) is var name && CommandFingerprint.IsOf(name, fingerprint) ? name : null;
 }
 
 /// <summary>A command that was rejected, or that found its stream at an unexpected version.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Time">When it was decided.</param>
-/// <param name="Fingerprint">Its <see cref="CommandFingerprint"/>, which is all that the record says about its type.</param>
+/// <param name="Fingerprint">Its <see cref="CommandFingerprint"/>, which identifies its type.</param>
 /// <param name="Reason">The reason of the rejection, or <c>conflict</c>.</param>
 /// <param name="Detail">The start of the detail; null if there is none, or if it is encrypted.</param>
-/// <param name="Stream">The stream in conflict. The record of a rejection names none.</param>
+/// <param name="Stream">The stream in conflict; null for a rejection.</param>
 /// <param name="HasPersonalDetail">Whether the detail is left out because it is encrypted.</param>
 internal sealed record RejectedCommand(
     Guid Id, DateTimeOffset Time, [property: JsonIgnore] ulong Fingerprint, string Reason, string? Detail, string? Stream,

@@ -14,6 +14,9 @@ internal interface IBookSource
     /// <returns>Null if no partition remembers the command.</returns>
     Task<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken);
 
+    /// <summary>Searches the records of commands.</summary>
+    Task<CommandFinder> CommandsAsync(CancellationToken cancellationToken);
+
     /// <summary>The partitions that may have transactions in doubt, and those about which nothing is known.</summary>
     Task<(IReadOnlyList<PartitionId> Candidates, IReadOnlyList<PartitionId> Silent)> FindInDoubtAsync(CancellationToken cancellationToken);
 

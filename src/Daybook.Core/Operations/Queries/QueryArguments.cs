@@ -12,6 +12,9 @@ internal sealed class QueryArguments(Func<string, string?> find, Func<string, Ex
 
     public string? Text(string name) => find(name);
 
+    /// <summary>An empty field of a form counts as missing.</summary>
+    public string? NonEmpty(string name) => find(name) is { Length: > 0 } text ? text : null;
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the argument is malformed.</exception>
     public T? Optional<T>(string name)
         where T : struct, IParsable<T> =>

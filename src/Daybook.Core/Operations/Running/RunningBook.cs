@@ -86,6 +86,9 @@ internal sealed class RunningBook : IBookSource, IDisposable
         return await client.OutcomeOfAsync(command, null, cancellationToken).ConfigureAwait(false);
     }
 
+    public async Task<CommandFinder> CommandsAsync(CancellationToken cancellationToken) =>
+        new(new OwnerJournals(await ConnectedAsync(cancellationToken).ConfigureAwait(false)));
+
     /// <summary>The status of an owner says whether it is in doubt, so the others need not be asked.</summary>
     public async Task<(IReadOnlyList<PartitionId> Candidates, IReadOnlyList<PartitionId> Silent)> FindInDoubtAsync(
         CancellationToken cancellationToken)

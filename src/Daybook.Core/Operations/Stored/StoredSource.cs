@@ -43,6 +43,9 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
         return null;
     }
 
+    public async Task<CommandFinder> CommandsAsync(CancellationToken cancellationToken) =>
+        new(new StoredJournals(book, await book.ReadMapAsync(cancellationToken).ConfigureAwait(false)));
+
     public async Task<(IReadOnlyList<PartitionId> Candidates, IReadOnlyList<PartitionId> Silent)> FindInDoubtAsync(
         CancellationToken cancellationToken) =>
         (await ListPartitionsAsync(cancellationToken).ConfigureAwait(false), []);

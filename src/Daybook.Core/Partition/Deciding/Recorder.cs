@@ -43,17 +43,24 @@ internal sealed class Recorder(PartitionContext context)
         return record.Commit();
     }
 
+    /// <summary>A rejection with the aggregates that its command names, unless they make the record too large.</summary>
     public Location Rejected(WriteRequest request, string reason, string? detail, long time)
     {
-        using var record = Begin(RecordKind.Rejected);
-        RecordBodies.WriteRejected(record.Encoder, HeaderOfFailure(request, time), reason, detail);
-        return record.Commit();
+        var named = request.All?.Take(request.Named).Select(target => target.Stream) ?? [request.First.Stream];
+        try
+        {
+            return Rejected(HeaderOfFailure(request, time, named), reason, detail);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.TooLarge)
+        {
+            return Rejected(HeaderOfFailure(request, time, null), reason, detail);
+        }
     }
 
     public Location Conflict(WriteRequest request, StreamHead head)
     {
         using var record = Begin(RecordKind.Conflict);
-        RecordBodies.WriteConflict(record.Encoder, HeaderOfFailure(request, context.Now), head.Name, head.Version);
+        RecordBodies.WriteConflict(record.Encoder, HeaderOfFailure(request, context.Now, null), head.Name, head.Version);
         return record.Commit();
     }
 
@@ -179,8 +186,15 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     /// <summary>The result of a failed attempt is not sealed, so a book that seals values must not record it.</summary>
-    private CommandHeader HeaderOfFailure(WriteRequest request, long time) =>
-        request.Header(time, context.Model.Codec.Transforms ? null : request.Result);
+    private CommandHeader HeaderOfFailure(WriteRequest request, long time, IEnumerable<StreamId>? streams) =>
+        RejectionHeaders.Add(request.Header(time, context.Model.Codec.Transforms ? null : request.Result), request.Name, streams);
+
+    private Location Rejected(in CommandHeader header, string reason, string? detail)
+    {
+        using var record = Begin(RecordKind.Rejected);
+        RecordBodies.WriteRejected(record.Encoder, header, reason, detail);
+        return record.Commit();
+    }
 
     private void WriteGroups(RecordEncoder encoder, LockedWrites writes, WriteRequest? request)
     {

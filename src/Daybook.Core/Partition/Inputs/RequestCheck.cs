@@ -20,6 +20,7 @@ internal static class RequestCheck
             Text(nameof(CommandOptions.CausationId), options.CausationId);
             Text(nameof(CommandOptions.CorrelationId), options.CorrelationId);
             Text(nameof(CommandOptions.Tenant), options.Tenant);
+            Text(nameof(CommandOptions.User), options.User, MaxHeader);
             Headers(options.Headers);
         }
         var (given, activity) = (options ?? CommandOptions.None, Activity.Current?.Id);
@@ -114,12 +115,12 @@ internal static class RequestCheck
         }
     }
 
-    private static void Text(string name, string? text)
+    private static void Text(string name, string? text, int most = MaxText)
     {
         if (text is null)
             return;
-        if (text.Length > MaxText)
-            throw Bad($"The option {nameof(CommandOptions)}.{name} has {text.Length} characters; at most {MaxText} are allowed.");
+        if (text.Length > most)
+            throw Bad($"The option {nameof(CommandOptions)}.{name} has {text.Length} characters; at most {most} are allowed.");
         WellFormed.Check(text, $"The option {nameof(CommandOptions)}.{name}");
     }
 

@@ -94,6 +94,32 @@ internal sealed class OwnerReads(
         }
     }
 
+    /// <summary>The record of a command; null if the partition has forgotten it.</summary>
+    /// <param name="id">The command.</param>
+    /// <param name="at">Its durable record, if the window has it.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async ValueTask<FoundCommand?> FindAsync(CommandId id, Location? at, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (at is { } record)
+            {
+                var (outcome, header) = await new RecordReader(journal.Reader).ReadCommandAsync(partition, record, cancellationToken)
+                    .ConfigureAwait(false);
+                return new FoundCommand(outcome, header);
+            }
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            // A run has kept it.
+        }
+        return await runs.FindAsync(partition, id, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="IValueTransform.OpenAsync"/>
+    public ValueTask<Outcome> OpenAsync(Outcome recorded, CancellationToken cancellationToken) =>
+        services.Models.Now.Codec.Transform.OpenAsync(recorded, cancellationToken);
+
     /// <summary>The window may name a truncated record: just after a truncation, or if it was enlarged since. A run has it then.</summary>
     private async Task<FoundCommand> ReadAsync(RecordLookup lookup)
     {

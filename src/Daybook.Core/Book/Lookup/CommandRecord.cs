@@ -1,0 +1,64 @@
+using System.Text.Json.Serialization;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook;
+
+/// <summary>What a book has recorded about a command. The command's content is not recorded.</summary>
+public sealed record CommandRecord
+{
+    /// <summary>Whether it was accepted, rejected or in conflict, and its id.</summary>
+    public required Outcome Outcome { get; init; }
+
+    /// <summary>When it was decided, in UTC.</summary>
+    public required DateTimeOffset Time { get; init; }
+
+    /// <summary>The name of its type, without the namespace. Accepted commands, and rejections by releases before 0.3.0, record only a hash
+    /// of it, so it is null for them unless this process has a handler for the type.</summary>
+    public string? Type { get; init; }
+
+    /// <summary>For a rejection or conflict, the aggregates that the command named, in order. For an accepted command, those that got
+    /// events.</summary>
+    [JsonConverter(typeof(IdentifierConverter))]
+    public IReadOnlyList<StreamId> Aggregates { get; init; } = [];
+
+    /// <summary>False if <see cref="Aggregates"/> may be incomplete: a release before 0.3.0 recorded the rejection, or a record of the
+    /// accepted command was truncated or not found.</summary>
+    public bool HasAllAggregates { get; init; }
+
+    /// <summary>The <see cref="CommandOptions.User"/> that it was sent with; null for none.</summary>
+    public string? User { get; init; }
+
+    /// <summary>The <see cref="CommandOptions.Tenant"/> that it was sent with, or whose scope it was sent in; null for none.</summary>
+    public string? Tenant { get; init; }
+
+    /// <summary>The <see cref="CommandOptions.CorrelationId"/> that it was sent with; null for none.</summary>
+    public string? CorrelationId { get; init; }
+
+    /// <summary>The <see cref="CommandOptions.CausationId"/> that it was sent with; null for none.</summary>
+    public string? CausationId { get; init; }
+
+    /// <summary>The application's <see cref="CommandOptions.Headers"/>; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    /// <summary>A command with the names that a scope uses.</summary>
+    internal static CommandRecord Of(LoggedCommand command, string? type, TenantScope scope, CommandId id)
+    {
+        var options = command.Header.Options;
+        var headers = options.Headers?.Where(header => !header.Key.StartsWith("daybook.", StringComparison.Ordinal)).ToDictionary();
+        return new CommandRecord
+        {
+            Outcome = scope.Local(command.Outcome!, id), Time = command.Time, Type = type,
+            Aggregates = [.. command.Streams.Select(stream => scope.Local(stream))], HasAllAggregates = !command.LacksStreams,
+            User = options.User, Tenant = options.Tenant, CorrelationId = options.CorrelationId, CausationId = options.CausationId,
+            Headers = headers is { Count: > 0 } ? headers : null,
+        };
+    }
+}
+
+/// <summary>The rejections and conflicts of an aggregate.</summary>
+/// <param name="Commands">The commands, newest first.</param>
+/// <param name="HasMore">Whether the limit was reached, so that there may be older ones.</param>
+/// <param name="HasUnattributed">Whether the search met rejections that do not name their aggregates, as those of releases before 0.3.0
+/// do not. They are not listed, and may concern this aggregate.</param>
+public sealed record RejectionList(IReadOnlyList<CommandRecord> Commands, bool HasMore, bool HasUnattributed);

@@ -1,0 +1,28 @@
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>A <see cref="RejectionList"/> for operators. Encrypted details are left out.</summary>
+/// <param name="Commands">The commands, newest first.</param>
+/// <param name="HasMore">Whether the limit was reached.</param>
+/// <param name="Notes">What the list may lack, in sentences.</param>
+internal sealed record RejectionsReport(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)
+{
+    private const string Unattributed = "Some rejections do not name their aggregates, because a release before 0.3.0 recorded them or " +
+        "they were too large. They are not listed, and may concern this aggregate. Look them up by id or key.";
+
+    public static Query<RejectionsReport> OfStream { get; } =
+        Query.OfAnyBook("api/rejections?stream&[tenant]&[limit]&[until]", OutcomeJson.Default.RejectionsReport, FindAsync);
+
+    private static async Task<RejectionsReport> FindAsync(IBookSource book, QueryArguments arguments, CancellationToken cancellationToken)
+    {
+        var stream = new StreamId(arguments.Required<string>("stream"));
+        if (arguments.NonEmpty("tenant") is { } tenant && TenantScope.Named(tenant) is var scope && !scope.Contains(stream))
+            stream = scope.Qualify(stream);
+        var finder = await book.CommandsAsync(cancellationToken).ConfigureAwait(false);
+        var (commands, hasMore, hasUnattributed) = await finder.RejectionsAsync(stream,
+            arguments.Optional<int>("limit") ?? CommandFinder.DefaultLimit, arguments.Optional<DateTimeOffset>("until"),
+            opensDetails: false, cancellationToken).ConfigureAwait(false);
+        return new([.. commands.Select(command => OutcomeReport.Of(command, finder))], hasMore, hasUnattributed ? [Unattributed] : []);
+    }
+}

@@ -1,0 +1,39 @@
+import { el, fetchJson, plural, row, tableOf, text, when } from './dom.js';
+import { aggregatesOf, commandLink, defaultTenant, detailOf, lookupForm, reasonOf } from './lookup.js';
+
+const FirstLimit = 100, MaxLimit = 10_000;
+
+const lines = (first, ...more) => el('div', null, first, more.filter(Boolean).map(line => el('div.soft', null, line)));
+
+const columns = [
+  { name: 'Command', class: 'wrap', show: c => lines(c.type ?? 'Unknown type', c.user && `by ${c.user}`, commandLink(c)), title: c => c.command },
+  { name: 'Reason', class: 'wrap', show: c => lines(reasonOf(c), detailOf(c), aggregatesOf(c)) },
+  { name: 'When', class: 'wrap', show: c => when(c.time) },
+];
+
+/** The rejections and conflicts of one aggregate. */
+export function rejections(main, [stream = '', tenant = defaultTenant()]) {
+  const form = lookupForm('rejections', [['Stream', 'Stream, such as account/alice'], ['Tenant', 'Tenant']], [stream, tenant]);
+  const note = el('p.lead', { role: 'status' }), { table, body } = tableOf(columns);
+  const more = el('button', { type: 'button', hidden: true, click: () => find(limit * 10) }, 'Show older');
+  let limit = 0;
+  Object.assign(table, { className: 'rejected', hidden: true });
+  main.replaceChildren(el('h1', null, 'Rejections'), form, note, el('section', { 'aria-label': 'Rejections, newest first' }, table, more));
+  if (stream) find(FirstLimit);
+  else form.elements[0].focus({ preventScroll: true });
+  return null;
+
+  async function find(most) {
+    [limit, more.hidden] = [most, true];
+    text(note, 'Searching…');
+    try {
+      const { commands, hasMore, notes } = await fetchJson(`api/rejections?${new URLSearchParams({ stream, tenant, limit })}`);
+      const count = commands.length ? plural(commands.length, 'rejection') : 'No rejections';
+      text(note, [hasMore ? `The latest ${count}.` : `${count} within the command retention.`, ...notes].join(' '));
+      body.replaceChildren(...commands.map(command => row(columns, command)));
+      [table.hidden, more.hidden] = [commands.length === 0, !hasMore || limit >= MaxLimit];
+    } catch (error) {
+      text(note, error.message);
+    }
+  }
+}
