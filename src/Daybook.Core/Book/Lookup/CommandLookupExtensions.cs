@@ -7,7 +7,7 @@ namespace Daybook;
 public static class CommandLookupExtensions
 {
     /// <summary>Returns the outcome of a command with its time, type, aggregates and user. It reads more than
-    /// <see cref="IDaybook.OutcomeOfAsync"/>, so prefer that where the outcome is enough.</summary>
+    /// <c>OutcomeOfAsync</c>, so prefer that where the outcome is enough.</summary>
     /// <param name="book">The opened or injected book, or a tenant's.</param>
     /// <param name="id">The id that the command was sent with.</param>
     /// <param name="aggregate">The command's first aggregate; null to ask all partitions.</param>
@@ -52,7 +52,7 @@ public static class CommandLookupExtensions
     /// <inheritdoc cref="RejectionsOfAsync(IDaybook, StreamId, int, DateTimeOffset?, CancellationToken)"/>
     /// <typeparam name="TState">The aggregate's state.</typeparam>
     /// <param name="book">The opened or injected book, or a tenant's.</param>
-    /// <param name="key">The aggregate's key, as for <see cref="IDaybook.ReadAsync"/>.</param>
+    /// <param name="key">The aggregate's key, as for <c>ReadAsync</c>.</param>
     /// <param name="limit">The most commands to return, from 1 to 10,000.</param>
     /// <param name="until">Leaves out commands after this time; null for none.</param>
     /// <param name="cancellationToken">Stops the search.</param>
