@@ -7,7 +7,7 @@ namespace Daybook.Dashboard.Tests;
 /// <summary>The pages of the support desk.</summary>
 public sealed partial class PageTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Text_key_leads_to_its_command_its_timeline_and_the_rejections_of_its_aggregate()
     {
         var browser = await shared.BlankAsync();
@@ -39,7 +39,7 @@ public sealed partial class PageTests
         Assert.Empty(browser.Complaints);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Rejections_are_found_by_a_tenants_plain_key_and_older_ones_on_request()
     {
         var browser = await shared.BlankAsync();

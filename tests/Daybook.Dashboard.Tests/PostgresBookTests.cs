@@ -27,6 +27,13 @@ public sealed class PostgresBookTests
         var stored = await InProcessTool.ToolAsync("streams", "read", "stock/item1", "--json", "--book", server.ConnectionString);
         Assert.True(stored.Code == 0, stored.Output);
         Assert.Equal(stored, await InProcessTool.ToolAsync("streams", "read", "stock/item1", "--json", "--book", $"{shop.Address}"));
+        await shop.Book.SendAsync(new Move("item0", "item1", 999), new CommandId(Guid.NewGuid()), new() { CorrelationId = "c" });
+        foreach (var words in (string[][])[["rejections", "stock/item1"], ["timeline", "c"]])
+        {
+            var found = await InProcessTool.ToolAsync([.. words, "--book", server.ConnectionString]);
+            Assert.True(found.Code == 0 && found.Output.Contains("sold-out", StringComparison.Ordinal), found.Output);
+            Assert.Equal(found, await InProcessTool.ToolAsync([.. words, "--book", $"{shop.Address}"]));
+        }
         var projections = await InProcessTool.ToolAsync("projections", "status", "--book", server.ConnectionString);
         Assert.True(projections.Code == 0 && projections.Output.Contains("levels", StringComparison.Ordinal), projections.Output);
     }

@@ -33,7 +33,7 @@ public static class SupportDesk
             app.MapDaybookDashboard();
         },
         configure: book => book.AddHandlers(typeof(SupportDesk)).AddHandlers(typeof(RejectedCommandTests.ReaderHandlers))
-            .AddReaction<Restock>().AddTimers());
+            .AddEvent<Reserved>().AddReaction<Restock>().AddTimers());
 
     internal static async Task<HttpStatusCode> PostAsync<T>(
         this RunningShop shop, T command, string key, string gateway = "/daybook", params (string Name, string Value)[] headers)
@@ -52,7 +52,8 @@ public static class SupportDesk
         (string, string)[] sender = [(Users.Header, "amy"), ("X-Tenant-Id", tenant)];
         await shop.PostAsync(new Order("ink", 1), "ink", Scoped, sender);
         await shop.PostAsync(new Order("depot", 9), "depot", Scoped, sender);
-        await shop.PostAsync(new Reserve("ink", "depot"), "reserve/1", Scoped, [.. sender, ("X-Correlation-Id", Correlation)]);
+        Assert.Equal(HttpStatusCode.OK,
+            await shop.PostAsync(new Reserve("ink", "depot"), "reserve/1", Scoped, [.. sender, ("X-Correlation-Id", Correlation)]));
         var book = shop.Book.ForTenant(tenant);
         await Wait.UntilAsync(
             async () => (await book.RejectionsOfAsync<Stock>("ink")).Commands.Count == 2, "the reaction and the timer have ended");

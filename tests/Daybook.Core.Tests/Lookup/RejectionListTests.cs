@@ -64,9 +64,9 @@ public sealed class RejectionListTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Limit_and_time_select_the_newest_of_many_at_the_level_of_the_last_release()
+    public async Task Limit_and_time_select_the_newest_of_many()
     {
-        await using var book = await (await LevelBook.AtOldLevelAsync()).OpenAsync();
+        await using var book = await Books.OpenAsync();
         var first = await book.Send(new Change("b", 1));
         await Task.WhenAll(Enumerable.Range(0, 2500).Select(_ => book.Send(new Change("b", 1)).AsTask()));
         var last = await book.Send(new Change("b", 1));
@@ -79,6 +79,23 @@ public sealed class RejectionListTests(ITestOutputHelper output)
         Assert.Equal(first, Assert.Single(early.Commands).Outcome);
         var error = await Assert.ThrowsAsync<DaybookException>(() => book.RejectionsOfAsync<Wallet>("b", limit: 0).AsTask());
         Assert.Equal(ErrorCode.InvalidArgument, error.Code);
+    }
+
+    [Fact]
+    public async Task Rejections_name_their_aggregates_once_the_upgrade_is_finalized()
+    {
+        var stores = await LevelBook.AtOldLevelAsync();
+        await using var book = await stores.OpenAsync();
+        var old = await book.SendAsync(new Change("b", 1), Books.NewId(), new CommandOptions().With("daybook.streams", "wallet/b"));
+        await stores.FinalizeAsync(book);
+        await stores.PassTimeUntilAsync(
+            async () => (await book.FindCommandAsync((await book.Send(new Change("b", 1))).CommandId))!.HasAllAggregates,
+            "the level is raised");
+
+        var list = await book.RejectionsOfAsync<Wallet>("b");
+
+        Assert.Equal((1, true), (list.Commands.Count, list.HasUnattributed));
+        Assert.True(await book.FindCommandAsync(old.CommandId) is { Type: "Change", Aggregates: [], HasAllAggregates: false });
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed record CommandRecord
     /// <summary>When it was decided, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }
 
-    /// <summary>The name of its type, without the namespace. Accepted commands, and rejections by releases before 0.3.0, record only a hash
+    /// <summary>The name of its type, without the namespace. Accepted commands, and rejections below level 0.3.0, record only a hash
     /// of it, so it is null for them unless this process has a handler for the type.</summary>
     public string? Type { get; init; }
 
@@ -22,7 +22,7 @@ public sealed record CommandRecord
     [JsonConverter(typeof(IdentifierConverter))]
     public IReadOnlyList<StreamId> Aggregates { get; init; } = [];
 
-    /// <summary>False if <see cref="Aggregates"/> may be incomplete: a release before 0.3.0 recorded the rejection, or a record of the
+    /// <summary>False if <see cref="Aggregates"/> may be incomplete: the rejection was recorded below level 0.3.0, or a record of the
     /// accepted command was truncated or not found.</summary>
     public bool HasAllAggregates { get; init; }
 
@@ -59,6 +59,6 @@ public sealed record CommandRecord
 /// <summary>The rejections and conflicts of an aggregate.</summary>
 /// <param name="Commands">The commands, newest first.</param>
 /// <param name="HasMore">Whether the limit was reached, so that there may be older ones.</param>
-/// <param name="HasUnattributed">Whether the search met rejections that do not name their aggregates, as those of releases before 0.3.0
-/// do not. They are not listed, and may concern this aggregate.</param>
+/// <param name="HasUnattributed">Whether the search met rejections that do not name their aggregates, such as those recorded below
+/// level 0.3.0. They are not listed, and may concern this aggregate.</param>
 public sealed record RejectionList(IReadOnlyList<CommandRecord> Commands, bool HasMore, bool HasUnattributed);

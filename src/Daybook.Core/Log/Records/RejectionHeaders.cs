@@ -4,8 +4,7 @@ using System.Text;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// The headers that say which command a rejection or conflict was. Earlier releases read them like any header, so they are written at
-/// every level. Accepted commands have none.
+/// The headers that say which command a rejection or conflict was. They are written from level 0.3.0 on, and never for an accepted command.
 /// </summary>
 internal static class RejectionHeaders
 {
@@ -30,6 +29,14 @@ internal static class RejectionHeaders
             headers[Streams] = string.Join((char)Separator, streams);
         return header with { Options = header.Options with { Headers = headers } };
     }
+
+    /// <summary>The header without them, for a level that has none. An application must not supply its own.</summary>
+    public static CommandHeader Remove(in CommandHeader header) => header.Options.Headers is { } headers
+        ? header with
+        {
+            Options = header.Options with { Headers = headers.Where(each => each.Key is not (Command or Streams)).ToDictionary() },
+        }
+        : header;
 
     /// <summary>The streams of a rejection or conflict in UTF-8, with a <see cref="Separator"/> between them; empty if the record does not
     /// name them.</summary>

@@ -8,8 +8,9 @@ namespace Daybook.Core.Operations;
 /// <param name="Notes">What the list may lack, in sentences.</param>
 internal sealed record RejectionsReport(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)
 {
-    private const string Unattributed = "Some rejections do not name their aggregates, because a release before 0.3.0 recorded them or " +
-        "they were too large. They are not listed, and may concern this aggregate. Look them up by id or key.";
+    private const string Unattributed = "Some rejections do not name their aggregates, because they were recorded below level 0.3.0 or " +
+        "were too large. They are not listed, and may concern this aggregate; look them up by id or key. If the book is still at an " +
+        "earlier level, finalize its upgrade.";
 
     public static Query<RejectionsReport> OfStream { get; } =
         Query.OfAnyBook("api/rejections?stream&[tenant]&[limit]&[until]", OutcomeJson.Default.RejectionsReport, FindAsync);

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
@@ -186,8 +187,13 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     /// <summary>The result of a failed attempt is not sealed, so a book that seals values must not record it.</summary>
-    private CommandHeader HeaderOfFailure(WriteRequest request, long time, IEnumerable<StreamId>? streams) =>
-        RejectionHeaders.Add(request.Header(time, context.Model.Codec.Transforms ? null : request.Result), request.Name, streams);
+    private CommandHeader HeaderOfFailure(WriteRequest request, long time, IEnumerable<StreamId>? streams)
+    {
+        var header = request.Header(time, context.Model.Codec.Transforms ? null : request.Result);
+        return context.Batches.Level >= BookLevels.V03
+            ? RejectionHeaders.Add(header, request.Name, streams)
+            : RejectionHeaders.Remove(header);
+    }
 
     private Location Rejected(in CommandHeader header, string reason, string? detail)
     {
