@@ -17,7 +17,7 @@ export function rejections(main, [stream = '', tenant = defaultTenant()]) {
   const note = el('p.lead', { role: 'status' }), { table, body } = tableOf(columns);
   const more = el('button', { type: 'button', hidden: true, click: () => find(limit * 10) }, 'Show older');
   let limit = 0;
-  Object.assign(table, { className: 'rejected', hidden: true });
+  Object.assign(table, { className: 'rejected dated', hidden: true });
   main.replaceChildren(el('h1', null, 'Rejections'), form, note, el('section', { 'aria-label': 'Rejections, newest first' }, table, more));
   if (stream) find(FirstLimit);
   else form.elements[0].focus({ preventScroll: true });
