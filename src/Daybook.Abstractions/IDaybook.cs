@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Daybook;
 
 /// <summary>A book: send commands, ask for outcomes, read aggregates. Safe for many threads.</summary>
@@ -78,24 +80,25 @@ public partial interface IDaybook
         throw OlderImplementation.Lacks(this);
 
     /// <summary>
-    /// Deletes the records of a partition before an offset, for good: their events can no longer be read
-    /// (<see cref="ErrorCode.Truncated"/>), states and later events stay. Writes a snapshot of every aggregate that loses records and
-    /// has no snapshot in what is kept, and waits until every projection has applied what was recorded when the call began.
-    /// The program must have the state of every recorded category with streams; other streams simply lose their first events.
+    /// Permanently deletes the records of a partition before an offset. Reading their events then fails with
+    /// <see cref="ErrorCode.Truncated"/>; states and later events stay. It first snapshots every aggregate that would lose records and has
+    /// no later snapshot, and waits until every projection has applied what was recorded when the call began. The program must have the
+    /// state type of every recorded category that has streams; other streams just lose their first events.
     /// </summary>
     /// <remarks>
-    /// What only the deleted events could give is gone with them: a projection that is new, has a new version or is kept in memory
-    /// parks at the missing records; after an incompatible change of a state type, its aggregates cannot be read or
-    /// commanded. A crash on the way leaves either all or none of the records, and states as they were.
+    /// Nothing can be rebuilt from the deleted events. A projection that is new, has a new version or is kept in memory parks at the
+    /// missing records, and after an incompatible change of a state type its aggregates cannot be read or take commands. A crash deletes
+    /// either all of the records or none, and changes no state.
     /// </remarks>
     /// <param name="partition">The partition.</param>
-    /// <param name="before">The first offset wanted, such as that of a <see cref="Position"/>.</param>
-    /// <param name="cancellationToken">Stops it before the first record is deleted; after that point it has no effect.</param>
-    /// <returns>The first offset that is kept. It may lie before <paramref name="before"/>: only whole ledgers go, and never records
-    /// after the newest checkpoint, of the commands within the command window, or of a transaction under way.</returns>
+    /// <param name="before">The first offset to keep, such as that of a <see cref="Position"/>.</param>
+    /// <param name="cancellationToken">Cancels the call until the first record is deleted, and has no effect after that.</param>
+    /// <returns>The first offset that is kept. It may be less than <paramref name="before"/>: only whole ledgers are deleted, and never
+    /// records after the newest checkpoint, in the command window, or of a transaction in flight.</returns>
     /// <exception cref="DaybookException">Nothing was deleted. <see cref="ErrorCode.InvalidArgument"/>: no such partition or offset, or an
-    /// aggregate without a state. <see cref="ErrorCode.PoisonEvent"/>: a projection is parked. <see cref="ErrorCode.NotOwner"/>: the
-    /// partition has no owner (transient). Others: a state cannot be folded or written, the message names its stream. After
-    /// <see cref="ErrorCode.StoreFailed"/> and <see cref="InDoubtException"/> the records may be gone; ask again.</exception>
+    /// aggregate without a state type. <see cref="ErrorCode.PoisonEvent"/>: a projection is parked. <see cref="ErrorCode.NotOwner"/>: the
+    /// partition has no owner (transient). Others: a state cannot be folded or written, and the message names its stream. After
+    /// <see cref="ErrorCode.StoreFailed"/> and <see cref="InDoubtException"/> the records may be gone; call it again.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)] // applications call book.Admin.TruncateAsync
     ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken = default);
 }

@@ -21,6 +21,14 @@ public partial interface IStorageBuilder
     /// <summary>Where the book logs; null while it is not being opened, or when it logs nowhere. Providers log there, too.</summary>
     ILoggerFactory? Logging => null;
 
+    /// <summary>Defers a lookup in the container of the book's host, which is not built yet while the book is configured.</summary>
+    /// <param name="find">Gets the service from the container.</param>
+    /// <returns>Returns the service, always the same one. Call it while the book opens. It throws a <see cref="DaybookException"/> with
+    /// <see cref="ErrorCode.InvalidArgument"/> if there is no container or the lookup fails.</returns>
+    [Experimental("DAYBOOK900")]
+    Func<TService> FromServices<TService>(Func<IServiceProvider, TService> find)
+        where TService : class => throw OlderImplementation.Lacks(this);
+
     /// <summary>Chooses where ledgers are kept. The store is disposed with the book if it can be.</summary>
     void ChooseLedgers(Func<CancellationToken, ValueTask<ILedgerStore>> open);
 

@@ -52,6 +52,12 @@ public static partial class PostgresBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
+        return UseStore(builder, options, connect: static given => given);
+    }
+
+    /// <summary>Chooses all stores. <paramref name="connect"/> completes the options when the book opens.</summary>
+    private static DaybookBuilder UseStore(DaybookBuilder builder, PostgresOptions options, Func<PostgresOptions, PostgresOptions> connect)
+    {
         options = options with { Guard = new SharedGuard(options.Time) };
         var pool = new Lazy<ConnectionPool>(() => new(StorePools.OfBook(OfBook())));
         return builder
@@ -63,7 +69,7 @@ public static partial class PostgresBuilderExtensions
         PostgresOptions Pooled() => OfBook() with { Pool = pool.Value };
 
         PostgresOptions OfBook() =>
-            options with { Scheduler = builder.Scheduler, Logging = ((IStorageBuilder)builder).Logging ?? options.Logging };
+            connect(options) with { Scheduler = builder.Scheduler, Logging = ((IStorageBuilder)builder).Logging ?? options.Logging };
     }
 
     private static PostgresOptions Apply(Func<PostgresOptions, PostgresOptions>? with, PostgresOptions options) =>

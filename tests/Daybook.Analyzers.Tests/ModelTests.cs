@@ -45,6 +45,7 @@ public sealed class ModelTests
                 public static Decision Handle(Send c, [KeyedBy(property: "From")] Balance payer, Balance? to, CommandContext context) =>
                     Decision.Nothing;
                 public static Decision<Rate> Handle(Ask c, [KeyedBy("From", "To")] Rate? rate) => Decision.Reject("unknown");
+                public static Decision Handle(Guid c, [FixedKey("the \"fees\"")] Balance fees) => Decision.Nothing;
             }
             """, "Ask"));
         var compilation = await code.CompilationAsync();
@@ -67,6 +68,12 @@ public sealed class ModelTests
         "neither a state record")]
     [InlineData("public static class H { public static Decision Handle(Open c, CommandContext context) => Decision.Nothing; }",
         "no aggregate")]
+    [InlineData("public static class H { public static Decision Handle(Open c, [FixedKey(\"\")] Account a) => Decision.Nothing; }",
+        "[FixedKey] is empty")]
+    [InlineData("public static class H { public static Decision Handle(Open c, [FixedKey(\"a\")] string a) => Decision.Nothing; }",
+        "single state")]
+    [InlineData("public static class H { public static Decision Handle(Open c, [FixedKey(\"a\"), KeyedBy(\"Account\")] Account a) => " +
+        "Decision.Nothing; }", "combines [FixedKey]")]
     [InlineData("public static class H { static Decision Handle(Open c, Account account) => Decision.Nothing; }", "not public")]
     [InlineData("public static class H { public static System.Threading.Tasks.Task<Decision> Handle(Open c, Account account) => null!; }",
         "asynchronous")]

@@ -109,6 +109,18 @@ public sealed class GeneratedModelTests
         Assert.Equal(item, await book.ReadAsync<Item>(s_pen));
     }
 
+    [Fact]
+    public async Task Fixed_key_names_its_aggregate_in_a_generated_model()
+    {
+        await using var book = await new DaybookBuilder().UseMemory().AddModel<ShopModel>().AddTimers().OpenAsync();
+
+        await book.SendAsync(new OpenSampleBox(), new CommandId(Guid.NewGuid()));
+        var again = await book.SendAsync(new OpenSampleBox(), new CommandId(Guid.NewGuid()));
+
+        Assert.Equal("open", Assert.IsType<Outcome.Rejected>(again).Reason);
+        Assert.Equal("samples", (await book.ReadAsync<Item>("samples")).State?.Name);
+    }
+
     private static ExaminedTypes Examined()
     {
         var builder = ModelFactory.NewBuilder();

@@ -11,6 +11,8 @@ public sealed record PlaceOrder(string Order, string Customer, IReadOnlyList<Ite
 
 public sealed record Remind(string Order);
 
+public sealed record OpenSampleBox;
+
 /// <summary>What an item costs when an order is placed.</summary>
 public sealed record Prices(ImmutableArray<decimal> Each);
 
@@ -24,6 +26,9 @@ public static class Handlers
 {
     public static Decision Handle(NameItem c, Item? item) =>
         item is null ? Decision.Emit(new ItemNamed(c.Name, c.Size)) : Decision.Reject("named");
+
+    public static Decision Handle(OpenSampleBox c, [FixedKey("samples")] Item? box) =>
+        box is null ? Decision.Emit(new ItemNamed("samples", Size.Large)) : Decision.Reject("open");
 
     public static Decision Handle(Stock c, Item item) => Decision.Emit(new Stocked(c.Count));
 

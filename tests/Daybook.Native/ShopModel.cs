@@ -7,6 +7,7 @@ namespace Daybook.Native;
 [JsonSerializable(typeof(Stock))]
 [JsonSerializable(typeof(PlaceOrder))]
 [JsonSerializable(typeof(Remind))]
+[JsonSerializable(typeof(OpenSampleBox))]
 [JsonSerializable(typeof(Prices))]
 [JsonSerializable(typeof(ItemNamed))]
 [JsonSerializable(typeof(Stocked))]

@@ -23,6 +23,18 @@ public sealed class WholePluginTests
     }
 
     [Fact]
+    public async Task Handler_of_a_plugin_names_a_fixed_aggregate()
+    {
+        using var folder = new PluginFolder();
+        folder.Write("shop", "1.0", Shop("one"));
+        await using var book = await new DaybookBuilder().UseMemory().AddPlugins(folder.Root).OpenAsync();
+
+        await book.SendAsync("Donate", "{}"u8.ToArray(), new CommandId(Guid.NewGuid()));
+
+        await EventuallyAsync(book, "thanks/gifts", "bought 1 gifts at 1 by shop one");
+    }
+
+    [Fact]
     public async Task Plugin_uses_the_reserved_keys_that_the_program_allows()
     {
         using var folder = new PluginFolder();
@@ -117,6 +129,7 @@ public sealed class WholePluginTests
         }
         public sealed class PriceList { public int Of(string item) => 7; }
         public sealed record Buy(string Item);
+        public sealed record Donate;
         public sealed record Price(int Value);
         [EventType("shop.bought")] public sealed record Bought(int Price);
         public sealed record Basket(int Paid)
@@ -128,6 +141,7 @@ public sealed class WholePluginTests
         {
             public static Decision Handle(Buy c, [KeyedBy("Item")] Basket? basket, [Prepared] Price price) =>
                 Decision.Emit(new Bought(price.Value));
+            public static Decision Handle(Donate c, [FixedKey("gifts")] Basket? gifts) => Decision.Emit(new Bought(1));
         }
         public sealed class Prices(PriceList prices) : IPrepare<Buy, Price>
         {
@@ -154,7 +168,7 @@ public sealed class WholePluginTests
             public async ValueTask ReactAsync(ReactionContext context, CancellationToken token)
             {
                 var recorded = context.Recorded;
-                var (item, count) = (recorded.Stream.Value.Split('/', 2)[1], (await sold.GetAsync(recorded.Stream.Value, token))?.Count);
+                var (item, count) = (recorded.Stream.KeyAfter("basket"), (await sold.GetAsync(recorded.Stream.Value, token))?.Count);
                 if (count != recorded.Version.Value)
                     throw new TimeoutException("The read model is not there yet.");
                 var text = $"bought {count} {item} at {((Bought)context.Event).Price} by shop {recorded.Metadata.Headers!["shop"]}";

@@ -15,9 +15,7 @@ public readonly record struct AccountId(string Value)
     internal StreamId Stream => StreamId.For(Category, Value);
 
     /// <summary>The account that a stream belongs to; null for other streams.</summary>
-    public static AccountId? Of(StreamId stream) => stream.Value.StartsWith($"{Category}/", StringComparison.Ordinal)
-        ? new AccountId(stream.Value[(Category.Length + 1)..])
-        : null;
+    public static AccountId? Of(StreamId stream) => stream.Category == Category ? new AccountId(stream.Key) : null;
 
     /// <inheritdoc/>
     public override string ToString() => Value;

@@ -4,8 +4,8 @@ namespace Daybook;
 /// The name of a stream: the ordered events of one aggregate. By convention <c>category/key</c>, for example <c>account/alice</c>.
 /// </summary>
 /// <remarks>
-/// One to <see cref="MaxLength"/> characters without control characters; compared ordinally. The default value names no stream and
-/// is refused by every call that takes one.
+/// One to <see cref="MaxLength"/> characters without control characters; compared ordinally. The default value names no stream, and
+/// every call rejects it. <see cref="StreamIdExtensions"/> adds <c>Category</c>, <c>Key</c> and <c>Tenant</c>.
 /// </remarks>
 public readonly record struct StreamId : IComparable<StreamId>
 {

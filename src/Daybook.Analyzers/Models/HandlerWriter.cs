@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 
 namespace Daybook.Analyzers.Models;
 
@@ -38,7 +39,8 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
         var slots = method.Parameters.Skip(1).Select(parameter => SlotOf(command, parameter)).ToArray();
         if (slots.Any(slot => slot is null))
             return;
-        if (!slots.Any(slot => slot!.StartsWith(".State<", StringComparison.Ordinal)))
+        if (!slots.Any(slot => slot!.StartsWith(".State<", StringComparison.Ordinal)
+            || slot.StartsWith(".FixedState<", StringComparison.Ordinal)))
             findings.Refuse(method, "it has no aggregate parameter");
         var arguments = string.Concat(
             method.Parameters.Skip(1).Select((parameter, i) => IsContext(parameter) ? ", context"
@@ -60,6 +62,8 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
 
     private string? SlotOf(ITypeSymbol command, IParameterSymbol parameter)
     {
+        if (parameter.Marks("FixedKeyAttribute").FirstOrDefault() is { } fixedKey)
+            return FixedSlotOf(parameter, fixedKey.ConstructorArguments.FirstOrDefault().Value as string);
         if (IsContext(parameter))
             return ".Context()";
         if (parameter.Has("PreparedAttribute"))
@@ -91,6 +95,26 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
         return $".State<{Symbols.CodeOf(state)}>({keys.Of(command, properties)}, isRequired: {(isRequired ? "true" : "false")})";
     }
 
+    private string? FixedSlotOf(IParameterSymbol parameter, string? key)
+    {
+        if (parameter.Has("KeyedByAttribute") || parameter.Has("PreparedAttribute"))
+            return Refuse("it combines [FixedKey] with [KeyedBy] or [Prepared]; remove one");
+        if (parameter.Type is not INamedTypeSymbol { TypeKind: TypeKind.Class, SpecialType: SpecialType.None } state
+            || IsContext(parameter))
+            return Refuse("it has [FixedKey], so it must be a single state record");
+        if (key is not { Length: > 0 } || key.Any(char.IsControl))
+            return Refuse("its [FixedKey] is empty or contains a control character");
+        states.Add(state);
+        var isRequired = parameter.NullableAnnotation != NullableAnnotation.Annotated ? "true" : "false";
+        return $".FixedState<{Symbols.CodeOf(state)}>({SymbolDisplay.FormatLiteral(key, quote: true)}, isRequired: {isRequired})";
+
+        string? Refuse(string why)
+        {
+            findings.Refuse(parameter, why);
+            return null;
+        }
+    }
+
     private IPropertySymbol? KeyProperty(ITypeSymbol command, IParameterSymbol parameter, string name)
     {
         var properties = Symbols.PropertiesOf(command).Where(property => property.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
@@ -100,7 +124,8 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
         if (properties.Length == 1)
             return properties[0];
         findings.Refuse(parameter, properties.Length == 0
-            ? $"'{command.Name}' has no property '{name}' to hold its key; rename the parameter, or name the property with [KeyedBy]"
+            ? $"'{command.Name}' has no property '{name}' to hold its key; rename the parameter, name the property with [KeyedBy], " +
+                "or give a constant key with [FixedKey]"
             : $"it could refer to '{string.Join("' or '", properties.Select(property => property.Name))}'; choose with [KeyedBy]");
         return null;
     }

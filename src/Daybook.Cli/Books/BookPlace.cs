@@ -78,7 +78,7 @@ internal sealed class BookPlace(string? orElse = null)
         {
             if (!FolderSnapshot.IsSupported(folder))
                 throw new DaybookException(e.Code, "The book is in use. The tool cannot back up a running book on Windows or on a " +
-                    "network file system. Stop the application, or call BackUpAsync in it.", e);
+                    "network file system. Stop the application, or call Admin.BackUpAsync in it.", e);
             return await FolderSnapshot.OpenAsync(folder, time, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -84,6 +84,6 @@ internal static class FolderSnapshot
     private static byte[] Read(string folder, string file) => SmallFiles.ReadAll(PhysicalFileSystem.ReadOnly, Path.Combine(folder, file));
 
     private static DaybookException Failed(string folder, string reason, Exception? cause) => new(ErrorCode.Unavailable,
-        $"Could not take a snapshot of the running book in '{folder}': {reason}. Try again, or call BackUpAsync in the application.",
+        $"Could not take a snapshot of the running book in '{folder}': {reason}. Try again, or call Admin.BackUpAsync in the application.",
         cause);
 }

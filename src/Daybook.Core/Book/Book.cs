@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
@@ -107,6 +108,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         _client.Scoped.ReadTogetherAsync(aggregates, cancellationToken);
 
     /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before,
         CancellationToken cancellationToken = default) =>
         _client.Scoped.TruncateAsync(partition, before, cancellationToken);

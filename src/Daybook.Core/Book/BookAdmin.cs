@@ -1,14 +1,18 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Upgrade;
+using Daybook.Projections;
 
 namespace Daybook;
 
 /// <summary>The administration of a book. Get it from <c>book.Admin</c>, in any process that opens the book's store.</summary>
+/// <remarks>The namespace <c>Daybook.Tiering</c> adds <c>BackUpAsync</c>, <c>PromoteAsync</c> and <c>RepartitionAsync</c>.</remarks>
 public sealed class BookAdmin
 {
-    private readonly IDaybook _book;
+    internal BookAdmin(IDaybook book) => Book = book;
 
-    internal BookAdmin(IDaybook book) => _book = book;
+    /// <summary>The book, for the extension members of <see cref="BookAdmin"/>.</summary>
+    internal IDaybook Book { get; }
 
     /// <summary>Reads the book's level, the older processes that still run on it, and the progress of its upgrade steps.</summary>
     /// <param name="cancellationToken">Stops waiting for the store.</param>
@@ -16,7 +20,7 @@ public sealed class BookAdmin
     /// limited to a tenant.</exception>
     public async ValueTask<UpgradeStatus> GetUpgradeStatusAsync(CancellationToken cancellationToken = default)
     {
-        var hosted = await HostedStorage.OfAsync(_book, cancellationToken).ConfigureAwait(false);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
         return await UpgradeSteps.ReadStatusAsync(hosted.Storage, cancellationToken).ConfigureAwait(false);
     }
 
@@ -29,7 +33,7 @@ public sealed class BookAdmin
     /// silos, or the book is limited to a tenant.</exception>
     public async ValueTask FinalizeUpgradeAsync(CancellationToken cancellationToken = default)
     {
-        var hosted = await HostedStorage.OfAsync(_book, cancellationToken).ConfigureAwait(false);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
         await new LevelRaise(hosted.Storage, hosted.Scheduler, hosted.Time).RunAsync(cancellationToken).ConfigureAwait(false);
         await hosted.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -38,7 +42,7 @@ public sealed class BookAdmin
     /// <inheritdoc cref="GetUpgradeStatusAsync"/>
     public async ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken = default)
     {
-        var hosted = await HostedStorage.OfAsync(_book, cancellationToken).ConfigureAwait(false);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
         return await hosted.Storage.AreSideEffectsOffAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -47,8 +51,65 @@ public sealed class BookAdmin
     /// <inheritdoc cref="GetUpgradeStatusAsync"/>
     public async ValueTask TurnOnSideEffectsAsync(CancellationToken cancellationToken = default)
     {
-        var hosted = await HostedStorage.OfAsync(_book, cancellationToken).ConfigureAwait(false);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
         await hosted.TurnOnSideEffectsAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="IDaybook.TruncateAsync"/>
+    public ValueTask<JournalOffset> TruncateAsync(
+        PartitionId partition, JournalOffset before, CancellationToken cancellationToken = default) =>
+        Book.TruncateAsync(partition, before, cancellationToken);
+
+    /// <summary>
+    /// Discards the progress of a reaction or outlet that was removed from the application. Until then, truncation and retention keep the
+    /// events that it has not handled. If the name is registered again later, it starts as a new reaction, but not before a checkpoint
+    /// that the read models still have.
+    /// </summary>
+    /// <param name="name">The name of the reaction, with or without the prefix <c>reaction:</c>.</param>
+    /// <param name="cancellationToken">Cancels the call. It is safe to call again.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: this process runs the reaction, or is a client of
+    /// silos. <see cref="ErrorCode.UnknownType"/>: the book has no progress of that name.</exception>
+    public async ValueTask RetireReactionAsync(string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
+        var reaction = new ProjectionId(ProgressRecords.WithPrefix(name), 1);
+        if (hosted.Runs(reaction))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{reaction.Label} is registered in this program. Remove it from the application before you retire it.");
+        await hosted.RecordProgressAsync(cancellationToken).ConfigureAwait(false); // a late write for a removed plugin would undo it
+        await hosted.Storage.RetireReactionAsync(name, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Reads every aggregate that has a <see cref="UniqueAttribute"/> property, protects the values that are not protected yet, and reports
+    /// duplicates and invalid values. The book stays in use, and it is safe to call again.
+    /// </summary>
+    /// <remarks>A book does this automatically when a unique property has changed, and logs the conflicts. Call it to get the full list,
+    /// and after a rolling release of such a change, during which the old release may have stored values.</remarks>
+    /// <param name="cancellationToken">Cancels the backfill. Values that are already protected stay protected.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos. After a transient
+    /// error, call it again.</exception>
+    public async ValueTask<UniqueBackfill> BackfillUniqueValuesAsync(CancellationToken cancellationToken = default) =>
+        await ClaimBackfill.RunAllAsync(Opened("Unique values cannot be backfilled from a client."), cancellationToken)
+            .ConfigureAwait(false);
+
+    /// <summary>
+    /// Reads all events of the book, and lists the data subjects that are not forgotten and whose key is missing or wrong in the key store.
+    /// It writes nothing. If their keys are lost for good, pass each to <see cref="IPersonalData.ForgetAsync"/>.
+    /// </summary>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <returns>The subjects, ordered by name.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos, or the book has no
+    /// key store. After a transient error, call it again.</exception>
+    public async ValueTask<IReadOnlyList<StreamId>> FindMissingSubjectKeysAsync(CancellationToken cancellationToken = default) =>
+        await KeyAudit.FindLostAsync(Opened("A client cannot check the keys."), cancellationToken).ConfigureAwait(false);
+
+    private CheckedBook Opened(string whyNotOnClient)
+    {
+        TenantBook.RequireWhole(Book);
+        return IBookHost.Of(Book)?.Local?.Checked ?? throw new DaybookException(
+            ErrorCode.InvalidArgument, $"{whyNotOnClient} Make the call in a process that opens the book, such as a silo.");
     }
 }
 

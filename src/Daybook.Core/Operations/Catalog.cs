@@ -42,6 +42,7 @@ internal static class Catalog
     internal static void RegisterOwnerQueries()
     {
         OwnerQueries.Register(StatusQuery.Number, StatusQuery.Read);
+        OwnerQueries.Register(SettledQuery.Number, SettledQuery.Read);
         OwnerQueries.Register(AcceptQuery.Number, AcceptQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);

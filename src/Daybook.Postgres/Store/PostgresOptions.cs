@@ -82,6 +82,18 @@ public sealed record PostgresOptions
         Require(DataSource is not null || !string.IsNullOrWhiteSpace(ConnectionString), nameof(ConnectionString),
             $"must be an Npgsql connection string, unless {nameof(DataSource)} is set");
         Require(DataSource is null || ConnectionString is null, nameof(ConnectionString), $"cannot be combined with {nameof(DataSource)}");
+        ValidateWithoutConnection();
+
+        var settings = Parse();
+        Require(!settings.Multiplexing, nameof(ConnectionString), "has Multiplexing=true, which hides commit warnings");
+
+        // A data source shares its pool: the ledgers, the leases and the supervisor of read models each keep connections open.
+        ConnectionStrings.Check(settings, nameof(PostgresOptions), minPoolSize: DataSource is null ? 4 : 10);
+    }
+
+    /// <summary>Checks what is known before a container has supplied the data source.</summary>
+    internal void ValidateWithoutConnection()
+    {
         Require(SchemaName.IsValid(Schema), nameof(Schema), $"is '{Schema}'; {SchemaName.Rule}");
         Require(!Schema.EndsWith("_store", StringComparison.Ordinal) && !Schema.EndsWith("_keys", StringComparison.Ordinal), nameof(Schema),
             $"is '{Schema}'; names that end in _store or _keys belong to another book");
@@ -92,12 +104,6 @@ public sealed record PostgresOptions
         Require(Scheduler is not null, nameof(Scheduler), "is null; leave it out for the thread pool");
         Require(Time is not null, nameof(Time), "is null; leave it out for the system's clock");
         Require(Logging is not null, nameof(Logging), "is null; leave it out to disable logging");
-
-        var settings = Parse();
-        Require(!settings.Multiplexing, nameof(ConnectionString), "has Multiplexing=true, which hides commit warnings");
-
-        // A data source shares its pool: the ledgers, the leases and the supervisor of read models each keep connections open.
-        ConnectionStrings.Check(settings, nameof(PostgresOptions), minPoolSize: DataSource is null ? 4 : 10);
     }
 
     internal NpgsqlConnectionStringBuilder Parse() =>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Daybook.Diagnostics;
 using Daybook.Tiering.Backups;
 using Daybook.Tiering.Progress;
@@ -18,6 +19,7 @@ public static class BackupExtensions
     /// <exception cref="DaybookException">The under-store or the store of the book failed; the message names what and where. The backup is
     /// not whole then and cannot be restored. Back up again. <see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos,
     /// and has no access to ledgers.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static async ValueTask<Backup> BackUpAsync(this IDaybook book, IUnderStore under, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(under);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Daybook.Core.Log;
 using Daybook.Subjects;
 using Daybook.Tiering.Progress;
@@ -22,6 +23,7 @@ public static class PromotionExtensions
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is a book in the new stores, or this one is on
     /// BookKeeper. Any other: a store failed. After every failure the book is where it was. If the target is PostgreSQL or BookKeeper, call
     /// this again; from other stores, first remove what they have got.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static async ValueTask PromoteAsync(this IDaybook book, DaybookBuilder target, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(target);

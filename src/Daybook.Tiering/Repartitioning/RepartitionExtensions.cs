@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
@@ -28,6 +29,7 @@ public static class RepartitionExtensions
     /// change, or the count is out of range. <see cref="ErrorCode.Truncated"/>: the book was truncated again and again before its
     /// events were placed. Any other: a store failed, for example since it is full. After every failure the book is where it was. Call it
     /// again: it removes what the attempt has left.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static async ValueTask RepartitionAsync(
         this IDaybook book, DaybookBuilder target, int partitions, IProgress<RepartitionProgress>? progress = null,
         CancellationToken cancellationToken = default)

@@ -16,7 +16,8 @@ internal sealed class Pod : IAsyncDisposable
         Process = image.Run(
         [
             $"ASPNETCORE_URLS={address}", $"{image.ConnectionVariable}={connectionString}", $"{image.AddressVariable}=127.0.0.1",
-            $"{image.PortVariable}={_ports.Take()}", "Logging__LogLevel__Default=Warning", .. settings,
+            $"{image.PortVariable}={_ports.Take()}", "Logging__LogLevel__Default=Warning", "Daybook__AllowAnonymous=true",
+            .. settings,
         ]);
     }
 

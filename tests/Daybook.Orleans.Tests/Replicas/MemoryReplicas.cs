@@ -26,6 +26,9 @@ internal sealed class MemoryReplicas : IAsyncDisposable
     /// <summary>What the replicas use instead of <see cref="Coordinator"/>.</summary>
     public ICoordinator? Faulty { get; set; }
 
+    /// <summary>Adds to the book of each replica.</summary>
+    public Func<DaybookBuilder, DaybookBuilder> Register { get; init; } = book => book;
+
     public ClusterLog Log { get; } = new();
 
     public static async Task<MemoryReplicas> AtOldLevelAsync()
@@ -39,7 +42,7 @@ internal sealed class MemoryReplicas : IAsyncDisposable
     {
         var builder = Host.CreateApplicationBuilder();
         Log.Capture(builder.Logging, $"replica {_started++}");
-        builder.AddDaybook(book => book.UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(Faulty ?? Coordinator))
+        builder.AddDaybook(book => Register(book).UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(Faulty ?? Coordinator))
             .OnReplicas(options => (options.SpreadPartitions, options.Address) = (spreads, IPAddress.Loopback))
             .Configure(options => options.RequestTimeout = options.HandlerTimeout = Wait.Limit).AddHandlers(typeof(PurseHandlers)));
         services?.Invoke(builder.Services);

@@ -46,7 +46,7 @@ public sealed class SiloTemplateTests
             return ServerProcess.Start("dotnet",
             [
                 solution["Acme.Stock/Acme.Stock/bin/Debug/net10.0/Acme.Stock.dll"], "--urls", $"{address}", "--ZooKeeper",
-                cluster.ConnectString,
+                cluster.ConnectString, "--Daybook:AllowAnonymous", "true",
                 "--Silo:AdvertisedIPAddress", "127.0.0.1", "--Silo:SiloPort", $"{free.Take()}", "--Silo:GatewayPort", $"{free.Take()}",
             ], solution["Acme.Stock"]);
         }

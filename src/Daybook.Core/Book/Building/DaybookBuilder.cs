@@ -219,6 +219,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
 
     ILoggerFactory? IStorageBuilder.Logging => _logging;
 
+    Func<TService> IStorageBuilder.FromServices<TService>(Func<IServiceProvider, TService> find) => Setup.Deferred.Add(find);
+
     void IStorageBuilder.ChooseLedgers(Func<CancellationToken, ValueTask<ILedgerStore>> open) => UseLedgers(open);
 
     void IStorageBuilder.ChooseCoordinator(Func<CancellationToken, ValueTask<ICoordinator>> open) => UseCoordinator(open);
@@ -258,7 +260,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// cannot be opened, such as a folder in use, is an error. A book that another process owns is waited for, for
     /// <see cref="DaybookOptions.OwnershipTimeout"/>. Its own replay may take longer, as long as it advances.
     /// </summary>
-    /// <param name="services">Makes projections that need something; may be null.</param>
+    /// <param name="services">Supplies the dependencies of projections and stores; may be null.</param>
     /// <param name="time">The clock; the system's by default.</param>
     /// <param name="logging">Where to log; nowhere by default.</param>
     /// <param name="cancellationToken">Stops opening.</param>
@@ -289,7 +291,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// server is down, a folder is in use or another process owns the book. <see cref="Book.ReadyAsync"/> waits for the end of that. Until
     /// then commands are refused as <see cref="ErrorCode.NotOwner"/>, and read models are served as soon as their store is open.
     /// </summary>
-    /// <param name="services">Makes projections that need something; may be null.</param>
+    /// <param name="services">Supplies the dependencies of projections and stores; may be null.</param>
     /// <param name="time">The clock; the system's by default.</param>
     /// <param name="logging">Where to log; nowhere by default.</param>
     /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
@@ -297,6 +299,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     {
         Options.Validate();
         _logging = logging = TerminalText.Escaping(logging);
+        Setup.Deferred.Resolve(services);
         var seams = Setup.SeamsFor(services);
         var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services, logging)) { Ambient = Ambient };
         if (Setup.Extension is not null)

@@ -19,8 +19,8 @@ public static class ShapeBuilderExtensions
     }
 
     /// <summary>
-    /// Declares that the aggregates of a category will never be read again, so that <see cref="IDaybook.TruncateAsync"/> may delete their
-    /// events although no state is registered for them. It has no effect on a category that has a state.
+    /// Declares that the aggregates of a category will never be read again, so that <see cref="BookAdmin.TruncateAsync"/> may delete
+    /// their events although no state is registered for them. It has no effect on a category that has a state.
     /// </summary>
     /// <param name="builder">The book.</param>
     /// <param name="category">The category, as the error message gives it.</param>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Daybook.Core.Features;
 using Daybook.Subjects;
 
@@ -6,19 +7,31 @@ namespace Daybook;
 /// <summary>Chooses where the keys of data subjects are kept.</summary>
 public static class SubjectKeysExtensions
 {
-    /// <summary>Chooses the store of the keys under which <see cref="PersonalDataAttribute">personal data</see> are encrypted. A book in a
-    /// folder keeps them there if nothing else is chosen.</summary>
+    /// <summary>Chooses the store of the keys that encrypt <see cref="PersonalDataAttribute">personal data</see>. By default, a book in
+    /// a folder or in PostgreSQL keeps them there.</summary>
     /// <param name="builder">The book.</param>
-    /// <param name="store">Where the keys lie.</param>
-    /// <param name="wrappedBy">Has the store keep the keys encrypted themselves, under one of these, so that a copy of the store alone
-    /// opens nothing. Null to keep them as they are. A store begins with it, or never has it.</param>
+    /// <param name="store">Where the keys are stored.</param>
+    /// <param name="wrappedBy">Encrypts the keys before they are stored, so that a copy of the store alone decrypts nothing. Null to
+    /// store them unencrypted. It cannot be added to a store that already has keys.</param>
     public static DaybookBuilder UseSubjectKeys(this DaybookBuilder builder, ISubjectKeyStore store, IKeyProvider? wrappedBy = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(store);
-        var keys = new SubjectKeyRing(wrappedBy is null ? store : new WrappedSubjectKeys(store, wrappedBy));
-        builder.Setup.SubjectKeys = keys;
-        return builder.Register(model => model.Feature<PersonalDataFeature>().Keys = keys);
+        return Use(builder, new SubjectKeyRing(Wrapped(store, wrappedBy)));
+    }
+
+    /// <summary>Chooses a key store that comes from the host's container, or is created from its services.</summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="store">Returns the store. It is called once, before the book opens.</param>
+    /// <param name="wrappedBy">Returns the provider that encrypts the keys before they are stored; null to store them unencrypted.</param>
+    [OverloadResolutionPriority(-1)] // a null literal means the store
+    public static DaybookBuilder UseSubjectKeys(
+        this DaybookBuilder builder, Func<IServiceProvider, ISubjectKeyStore> store, Func<IServiceProvider, IKeyProvider>? wrappedBy = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(store);
+        var (found, provider) = (builder.Setup.Deferred.Add(store), wrappedBy is null ? null : builder.Setup.Deferred.Add(wrappedBy));
+        return Use(builder, new SubjectKeyRing(() => Wrapped(found(), provider?.Invoke())));
     }
 
     /// <summary>Lets a book open although its key store has none of its keys: after they were lost for good, or for a copy that must not
@@ -39,5 +52,14 @@ public static class SubjectKeysExtensions
         var keys = new SubjectKeyRing(store) { IsDefault = true };
         builder.Setup.SubjectKeys ??= keys;
         return builder.Register(model => model.Feature<PersonalDataFeature>().Keys ??= keys);
+    }
+
+    private static ISubjectKeyStore Wrapped(ISubjectKeyStore store, IKeyProvider? by) =>
+        by is null ? store : new WrappedSubjectKeys(store, by);
+
+    private static DaybookBuilder Use(DaybookBuilder builder, SubjectKeyRing keys)
+    {
+        builder.Setup.SubjectKeys = keys;
+        return builder.Register(model => model.Feature<PersonalDataFeature>().Keys = keys);
     }
 }

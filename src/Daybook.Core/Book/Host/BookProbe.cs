@@ -68,6 +68,12 @@ internal sealed class BookProbe(Book book)
         return null;
     }
 
+    /// <inheritdoc cref="BookSettling.WaitAsync"/>
+    public static Task WaitUntilSettledAsync(IDaybook book, TimeSpan timeout, CancellationToken cancellationToken) =>
+        new BookSettling((book as TenantBook)?.Host ?? ITenantHost.Behind(book) ?? throw new DaybookException(ErrorCode.InvalidArgument,
+            $"'{book.GetType().Name}' is not a book that Daybook opened or injected, or a wrapper that forwards its Streams."))
+            .WaitAsync(timeout, cancellationToken);
+
     /// <summary>An event as states get it.</summary>
     public object Upcast(object @event) => book.Model.Codec.Upcast(@event);
 

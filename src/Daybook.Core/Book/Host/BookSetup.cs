@@ -39,6 +39,9 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>The key store that comes with the chosen server; null if there is none, or the application has chosen its own.</summary>
     public ISubjectKeyStore? ServerKeys => SubjectKeys is { IsDefault: true, Store: { IsShared: true } store } ? store : null;
 
+    /// <summary>The parts that come from the container.</summary>
+    public DeferredServices Deferred { get; private set; } = new();
+
     /// <summary>Puts tiers under the ledgers; null for none.</summary>
     public TierFactory? Tiers { get; private set; }
 
@@ -76,12 +79,13 @@ internal sealed class BookSetup(DaybookBuilder builder)
 
     public void UseTiers(TierFactory tiers) => Tiers = tiers;
 
-    /// <summary>Undoes tiers and the joining of a cluster, with the services that those add.</summary>
+    /// <summary>Undoes tiers, the joining of a cluster with the services that it adds, and lookups in the container.</summary>
     public void LeaveOutServers()
     {
         Tiers = null;
         UseSeams(static _ => new());
         _services.Clear();
+        Deferred = new();
     }
 
     /// <summary>Has a cluster decide which partitions this process owns. Both functions get the services of the host, if any.</summary>
@@ -143,7 +147,10 @@ internal sealed class BookSetup(DaybookBuilder builder)
     {
         services.TryAddSingleton(TimeProvider.System);
         services.AddKeyedSingleton(key, (provider, _) =>
-            create(provider, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>()));
+        {
+            Deferred.Resolve(provider);
+            return create(provider, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>());
+        });
         services.AddKeyedSingleton(key, (_, _) => BuildCatalog());
         Add<IBookHost>(host => host);
         Add<IDaybook>(host => host);

@@ -153,6 +153,10 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Waits until the program's projections run on every partition that is owned now.</summary>
     public Task AttachedAsync() => own.AttachedAsync();
 
+    /// <summary>Waits until all sinks are open, so that <see cref="Registered"/> is complete.</summary>
+    public Task OpenedAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        Task.WhenAll(_sets.Select(set => set.OpenedAsync(partition, cancellationToken).AsTask()));
+
     /// <summary>Waits until every projection has applied everything before an offset, and keeps it through a power loss.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a reaction that does not run here has not.</exception>
     public ValueTask SettleAsync(PartitionId partition, JournalOffset next, CancellationToken cancellationToken) => closing.EndsAsync(

@@ -90,7 +90,7 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"{new ProjectionId(reaction, 1).Label} has not handled the events of partition {partition} from offset {handled} " +
                     "on, and this program does not run it, so no events were deleted. Register it again, or retire it permanently with " +
-                    "RetireReactionAsync or 'daybook reactions retire'.");
+                    "Admin.RetireReactionAsync or 'daybook reactions retire'.");
         }
     }
 

@@ -31,6 +31,15 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
             timers.RolledBack();
     }
 
+    /// <summary>The time of the partition's first timer, if that is due and its end is not in the table yet; otherwise null.</summary>
+    public async ValueTask<DateTimeOffset?> FirstDueAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var queue = TimerTable.QueueOf(partition);
+        await foreach (var (key, row) in table.QueryAsync(queue, limit: 1, cancellationToken: cancellationToken).ConfigureAwait(false))
+            return key.StartsWith(queue, StringComparison.Ordinal) && row.At <= time.GetUtcNow() ? row.At : null;
+        return null;
+    }
+
     /// <summary>If the journal does not take the mark now, the first timer that ends or the next owner makes up for that.</summary>
     private async ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken)
     {

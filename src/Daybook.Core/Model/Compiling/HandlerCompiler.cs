@@ -20,7 +20,12 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
     {
         var (method, parameters) = (code.Source, code.Parameters);
         var models = new List<AggregateModel>();
-        var slots = parameters.Select(p => p.ParameterType == typeof(CommandContext) ? null : Slot<TCommand>(method, p, models)).ToArray();
+        var slots = new List<ParameterSlot<TCommand>?>();
+        foreach (var parameter in parameters)
+        {
+            slots.Add(parameter.IsDefined(typeof(FixedKeyAttribute)) ? Fixed(method, parameter, models, slots)
+                : parameter.ParameterType == typeof(CommandContext) ? null : Slot<TCommand>(method, parameter, models));
+        }
         if (slots.OfType<PreparedSlot<TCommand>>().Count() > 1)
             throw HandlerCode.Wrong(method, "it takes several [Prepared] parameters; combine them into one record");
         if (models.Count == 0)
@@ -38,6 +43,19 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
             call = Expression.Property(call, nameof(Decision<>.Whole));
         var handler = Expression.Lambda<Func<TCommand, object?[], CommandContext, Decision?>>(call, command, arguments, context).Compile();
         return new CommandBinding<TCommand>(slots, models, handler, new()) { Result = result is null ? null : new ResultForm(result) };
+    }
+
+    private FixedSlot<TCommand> Fixed<TCommand>(
+        MethodBase method, ParameterInfo parameter, List<AggregateModel> models, List<ParameterSlot<TCommand>?> earlier)
+    {
+        var type = parameter.ParameterType;
+        if (parameter.IsDefined(typeof(KeyedByAttribute)) || parameter.IsDefined(typeof(PreparedAttribute)))
+            throw HandlerCode.Wrong(method, $"parameter '{parameter.Name}' combines [FixedKey] with [KeyedBy] or [Prepared]; remove one");
+        if (type is not { IsClass: true, IsArray: false } || type == typeof(string) || type == typeof(CommandContext))
+            throw HandlerCode.Wrong(method, $"parameter '{parameter.Name}' has [FixedKey], so it must be a single state record");
+        models.Add(aggregates(type));
+        var isRequired = new NullabilityInfoContext().Create(parameter).ReadState != NullabilityState.Nullable;
+        return new FixedSlot<TCommand>(parameter.GetCustomAttribute<FixedKeyAttribute>()!.Key, models[^1], isRequired, earlier);
     }
 
     private ParameterSlot<TCommand> Slot<TCommand>(MethodBase method, ParameterInfo parameter, List<AggregateModel> models)
@@ -76,7 +94,7 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
         {
             [] => throw HandlerCode.Wrong(method,
                 $"'{typeof(TCommand).Name}' has no property '{name}' to hold the key of parameter '{parameter.Name}'; rename the " +
-                "parameter, or name the property with [KeyedBy]"),
+                "parameter, name the property with [KeyedBy], or give a constant key with [FixedKey]"),
             [_] => properties[0],
             var names => throw HandlerCode.Wrong(method,
                 $"parameter '{parameter.Name}' may mean '{string.Join("' or '", names)}'; choose with [KeyedBy]"),

@@ -30,6 +30,17 @@ public sealed class HandlerRegistration<TCommand>
         return this;
     }
 
+    /// <summary>A state with a <see cref="FixedKeyAttribute"/>.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="isRequired">Whether commands are rejected while the aggregate does not exist.</param>
+    public HandlerRegistration<TCommand> FixedState<TState>(string key, bool isRequired)
+        where TState : class
+    {
+        _aggregates.Add(_model.AggregateOf(typeof(TState))!);
+        _slots.Add(new FixedSlot<TCommand>(key, _aggregates[^1], isRequired, _slots));
+        return this;
+    }
+
     /// <summary>The <see cref="CommandContext"/>.</summary>
     public HandlerRegistration<TCommand> Context()
     {

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Daybook.Core.Model;
 
 /// <summary>
@@ -14,10 +12,7 @@ internal readonly record struct TenantScope
     /// <inheritdoc cref="StreamId.TenantMark"/>
     public const string Mark = StreamId.TenantMark;
 
-    private const int MaxNameLength = 64;
-
-    private static readonly SearchValues<char> s_nameCharacters =
-        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.");
+    private const int MaxNameLength = StreamIdExtensions.MaxTenantLength;
 
     private readonly string? _prefix;
 
@@ -131,8 +126,7 @@ internal readonly record struct TenantScope
     private static Dictionary<string, string>? WithoutScope(IReadOnlyDictionary<string, string>? headers) =>
         headers?.Where(header => header.Key != Header).ToDictionary(StringComparer.Ordinal) is { Count: > 0 } others ? others : null;
 
-    public static bool IsName(ReadOnlySpan<char> text) =>
-        text.Length is > 0 and <= MaxNameLength && !text.ContainsAnyExcept(s_nameCharacters);
+    public static bool IsName(ReadOnlySpan<char> text) => StreamIdExtensions.IsTenantName(text);
 
     private string Local(string stream) => stream.Remove(stream.Length - KeyOf(stream).Length, Prefix.Length);
 }

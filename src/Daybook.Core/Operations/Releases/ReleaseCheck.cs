@@ -51,7 +51,7 @@ internal static class ReleaseCheck
     private static async Task<List<ReleaseFailure>> UniqueFailuresAsync(Book book, CancellationToken cancellationToken)
     {
         var failures = new List<ReleaseFailure>();
-        var backfill = await book.BackfillUniqueValuesAsync(cancellationToken).ConfigureAwait(false);
+        var backfill = await book.Admin.BackfillUniqueValuesAsync(cancellationToken).ConfigureAwait(false);
         foreach (var conflict in backfill.Conflicts.Where(conflict => conflict.Kind != UniqueConflictKind.Unreadable))
         {
             var last = await book.Streams.ReadAsync(conflict.Aggregate, null, ReadDirection.Backwards, cancellationToken).UntilTruncated()

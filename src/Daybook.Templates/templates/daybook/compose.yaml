@@ -1,11 +1,13 @@
 # Two replicas on one PostgreSQL, at http://localhost:8080 and http://localhost:8081.
 # Put POSTGRES_PASSWORD=... into the file .env, then: docker compose up --build
+# The gateway needs a bearer token. To try it without an identity provider, add ALLOW_ANONYMOUS=true to .env.
 name: app-1
 
 x-replica: &replica
   build: .
   environment:
     ConnectionStrings__Daybook: Host=postgres;Database=daybook;Username=daybook;Password=${POSTGRES_PASSWORD:?set it in .env}
+    Daybook__AllowAnonymous: ${ALLOW_ANONYMOUS:-false}
   depends_on:
     postgres:
       condition: service_healthy

@@ -49,6 +49,11 @@ spec:
                   fieldPath: status.podIP
             - name: Daybook__Replicas__Port
               value: "11111"
+            # The gateway rejects all requests until you name your identity provider:
+            # - name: Authentication__Schemes__Bearer__Authority
+            #   value: https://login.example.com
+            # - name: Authentication__Schemes__Bearer__ValidAudience
+            #   value: app-1
           # HTTP starts once the database is reachable.
           startupProbe:
             httpGet:

@@ -187,7 +187,7 @@ internal sealed partial class KeyStoreCheck(
         $"data subjects: {MissingKeys.Describe(lost)}. " +
         "Backups contain no keys, and keys move with a book only into PostgreSQL: copy them with 'daybook keys copy', or choose the " +
         "right store with UseSubjectKeys. If they are permanently lost, open the book with AllowMissingSubjectKeys and forget the " +
-        "subjects that FindMissingSubjectKeysAsync returns.");
+        "subjects that Admin.FindMissingSubjectKeysAsync returns.");
 
     [LoggerMessage(1220, LogLevel.Error,
         "The key store lacks the keys of {Count} data subjects: {Subjects}. FindMissingSubjectKeysAsync lists them all")]

@@ -20,6 +20,6 @@ internal sealed class MissingKeys(IEnumerable<string> subjects)
     /// <summary>The problem for the health check; null if no key is missing.</summary>
     public string? Problem() => _subjects.Keys is { Count: > 0 } missing
         ? $"lacks the keys of {missing.Count} data subjects: {Describe([.. missing])}. " +
-            "Copy the keys and restart, or forget these subjects; FindMissingSubjectKeysAsync lists them all."
+            "Copy the keys and restart, or forget these subjects; Admin.FindMissingSubjectKeysAsync lists them all."
         : null;
 }

@@ -8,8 +8,8 @@ namespace Daybook.Core.Features;
 
 /// <summary>The keys of data subjects that this process has loaded. Reads and writes of events never wait for the store:
 /// what they miss is loaded beside them. In an open book, concurrent callers share their calls to the store.</summary>
-/// <param name="store">Where the keys are kept.</param>
-internal sealed class SubjectKeyRing(ISubjectKeyStore store)
+/// <param name="findStore">Returns where the keys are kept. It is not called before the book starts.</param>
+internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
 {
     /// <summary>Begins the names of the keys that belong to the book and not to a person.</summary>
     public const string OwnPrefix = "daybook.keys/";
@@ -26,7 +26,12 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
     private KeyBatches? _loads;
     private KeyBatches? _creations;
 
-    public ISubjectKeyStore Store => store;
+    public SubjectKeyRing(ISubjectKeyStore store)
+        : this(() => store)
+    {
+    }
+
+    public ISubjectKeyStore Store => field ??= findStore();
 
     /// <summary>Whether the store came with the book's storage, and was not chosen by the application.</summary>
     public bool IsDefault { get; init; }
@@ -109,7 +114,7 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
     {
         if (IsOwn(subject))
             throw new DaybookException(ErrorCode.InvalidArgument, $"'{subject}' is not a data subject; this key is reserved for the book.");
-        var forgotten = await store.EraseAsync(subject, at, cancellationToken).ConfigureAwait(false);
+        var forgotten = await Store.EraseAsync(subject, at, cancellationToken).ConfigureAwait(false);
         await (_guard?.NoteAsync([forgotten]) ?? Task.CompletedTask).ConfigureAwait(false);
         return forgotten;
     }
@@ -144,7 +149,7 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
         while (true)
         {
             var changes = Volatile.Read(ref _changes);
-            var found = await store.FindAsync(subjects, cancellationToken).ConfigureAwait(false);
+            var found = await Store.FindAsync(subjects, cancellationToken).ConfigureAwait(false);
             var absent = subjects.Except(found.Select(key => key.Subject)).Select(subject => new SubjectKey(subject, default));
             if (TryKeep([.. found.Concat(absent).Select(key => guard?.ErasureOf(key.Subject) ?? key)], changes))
                 return;
@@ -154,10 +159,10 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
     private async ValueTask CreateAsync(IReadOnlyCollection<string> subjects, KeyStoreCheck? guard, CancellationToken cancellationToken)
     {
         var changes = Volatile.Read(ref _changes);
-        var kept = await store.AddAsync([.. subjects.Select(NewKey)], cancellationToken).ConfigureAwait(false);
+        var kept = await Store.AddAsync([.. subjects.Select(NewKey)], cancellationToken).ConfigureAwait(false);
         if (subjects.Except(kept.Select(key => key.Subject)).FirstOrDefault() is { } lost)
             throw new DaybookException(ErrorCode.StoreFailed,
-                $"The key store '{store.GetType()}' did not store the key of the data subject '{lost}'.");
+                $"The key store '{Store.GetType()}' did not store the key of the data subject '{lost}'.");
         await (guard?.NoteAsync(kept) ?? Task.CompletedTask).ConfigureAwait(false);
         if (!TryKeep([.. kept.Select(key => guard?.ErasureOf(key.Subject) ?? key)], changes))
             await ReadAsync(subjects, guard, cancellationToken).ConfigureAwait(false);

@@ -14,7 +14,7 @@ internal sealed class ConflictTally(int most)
     public static void Report(CheckedBook book, long count, UniqueConflict? first)
     {
         var problem = count == 0 ? null
-            : $"have {count} conflicts. Resolve them, then call BackfillUniqueValuesAsync in this process or restart it. " +
+            : $"have {count} conflicts. Resolve them, then call Admin.BackfillUniqueValuesAsync in this process or restart it. " +
                 $"The first: {first?.Message}";
         book.Findings.Report("unique values", () => problem);
     }

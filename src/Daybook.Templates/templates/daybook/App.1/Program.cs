@@ -20,11 +20,23 @@ builder.AddDaybook(book =>
 
     book.Configure(options => settings.Bind(options)).AddHandlersFrom<Item>().AddReaction<Notifications>();
 });
+
+// Validates bearer tokens from your identity provider. Set Authority and ValidAudience in the section Authentication:Schemes:Bearer.
+builder.Services.AddAuthentication().AddJwtBearer(options => options.TokenValidationParameters.ValidateAudience = true);
+builder.Services.AddAuthorization();
 var app = builder.Build();
 
 // POST /daybook/commands/Add with an Idempotency-Key, GET /daybook/aggregates/item/nail
-// Only what is exposed here is served. Add .RequireAuthorization() before you deploy.
-app.MapDaybook(configure: options => options.Expose<Add>().Expose<Item>());
+// Only what is exposed here is served.
+var gateway = app.MapDaybook(configure: options => options.Expose<Add>().Expose<Item>());
+
+// Outside Development, a request without a valid token gets 401. To opt out, set Daybook:AllowAnonymous to true.
+if (!app.Configuration.GetValue("Daybook:AllowAnonymous", defaultValue: app.Environment.IsDevelopment()))
+{
+    gateway.RequireAuthorization();
+    if (!app.Configuration.GetSection("Authentication").Exists())
+        app.Logger.LogWarning("The gateway rejects all requests. Configure Authentication:Schemes:Bearer, or set Daybook:AllowAnonymous");
+}
 
 // http://localhost:5000/dashboard; outside Development it needs a policy, or a token in the setting Daybook:Dashboard:Token
 app.MapDaybookDashboard();

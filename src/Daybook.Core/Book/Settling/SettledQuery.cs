@@ -1,0 +1,84 @@
+using Daybook.Core.Common;
+using Daybook.Core.Features;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+using Daybook.Projections;
+
+namespace Daybook;
+
+/// <summary>How far a partition has settled.</summary>
+/// <param name="Next">The offset after its last record.</param>
+/// <param name="Pending">What has not finished there, as sentences; empty if everything has.</param>
+internal readonly record struct SettledPartition(JournalOffset Next, string Pending);
+
+/// <summary>Waits briefly until a partition has no open transaction and no due timer, and its projections and reactions have handled all of
+/// its records. It fails with the error of one that is parked.</summary>
+internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPartition>(Number, partition)
+{
+    public const RpcKind Number = (RpcKind)91;
+
+    /// <summary>In real time, because a test may have stopped the book's clock.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(200);
+
+    public static SettledQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
+
+    public override async ValueTask<SettledPartition> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        var last = new Position(Partition, await ResolveAllAsync(owner, cancellationToken).ConfigureAwait(false));
+        var projections = (BookProjections)owner.Projections;
+        await projections.OpenedAsync(Partition, cancellationToken).ConfigureAwait(false);
+        var consumers = last.Offset.Value < 0 ? [] : projections.Registered;
+        var behind = await Task.WhenAll(consumers.Select(id => WaitAsync(projections, id, last, cancellationToken))).ConfigureAwait(false);
+        var pending = string.Join(' ', behind.OfType<string>());
+        if (pending.Length == 0 && projections.Models.Opened().Reactions.OfType<TimerWriter>().FirstOrDefault() is { } timers
+            && await timers.FirstDueAsync(Partition, cancellationToken).ConfigureAwait(false) is { } due)
+            pending = $"A timer in partition {Partition} has been due since {due:u}.{ErrorOf(projections, TimerWriter.Identity)}";
+        return new SettledPartition(last.Offset.Plus(1), pending);
+    }
+
+    public override SettledPartition ReadResponse(ref RecordDecoder decoder) =>
+        new(new JournalOffset(decoder.ReadVarint()), decoder.ReadText());
+
+    protected override void WriteResponse(RecordEncoder encoder, SettledPartition response)
+    {
+        encoder.WriteVarint(response.Next.Value);
+        encoder.WriteText(response.Pending);
+    }
+
+    /// <summary>A participant gets its part of a transaction only after the command was accepted.</summary>
+    /// <returns>The offset of the last record, which is durable.</returns>
+    private async ValueTask<JournalOffset> ResolveAllAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        var inspect = new InspectRequest<TransactionId[]>(machine => [.. machine.State.Prepared.Values.Select(each => each.Id)]);
+        foreach (var transaction in await owner.AskAsync(Partition, inspect, cancellationToken).ConfigureAwait(false))
+            await owner.AskAsync(Partition, new ResolutionRequest(transaction), cancellationToken).ConfigureAwait(false);
+
+        // For a transaction that is not prepared, the response is the end of the journal.
+        return await owner.AskAsync(Partition, new ResolutionRequest(default), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <returns>Null if the projection or reaction has handled the record.</returns>
+    private async Task<string?> WaitAsync(BookProjections projections, ProjectionId id, Position last, CancellationToken cancellationToken)
+    {
+        using var late = new CancellationTokenSource(s_patience, TimeProvider.System);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        try
+        {
+            await projections.WaitForAsync(id.Name, last, ending.Token).ConfigureAwait(false);
+            return null;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return $"{id.Label} has not finished in partition {Partition}.{ErrorOf(projections, id)}";
+        }
+        catch (DaybookException e) when (e.IsTransient)
+        {
+            return e.Message;
+        }
+    }
+
+    private string ErrorOf(BookProjections projections, ProjectionId id) =>
+        projections.Status.FirstOrDefault(status => status.Projection == id && status.Partition == Partition)?.Error is { } error
+            ? $" {error}"
+            : "";
+}
