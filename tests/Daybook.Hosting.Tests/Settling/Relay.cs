@@ -50,6 +50,16 @@ public sealed class CountLegs : IDocumentProjection<Legs>
         projected.Body is Took { Left: -1 } ? throw new InvalidOperationException("false start") : new((document?.Count ?? 0) + 1);
 }
 
+public sealed record Batons(int Count);
+
+[Projection("batons", Atomic = true)]
+public sealed class CountBatons : IDocumentProjection<Batons>
+{
+    public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Gave ? ["all"] : [];
+
+    public Batons Apply(string key, Batons? document, ProjectedEvent projected) => new((document?.Count ?? 0) + 1);
+}
+
 /// <summary>What the reaction throws; null while it works.</summary>
 public sealed class Track
 {

@@ -28,6 +28,7 @@ public sealed class SettlingTests : IAsyncLifetime
             await SendAsync(Book, new Pass(round * 100, (round * 100) + 1, Left: 9));
 
             Assert.Equal(round * 10, await SettledLegsAsync());
+            Assert.Equal(new Batons(round * 10), await _host.Services.GetRequiredService<IReadModel<Batons>>().GetAsync("all"));
         }
     }
 
@@ -143,7 +144,8 @@ public sealed class SettlingTests : IAsyncLifetime
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(time).AddSingleton(_track);
         builder.AddDaybook(book => (isInFolder ? book.UseEmbedded(_folder["data"]) : book.UseMemory()).AddHandlers(typeof(RelayHandlers))
-            .AddTimers().AddProjection<CountLegs, Legs>().AddReaction<Running>().Configure(options => options.Partitions = 4));
+            .AddTimers().AddProjection<CountLegs, Legs>().AddProjection<CountBatons, Batons>().AddReaction<Running>()
+            .Configure(options => options.Partitions = 4));
         _host = builder.Build();
         await _host.StartAsync();
         await _host.Services.GetRequiredService<IBookStatus>().ReadyAsync();

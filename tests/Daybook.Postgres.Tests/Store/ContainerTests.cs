@@ -22,7 +22,7 @@ public sealed class ContainerTests(SharedPostgres postgres)
         options with { RequiresFsync = false, LeaseTime = TimeSpan.FromMinutes(10) };
 
     [SkippableFact(typeof(MissingToolException)), Integration]
-    public async Task Books_use_the_plain_and_the_keyed_data_source_and_release_their_leases_before_those_are_disposed_of()
+    public async Task Books_use_the_plain_and_the_keyed_data_source()
     {
         var (plain, keyed) = (await postgres.DatabaseAsync(), await postgres.DatabaseAsync());
         for (var run = 1; run <= 2; run++)
@@ -55,6 +55,24 @@ public sealed class ContainerTests(SharedPostgres postgres)
 
         Assert.Equal(1, await SpeakAsync(host, null, "17"));
         Assert.Equal("1|True", await CountsAsync(database, "own_keys"));
+    }
+
+    [Fact]
+    public async Task Container_disposes_of_the_book_before_the_services_that_it_took()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton<Vault>();
+        builder.AddDaybook(book => book.UseMemory().UseSubjectKeys(services => services.GetRequiredService<Vault>().Keys));
+        Vault vault;
+        using (var host = builder.Build())
+        {
+            var status = host.Services.GetRequiredService<IBookStatus>(); // after the start, this would put the book first again
+            await host.StartAsync();
+            vault = host.Services.GetRequiredService<Vault>();
+            vault.Book = status;
+        }
+
+        Assert.Equal(ErrorCode.Closed, Assert.IsType<DaybookException>(vault.ErrorAtDisposal).Code);
     }
 
     [Theory]
@@ -142,5 +160,16 @@ public sealed class ContainerTests(SharedPostgres postgres)
         await using var connection = await source.OpenConnectionAsync();
         return await connection.QueryAsync(
             $"select (select count(*) from daybook.projection_spoken), (select count(*) > 0 from {keys}.subject_keys)");
+    }
+
+    private sealed class Vault : IDisposable
+    {
+        public MemorySubjectKeyStore Keys { get; } = new();
+
+        public IBookStatus? Book { get; set; }
+
+        public Exception? ErrorAtDisposal { get; private set; }
+
+        public void Dispose() => ErrorAtDisposal = Record.Exception(() => Book?.Partitions);
     }
 }

@@ -6,6 +6,7 @@ using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Reactions;
 using Daybook.Projections;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -51,7 +52,7 @@ internal sealed class BookEngine
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs);
         Projections.Owners = partitions;
-        _atomic.Connect(Client.Transactions, partitions, Router.HeadOf);
+        _atomic.Connect(AtomicReaders(), partitions, Router.HeadOf);
         Node = NewNode(remote);
         Deploys = NewDeploys(readModels);
         Network?.Serve(Node);
@@ -149,6 +150,12 @@ internal sealed class BookEngine
             Storage, Level, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Scheduler, Plan.Time,
             Plan.Logging.CreateLogger<ProjectionHost>()),
         Projections.ReplayTargetOf);
+
+    /// <summary>Atomic projections may start before all partitions have an owner, and must retry even if a test has stopped the book's
+    /// clock. Only a simulation has its own scheduler.</summary>
+    private TransactionReaders AtomicReaders() => ReferenceEquals(Plan.Scheduler, Scheduler.ThreadPool)
+        ? Client.Transactions with { Retries = new Retries(Plan.Options.RequestTimeout, Plan.Scheduler, TimeProvider.System) }
+        : Client.Transactions;
 
     private DeployWatch NewDeploys(ReadModels models)
     {
