@@ -6,6 +6,7 @@ import { partition } from './partition.js';
 import { rejections } from './rejections.js';
 import { streams } from './streams.js';
 import { timeline } from './timeline.js';
+import { chooseTenantWith } from './tenant.js';
 import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
@@ -44,4 +45,5 @@ addEventListener('hashchange', () => {
   scrollTo(0, 0);
 });
 document.addEventListener('visibilitychange', look);
+chooseTenantWith(document.getElementById('tenant'));
 show();
