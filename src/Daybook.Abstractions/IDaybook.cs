@@ -78,6 +78,20 @@ public partial interface IDaybook
         throw OlderImplementation.Lacks(this);
 
     /// <summary>
+    /// Reads aggregates as they were at a time. Each has its events up to the first whose <see cref="EventMetadata.Time"/> is later, and a
+    /// transaction counts in all of them or in none. A time in the future gives the current states.
+    /// </summary>
+    /// <param name="aggregates">The state type and key of each. <c>AsOfExtensions</c> has typed overloads, also for one aggregate.</param>
+    /// <param name="time">The time. Events at exactly that time are included.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>One result for each item, in the same order. An aggregate that did not exist yet has version 0 and no state.</returns>
+    /// <exception cref="DaybookException">There are more than <c>MaxStreamsPerTransaction</c>, or one cannot be read.
+    /// <see cref="ErrorCode.Truncated"/>: a state needs events that were deleted.</exception>
+    ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
+
+    /// <summary>
     /// Deletes the records of a partition before an offset, for good: their events can no longer be read
     /// (<see cref="ErrorCode.Truncated"/>), states and later events stay. Writes a snapshot of every aggregate that loses records and
     /// has no snapshot in what is kept, and waits until every projection has applied what was recorded when the call began.

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
 using Microsoft.AspNetCore.Builder;
@@ -41,11 +42,15 @@ internal sealed class AggregateEndpoints(AggregateInfo aggregate, GatewayJson js
     private Delegate Handler<TState>()
         where TState : class => ReadAsync<TState>;
 
-    private async Task<IResult> ReadAsync<TState>(HttpContext context, string? key, string? version, CancellationToken cancellationToken)
+    private async Task<IResult> ReadAsync<TState>(
+        HttpContext context, string? key, string? version, [Description(AsOfParameters.TimeHelp)] string? asOf,
+        [Description(AsOfParameters.ZoneHelp)] string? timeZone, CancellationToken cancellationToken)
         where TState : class
     {
         var text = string.IsNullOrEmpty(key) ? context.Request.Query[nameof(key)].ToString() : RouteKey.Of(context.Request, nameof(key));
-        var read = await FindAsync<TState>(ServedBook.Of(context), text, VersionOf(version), cancellationToken).ConfigureAwait(false);
+        var read = AsOfParameters.Read(asOf, timeZone, version) is { } time
+            ? await FindAsOfAsync<TState>(ServedBook.Of(context), text, time, cancellationToken).ConfigureAwait(false)
+            : await FindAsync<TState>(ServedBook.Of(context), text, VersionOf(version), cancellationToken).ConfigureAwait(false);
         return new AggregateResult<TState>(read, json: json.Responses)
         {
             AcceptsVersion = !aggregate.ChangesWithoutEvents,
@@ -66,6 +71,19 @@ internal sealed class AggregateEndpoints(AggregateInfo aggregate, GatewayJson js
                 return at is null ? found : await book.ReadAsync<TState>(key, at, cancellationToken).ConfigureAwait(false);
         }
         return await book.ReadAsync<TState>(text, at, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <exception cref="HttpProblemException">404: it did not exist then, in any spelling.</exception>
+    private async ValueTask<Aggregate<TState>> FindAsOfAsync<TState>(
+        IDaybook book, string text, DateTimeOffset time, CancellationToken cancellationToken)
+        where TState : class
+    {
+        foreach (var key in (_parseKey?.Invoke(text) ?? []).Prepend(text))
+        {
+            if (await book.ReadAsOfAsync<TState>(key, time, cancellationToken).ConfigureAwait(false) is { Version.Value: > 0 } found)
+                return found;
+        }
+        throw HttpProblemException.NotFound($"There was no {aggregate.Category} '{text}' as of {time.UtcDateTime:O}.");
     }
 
     private static StreamVersion? VersionOf(string? version) => version is null ? null

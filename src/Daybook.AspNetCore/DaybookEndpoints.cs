@@ -118,7 +118,8 @@ public static class DaybookEndpoints
 
     /// <summary>
     /// Maps an endpoint that reads several aggregates at one moment: <c>GET {prefix}/aggregates?id=account/alice&amp;id=account/bob</c>.
-    /// It serves the aggregates that the gateway exposes, and requires the policies of all that a request names.
+    /// It serves the aggregates that the gateway exposes, and requires the policies of all that a request names. With
+    /// <c>asOf=2026-03-31</c> it returns them as they were at that time.
     /// </summary>
     /// <remarks>It has no route value <c>key</c>. If the application limits access by that value or by the path, apply the same limit to
     /// the query parameter <c>id</c>.</remarks>

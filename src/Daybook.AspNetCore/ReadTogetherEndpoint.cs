@@ -20,6 +20,7 @@ internal sealed class ReadTogetherEndpoint
 
     public async Task<IResult> ReadAsync(
         HttpContext context, [FromQuery, Description("An aggregate as CATEGORY/KEY, such as account/alice.")] string[] id,
+        [Description(AsOfParameters.TimeHelp)] string? asOf, [Description(AsOfParameters.ZoneHelp)] string? timeZone,
         CancellationToken cancellationToken)
     {
         var served = _served ??= new Served(context); // the options are those of the endpoint's group
@@ -30,9 +31,10 @@ internal sealed class ReadTogetherEndpoint
         if (!await AuthorizeAsync(context, [.. policies]).ConfigureAwait(false))
             return TypedResults.Empty;
 
-        var all = await ServedBook.Of(context)
-            .ReadTogetherAsync([.. named.SelectMany(each => each.Spellings.Select(key => (each.State, key)))], cancellationToken)
-            .ConfigureAwait(false);
+        (Type, object)[] keys = [.. named.SelectMany(each => each.Spellings.Select(key => (each.State, key)))];
+        var all = AsOfParameters.Read(asOf, timeZone) is { } time
+            ? await ServedBook.Of(context).ReadTogetherAsOfAsync(keys, time, cancellationToken).ConfigureAwait(false)
+            : await ServedBook.Of(context).ReadTogetherAsync(keys, cancellationToken).ConfigureAwait(false);
         var (states, next) = (new List<AggregateState>(), 0);
         foreach (var (_, spellings) in named)
         {

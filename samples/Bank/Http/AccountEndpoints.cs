@@ -43,7 +43,8 @@ internal static class AccountEndpoints
             new AccountView(state.Id, read.Version.Value, [.. state.Balances.OrderBy(x => x.Key).Select(x => new Money(x.Value, x.Key))]));
     }
 
-    private static AccountId IdOf(string account, string field) => TextRules.OfAccount(account) is { } problem
+    /// <exception cref="HttpProblemException">The text is not a valid account name.</exception>
+    public static AccountId IdOf(string account, string field) => TextRules.OfAccount(account) is { } problem
         ? throw new HttpProblemException(StatusCodes.Status400BadRequest, "Bad account name", $"{problem}.", field)
         : new AccountId(account);
 }

@@ -32,6 +32,7 @@ internal static class BankApi
         app.UseStaticFiles(new StaticFileOptions { FileProvider = page });
         app.MapCommands();
         app.MapAccounts();
+        app.MapStatements();
         app.MapQueries();
         app.MapHealth();
         // it shows no more than the API, which has no users

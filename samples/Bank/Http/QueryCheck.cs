@@ -22,9 +22,9 @@ internal static class QueryCheck
 
     /// <summary>The version of an account that a query names; null when it names none.</summary>
     /// <exception cref="HttpProblemException">It is no number from 0 on.</exception>
-    public static StreamVersion? Version(string? at) => at is null ? null
+    public static StreamVersion? Version(string? at, string field = "at") => at is null ? null
         : long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? new StreamVersion(number)
-        : throw Malformed("at", $"'at' must be a version of the account, a number from 0 on; it was '{at}'.");
+        : throw Malformed(field, $"'{field}' must be a version of the account, a number from 0 on; it was '{at}'.");
 
     /// <summary>The refusal of a query; it names the parameter.</summary>
     public static HttpProblemException Malformed(string field, string detail) =>

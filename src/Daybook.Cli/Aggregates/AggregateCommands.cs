@@ -14,18 +14,26 @@ internal static class AggregateCommands
     private delegate Task<JsonElement[]> StatesAt(long?[] versions);
 
     /// <param name="variable">Looks up an environment variable.</param>
-    public static Command Create(Func<string, string?> variable) =>
-        new("aggregates", "Show the current and earlier states of aggregates.") { Show(variable), Diff(variable) };
+    public static Command Create(Func<string, string?> variable) => new("aggregates", "Show the current and earlier states of aggregates.")
+    {
+        Show(variable), AsOfCommand.Create(variable), Diff(variable),
+    };
+
+    public static Option<string?> ApplicationOption() => new("--app") { HelpName = "DLL",
+        Description = "The assembly with the state and event types, in its build or publish folder. Not needed for a node." };
+
+    public static async Task PrintAsync<T>(ParseResult words, T value) =>
+        await LineWriter.KeepingLayout(words.InvocationConfiguration.Output).WriteLineAsync(JsonSerializer.Serialize(value, s_indented))
+            .ConfigureAwait(false);
 
     private static Command Show(Func<string, string?> variable)
     {
         var version = new Option<long?>("--version") { HelpName = "N",
-            Description = "Show the state at this version. Default: the latest." };
+            Description = "Show the state at this version. Default: the latest. For a time, use 'aggregates as-of'." };
         return Folding(variable, "show", "Print the state of an aggregate as JSON.", [version], async (statesAt, words) =>
         {
             var state = (await statesAt([words.GetValue(version)]).ConfigureAwait(false))[0];
-            await LineWriter.KeepingLayout(words.InvocationConfiguration.Output).WriteLineAsync(JsonSerializer.Serialize(state, s_indented))
-                .ConfigureAwait(false);
+            await PrintAsync(words, state).ConfigureAwait(false);
             return 0;
         });
     }
@@ -53,8 +61,7 @@ internal static class AggregateCommands
     {
         var place = new ViewedPlace(variable);
         var key = new Argument<string>("aggregate") { Description = "The category and key, such as order/42." };
-        var application = new Option<string?>("--app") { HelpName = "DLL",
-            Description = "The assembly with the state and event types, in its build or publish folder. Not needed for a node." };
+        var application = ApplicationOption();
         var command = new Command(name, description) { key, application };
         foreach (var argument in more.OfType<Argument>())
             command.Arguments.Add(argument);

@@ -107,6 +107,11 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         _client.Scoped.ReadTogetherAsync(aggregates, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken = default) =>
+        _client.Scoped.ReadTogetherAsOfAsync(aggregates, time, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before,
         CancellationToken cancellationToken = default) =>
         _client.Scoped.TruncateAsync(partition, before, cancellationToken);

@@ -108,6 +108,16 @@ internal abstract class BookOperations : IAsyncDisposable
         return states;
     }
 
+    /// <summary>The versions and states of aggregates as of one time. Other parameters are as for <see cref="StatesAsync"/>.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one of them does not exist even now.</exception>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    public async Task<(long Version, JsonElement State)[]> StatesAsOfAsync(
+        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken) =>
+        [.. (await AsOfAsync(streams, time, application, load, warn, cancellationToken).ConfigureAwait(false)).Aggregates
+            .Select(row => (row.Version, JsonElement.Parse(row.State ?? "null")))];
+
     /// <inheritdoc cref="BookAdmin.AreSideEffectsOffAsync"/>
     public async Task<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) =>
         (await QueryAsync<SideEffectsReport>(cancellationToken).ConfigureAwait(false)).AreOff;
@@ -152,6 +162,12 @@ internal abstract class BookOperations : IAsyncDisposable
     [RequiresDynamicCode(TypeReflection.Needed)]
     protected abstract Task<StateHistory> HistoryAsync(
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken);
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    protected abstract Task<AsOfReport> AsOfAsync(
+        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken);
 
     protected abstract Task<TReport> RunAsync<TReport>(
         Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken);

@@ -23,6 +23,7 @@ internal static class Catalog
         StreamQueries.Categories,
         StreamQueries.Events,
         StreamQueries.State,
+        AsOfQuery.States,
         RecordPage.OfStream,
         RecordPage.OfPartition,
         ExportedBook.Describe,

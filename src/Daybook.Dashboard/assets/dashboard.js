@@ -1,3 +1,4 @@
+import { asOf } from './asof.js';
 import { commands } from './commands.js';
 import { letters } from './letters.js';
 import { overview } from './overview.js';
@@ -7,6 +8,7 @@ import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
 const pages = { '': overview, partitions: partition, streams, commands, timers, 'dead-letters': letters };
+pages['as-of'] = asOf;
 let refresh = null, timer = 0;
 
 function show() {

@@ -1,3 +1,4 @@
+import { asOfPath } from './asof.js';
 import { changes } from './diff.js';
 import { ago, each, el, eventPath, fetchJson, number, oneLine, plural, text, when } from './dom.js';
 import { search } from './search.js';
@@ -25,7 +26,8 @@ function stream(main, name, wanted) {
   const more = el('button', { type: 'button', hidden: true, click: () => older() }, 'Earlier events');
   const slider = el('input', { type: 'range', min: 1, 'aria-label': 'Version', input: () => choose(Number(slider.value)) });
   const title = el('h2'), note = el('p.soft'), state = el('pre.state', { tabindex: 0, 'aria-label': 'State' });
-  const panel = el('section.past', { 'aria-label': 'State', hidden: true }, el('div.head', null, title, note), slider, state);
+  const panel = el('section.past', { 'aria-label': 'State', hidden: true }, el('div.head', null, title, note), slider, state,
+    el('p', null, el('a', { href: asOfPath(name) }, 'State as of a time')));
   let events = [], chosen = null, last = 0, turn = 0, looks = 0;
   main.replaceChildren(el('p.path', null, el('a', { href: '#/streams' }, 'Streams'), ` / ${category}`), el('h1', null, key.join('/') || name), lead, timers,
     el('div.stream', null, el('section', { 'aria-label': 'Events' }, list, more), panel));

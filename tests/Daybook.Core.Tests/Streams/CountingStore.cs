@@ -9,8 +9,12 @@ internal sealed class CountingStore : ILedgerStore
 {
     private readonly MemoryLedgerStore _inner = new();
     private int _read;
+    private int _calls;
 
     internal int Read => Volatile.Read(ref _read);
+
+    /// <summary>How many reads were requested. A range of entries is one.</summary>
+    internal int Calls => Volatile.Read(ref _calls);
 
     internal List<LedgerId> Opened { get; } = [];
 
@@ -48,6 +52,7 @@ internal sealed class CountingStore : ILedgerStore
 
         public ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default)
         {
+            Interlocked.Increment(ref store._calls);
             Interlocked.Increment(ref store._read);
             return inner.ReadAsync(entry, cancellationToken);
         }
@@ -55,6 +60,7 @@ internal sealed class CountingStore : ILedgerStore
         public async IAsyncEnumerable<LedgerEntry> ReadAsync(EntryId first, EntryId last,
             [EnumeratorCancellation] CancellationToken cancellationToken = default)
         {
+            Interlocked.Increment(ref store._calls);
             await foreach (var entry in inner.ReadAsync(first, last, cancellationToken))
             {
                 Interlocked.Increment(ref store._read);

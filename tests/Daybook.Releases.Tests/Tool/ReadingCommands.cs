@@ -16,6 +16,7 @@ internal static class ReadingCommands
         ["events", "find", "--type", "moved.v1"],
         ["events", "tail"],
         ["aggregates", "show", "account/a0", "--app", typeof(Sample).Assembly.Location],
+        ["aggregates", "as-of", "2999-01-01", "account/a0", "account/a1", "--app", typeof(Sample).Assembly.Location],
         ["aggregates", "diff", "account/a0", "2", "--app", typeof(Sample).Assembly.Location],
         ["outcome", $"{Step.IdOf(101).Value}"],
         ["transactions", "list"],

@@ -24,7 +24,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     public RecordedOutcomes Recorded => field ??= new(models, partitions);
 
     /// <summary>Reads several aggregates at one moment.</summary>
-    public MomentReads Moments => field ??= new(models, partitions, Keys, maxStreams);
+    public MomentReads Moments => field ??= new(models, partitions, Keys, maxStreams, Time);
 
     /// <summary>The same calls in the scope of the calling code. Those of this class take stored names.</summary>
     public ScopedClient Scoped => field ??= new(this);
@@ -39,6 +39,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     public IPartitionClient Partitions => partitions;
 
     public IEventStore Streams => streams;
+
+    /// <summary>The clock of the book.</summary>
+    public required TimeProvider Time { get; init; }
 
     /// <summary>Opens readers by transaction.</summary>
     public required TransactionReaders Transactions { get; init; }
@@ -63,7 +66,10 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time) { IsObserved = observedAs is not null };
         var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
         var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry);
-        return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry) { Transactions = transactions };
+        return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry)
+        {
+            Transactions = transactions, Time = time,
+        };
     }
 
     /// <summary>Makes a client that owns nothing: it sends everything, reads included, as questions through a network.</summary>

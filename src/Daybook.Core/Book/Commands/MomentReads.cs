@@ -1,19 +1,50 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 
 namespace Daybook;
 
-/// <summary>Reads several aggregates at one moment: finds their streams, and asks for each of them once.</summary>
+/// <summary>Reads several aggregates at one moment, now or in the past: finds their streams, and asks for each of them once.</summary>
 /// <param name="models">Knows the state types.</param>
 /// <param name="partitions">Where the read goes.</param>
 /// <param name="keys">Finds the streams of keys.</param>
 /// <param name="maxStreams">The most aggregates that a read may name.</param>
-internal sealed class MomentReads(CurrentModel models, IPartitionClient partitions, KeyedStreams keys, int maxStreams)
+/// <param name="clock">Tells which times are in the future.</param>
+internal sealed class MomentReads(CurrentModel models, IPartitionClient partitions, KeyedStreams keys, int maxStreams, TimeProvider clock)
 {
     /// <inheritdoc cref="IDaybook.ReadTogetherAsync"/>
     public async ValueTask<IReadOnlyList<Aggregate<object>>> ReadAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken, TenantScope scope = default)
+    {
+        var named = await TargetsAsync(aggregates, scope, cancellationToken).ConfigureAwait(false);
+        var states = await ReadEachOnceAsync(named, targets => partitions.ReadStatesAsync(targets, cancellationToken))
+            .ConfigureAwait(false);
+        return [.. named.Zip(states, (target, found) => Result(target, found.Version, found.State, scope))];
+    }
+
+    /// <inheritdoc cref="IDaybook.ReadTogetherAsOfAsync"/>
+    public async ValueTask<IReadOnlyList<Aggregate<object>>> ReadAsOfAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, TenantScope scope, CancellationToken cancellationToken)
+    {
+        var named = await TargetsAsync(aggregates, scope, cancellationToken).ConfigureAwait(false);
+        var states = await ReadAsOfAsync(named, time, cancellationToken).ConfigureAwait(false);
+        return [.. named.Zip(states, (target, found) => Result(target, found.Version, found.State, scope))];
+    }
+
+    /// <summary>Reads streams by their stored names as of a time.</summary>
+    public ValueTask<PastState[]> ReadAsOfAsync(Target[] named, DateTimeOffset time, CancellationToken cancellationToken) =>
+        ReadEachOnceAsync(named, targets => new AsOfCut(targets.Length,
+            (i, point) => partitions.ReadAsOfAsync(targets[i].Stream, targets[i].Model, point, cancellationToken),
+            (i, point) => partitions.QueryAsync(
+                new DatedRecordsRpc(partitions.Map.Of(targets[i].Stream), targets[i].Stream, point), cancellationToken))
+            .ReadAsync(AsOfPoint.At(time, clock.GetUtcNow())));
+
+    private static Aggregate<object> Result(in Target target, long version, object? state, TenantScope scope) =>
+        new(scope.Local(target.Stream), new StreamVersion(version), state);
+
+    private async ValueTask<Target[]> TargetsAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, TenantScope scope, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(aggregates);
         cancellationToken.ThrowIfCancellationRequested();
@@ -25,22 +56,20 @@ internal sealed class MomentReads(CurrentModel models, IPartitionClient partitio
             var stream = await keys.OfAsync(aggregate, key, scope, cancellationToken).ConfigureAwait(false);
             named[i] = new Target(stream, aggregate, Required: false);
         }
+        return named;
+    }
+
+    private async ValueTask<T[]> ReadEachOnceAsync<T>(Target[] named, Func<Target[], ValueTask<T[]>> read)
+    {
         if (named is [])
             return [];
-
         var (targets, places) = Distinct(named);
         if (targets.Length > maxStreams)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The read names {targets.Length} aggregates; at most {maxStreams} are allowed (option " +
                 $"{nameof(DaybookOptions.MaxStreamsPerTransaction)}). For a report over many aggregates, use an atomic projection.");
-        var states = await partitions.ReadStatesAsync(targets, cancellationToken).ConfigureAwait(false);
-        var read = new Aggregate<object>[named.Length];
-        for (var i = 0; i < read.Length; i++)
-        {
-            var found = states[places?[i] ?? i];
-            read[i] = new Aggregate<object>(scope.Local(named[i].Stream), new StreamVersion(found.Version), found.State);
-        }
-        return read;
+        var found = await read(targets).ConfigureAwait(false);
+        return places is null ? found : Array.ConvertAll(places, place => found[place]);
     }
 
     /// <returns>Each aggregate once, and the index there of each named one; null if the two lists are the same.</returns>

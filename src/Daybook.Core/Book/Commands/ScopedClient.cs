@@ -37,6 +37,10 @@ internal sealed class ScopedClient(BookClient client)
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken) =>
         client.Moments.ReadAsync(aggregates, cancellationToken, _ambient.Scope);
 
+    public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken) =>
+        client.Moments.ReadAsOfAsync(aggregates, time, _ambient.Scope, cancellationToken);
+
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
     {
         _ambient.RequireNone();

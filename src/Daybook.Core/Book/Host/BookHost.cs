@@ -63,6 +63,10 @@ internal abstract class BookHost : IDaybook, IBookHost
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
         CallAsync(client => client.Scoped.ReadTogetherAsync(aggregates, cancellationToken), cancellationToken);
 
+    public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken = default) =>
+        CallAsync(client => client.Scoped.ReadTogetherAsOfAsync(aggregates, time, cancellationToken), cancellationToken);
+
     public ValueTask<JournalOffset> TruncateAsync(
         PartitionId partition, JournalOffset before, CancellationToken cancellationToken = default) =>
         CallAsync(client => client.Scoped.TruncateAsync(partition, before, cancellationToken), cancellationToken);

@@ -78,6 +78,14 @@ public sealed class TenantBook : IDaybook
         return await _book.ReadTogetherAsync(aggregates, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken = default)
+    {
+        using var entered = Enter();
+        return await _book.ReadTogetherAsOfAsync(aggregates, time, cancellationToken).ConfigureAwait(false);
+    }
+
     ValueTask<JournalOffset> IDaybook.TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken) =>
         throw new DaybookException(ErrorCode.InvalidArgument, "A partition holds the events of all tenants. Truncate the book itself.");
 

@@ -39,16 +39,19 @@ internal sealed class HeadChanges
     /// <param name="head">The stream.</param>
     /// <param name="version">Its new version; 0 if it got no events.</param>
     /// <param name="at">The record with the events.</param>
-    public void Add(StreamHead head, long version = 0, Location at = default)
+    /// <param name="milestone">Its new milestone, if it got one.</param>
+    public void Add(StreamHead head, long version = 0, Location at = default, Milestone? milestone = null)
     {
         if (Limit == 0)
             return;
+        if (head.Change == Untracked)
+            head.ForgetTimes();
         var slot = (int)(Added % Log.ChunkSize);
         if (slot == 0)
             _chunks.Add(_unused.TryPop(out var unused) ? unused : new Change[Log.ChunkSize]);
         var previous = head.Change > Released && head.Change != Untracked ? head.Change : 0;
         Heads += previous == 0 ? 1 : 0;
-        _chunks[^1][slot] = new Change(head, previous, version, at);
+        _chunks[^1][slot] = new Change(head, previous, version, at, milestone);
         head.Change = ++Added;
     }
 
@@ -78,7 +81,7 @@ internal sealed class HeadChanges
         }
     }
 
-    internal readonly record struct Change(StreamHead Head, long Previous, long Version, Location At);
+    internal readonly record struct Change(StreamHead Head, long Previous, long Version, Location At, Milestone? Milestone);
 
     /// <summary>The changes after one number and up to another.</summary>
     internal sealed class Log(Change[][] chunks, long firstChunk, long after, long last)
@@ -109,6 +112,19 @@ internal sealed class HeadChanges
                     places.Add((change.Version, change.At));
             }
             places.Reverse();
+        }
+
+        /// <summary>The milestones of a stream, newest first.</summary>
+        /// <param name="number">The last change of the stream.</param>
+        public List<Milestone> MilestonesOf(long number)
+        {
+            var milestones = new List<Milestone>();
+            for (; number > after && number <= last; number = At(number).Previous)
+            {
+                if (At(number).Milestone is { } milestone)
+                    milestones.Add(milestone);
+            }
+            return milestones;
         }
 
         private ref readonly Change At(long number) => ref chunks[(number - 1) / ChunkSize - firstChunk][(number - 1) % ChunkSize];

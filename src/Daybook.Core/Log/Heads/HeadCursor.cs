@@ -34,6 +34,10 @@ internal sealed class HeadCursor
         return null;
     }
 
+    /// <summary>A cursor before the entry that precedes that of a key. Its first read has the keys on both sides of that one.</summary>
+    public static async ValueTask<HeadCursor> AroundAsync(HeadRunReader run, byte[] key, CancellationToken cancellationToken) =>
+        new(run, Math.Max(0, await run.EntryOfAsync(key, cancellationToken).ConfigureAwait(false) - 1)) { _ahead = 3 };
+
     public ValueTask<bool> MoveNextAsync(CancellationToken cancellationToken) =>
         _block.TryRead(_key, out _length, out _value) ? new(true) : NextEntryAsync(cancellationToken);
 

@@ -41,7 +41,10 @@ internal sealed class HeadFlush
         Heads = [];
     }
 
-    public async ValueTask WriteAsync(HeadRunWriter writer, CancellationToken cancellationToken)
+    /// <param name="writer">The new run.</param>
+    /// <param name="older">The runs before it.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public async ValueTask WriteAsync(HeadRunWriter writer, OpenHeads older, CancellationToken cancellationToken)
     {
         var (key, places) = (new byte[HeadKeys.MostBytes], new List<(long Version, Location At)>());
         using var sorted = new SortedKeys(Heads);
@@ -59,6 +62,25 @@ internal sealed class HeadFlush
                 var list = CollectionsMarshal.AsSpan(places).Slice(first, Math.Min(PlacesPerList, places.Count - first));
                 writer.Add(HeadKeys.OfPlaces(stream.Name, list[^1].Version, key), list);
             }
+            await writer.PaceAsync(cancellationToken).ConfigureAwait(false);
+        }
+        var noted = sorted.Order.Where(index => !Heads[index].Head.Snapshot.IsNone)
+            .Select(index => (Heads[index].Name, _changes.MilestonesOf(Heads[index].Change)));
+        foreach (var some in noted.Chunk(older.Current.NamesPerLookup))
+            await WriteAsync(writer, some, older, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>A milestone that a replay has noted needs the times of the events before that replay, which the older runs have.</summary>
+    private static async ValueTask WriteAsync(
+        HeadRunWriter writer, (string Name, List<Milestone> Noted)[] streams, OpenHeads older, CancellationToken cancellationToken)
+    {
+        string[] partial = [.. streams.Where(stream => stream.Noted.Exists(each => each.IsPartial)).Select(stream => stream.Name)];
+        var heads = partial is [] ? [] : await older.FindAsync(partial, cancellationToken).ConfigureAwait(false);
+        var key = new byte[HeadKeys.MostBytes];
+        foreach (var (name, noted) in streams.Where(stream => stream.Noted.Count > 0))
+        {
+            foreach (var milestone in Milestone.Complete(noted, Array.IndexOf(partial, name) is var i and >= 0 ? heads[i] : default))
+                writer.Add(HeadKeys.OfMilestone(name, milestone.Latest, milestone.Version, key), milestone);
             await writer.PaceAsync(cancellationToken).ConfigureAwait(false);
         }
     }

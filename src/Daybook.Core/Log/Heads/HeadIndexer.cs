@@ -30,7 +30,7 @@ internal sealed class HeadIndexer : IDisposable
         var index = _store.Manifest.Heads ?? new HeadIndex(Open.Memory.Scheduler.NewRandom().NextInt64(), []);
         var number = (index.Runs is [.., var newest] ? newest.Last : 0) + 1;
         await WriteAsync(index, new HeadRun(number, number, flush.End), flush.Heads.Count,
-            writer => flush.WriteAsync(writer, cancellationToken), cancellationToken).ConfigureAwait(false);
+            writer => flush.WriteAsync(writer, Open, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Empties a table that nobody else uses into the index, and does the merges that this makes due.</summary>

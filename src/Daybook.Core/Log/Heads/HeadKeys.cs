@@ -6,12 +6,14 @@ namespace Daybook.Core.Log;
 /// <summary>
 /// The keys in a run of heads. That of a head is its stream's name in UTF-8. That of a <see cref="PlaceList"/> is the byte FF, the name,
 /// the byte 0, and the list's last version. No name has these two bytes, so the lists follow all heads, in the same order.
+/// Last come the keys of <see cref="Milestone"/>s: FF twice, the name, the byte 0, the time and the version.
 /// </summary>
 internal static class HeadKeys
 {
-    public const int MostBytes = StreamId.MaxLength * 3 + 2 + sizeof(long);
+    public const int MostBytes = StreamId.MaxLength * 3 + 3 + MilestoneBytes;
 
     private const byte PlacesMark = 0xFF;
+    private const int MilestoneBytes = 2 * sizeof(long);
 
     /// <inheritdoc cref="Compare"/>
     public static Comparer<string> Order { get; } = Comparer<string>.Create(Compare);
@@ -38,6 +40,21 @@ internal static class HeadKeys
         BinaryPrimitives.WriteInt64BigEndian(buffer[(end + 1)..], version);
         return buffer[..(end + 1 + sizeof(long))];
     }
+
+    public static bool IsMilestone(ReadOnlySpan<byte> key) => key is [PlacesMark, PlacesMark, ..];
+
+    /// <inheritdoc cref="OfHead"/>
+    public static ReadOnlySpan<byte> OfMilestone(string name, long time, long version, Span<byte> buffer)
+    {
+        buffer[0] = PlacesMark;
+        var end = 1 + OfPlaces(name, time, buffer[1..]).Length;
+        BinaryPrimitives.WriteInt64BigEndian(buffer[end..], version);
+        return buffer[..(end + sizeof(long))];
+    }
+
+    /// <summary>Whether a key is that of a milestone of the same stream as another.</summary>
+    public static bool AreMilestonesOfOneStream(ReadOnlySpan<byte> key, ReadOnlySpan<byte> milestone) =>
+        key.Length == milestone.Length && key.StartsWith(milestone[..^MilestoneBytes]);
 
     /// <summary>Whether two keys of places are those of one stream.</summary>
     public static bool AreOfOneStream(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>

@@ -2,7 +2,7 @@ using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Writes heads, and then lists of places, in the order of their <see cref="HeadKeys"/>. It joins short lists.</summary>
+/// <summary>Writes heads, lists of places and milestones, in the order of their <see cref="HeadKeys"/>. It joins short lists.</summary>
 /// <param name="run">Writes the ledger.</param>
 /// <param name="seed">The key of the index.</param>
 internal sealed class HeadRunWriter(RunWriter run, long seed) : IDisposable
@@ -24,6 +24,19 @@ internal sealed class HeadRunWriter(RunWriter run, long seed) : IDisposable
         _value.Rewind(0);
         PlaceList.Write(_value, places);
         AddPlaces(key, _value.WrittenSpan);
+    }
+
+    public void Add(ReadOnlySpan<byte> key, Milestone milestone)
+    {
+        _value.Rewind(0);
+        milestone.Write(_value);
+        AddMilestone(key, _value.WrittenSpan);
+    }
+
+    public void AddMilestone(ReadOnlySpan<byte> key, ReadOnlySpan<byte> stored)
+    {
+        EndList();
+        _items.Add(key, stored, hash: null);
     }
 
     public void AddHead(ReadOnlySpan<byte> key, ReadOnlySpan<byte> stored) => _items.Add(key, stored, HeadKeys.Hash(key, seed));

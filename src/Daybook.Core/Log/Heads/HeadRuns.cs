@@ -36,6 +36,13 @@ internal sealed class HeadRuns(HeadIndex? index, HeadRunReader[] runs)
         return false;
     }
 
+    /// <summary>The runs whose filters do not rule a stream out, newest first.</summary>
+    public IEnumerable<HeadRunReader> ThatMayContain(string name)
+    {
+        var hash = HashOf(name);
+        return runs.Where(run => run.Filter?.MayContain(hash) != false);
+    }
+
     /// <inheritdoc cref="HeadLookup.FindAsync"/>
     public ValueTask<StoredHead[]> FindAsync(string[] names, CancellationToken cancellationToken) =>
         new HeadLookup(runs, index?.Key ?? 0).FindAsync(names, cancellationToken);
@@ -64,8 +71,8 @@ internal sealed class HeadRuns(HeadIndex? index, HeadRunReader[] runs)
     public async ValueTask<IEnumerable<(long Version, Location At)>> PlacesAsync(
         string name, long from, long to, CancellationToken cancellationToken)
     {
-        var (key, hash) = (HeadKeys.OfPlaces(name, from, new byte[HeadKeys.MostBytes]).ToArray(), HashOf(name));
-        var lists = await TogetherAsync(runs.Where(run => run.Filter?.MayContain(hash) != false), ReadAsync).ConfigureAwait(false);
+        var key = HeadKeys.OfPlaces(name, from, new byte[HeadKeys.MostBytes]).ToArray();
+        var lists = await TogetherAsync(ThatMayContain(name), ReadAsync).ConfigureAwait(false);
         return lists.SelectMany(list => list);
 
         async Task<List<(long Version, Location At)>> ReadAsync(HeadRunReader run)

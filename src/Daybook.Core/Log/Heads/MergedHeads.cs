@@ -48,7 +48,7 @@ internal sealed class MergedHeads
 
     /// <summary>Writes the rest into one run.</summary>
     /// <param name="writer">The run.</param>
-    /// <param name="start">The start of the journal. The places of truncated records are dropped.</param>
+    /// <param name="start">The start of the journal. The places and milestones of truncated records are dropped.</param>
     /// <param name="cancellationToken">Stops it.</param>
     public async ValueTask WriteAsync(HeadRunWriter writer, JournalOffset start, CancellationToken cancellationToken)
     {
@@ -59,6 +59,8 @@ internal sealed class MergedHeads
                 writer.Add(Key, Head);
             else if (HeadKeys.IsHead(Key))
                 writer.AddHead(Key, newest.Value.Span);
+            else if (newest.Run.End >= start && HeadKeys.IsMilestone(Key))
+                writer.AddMilestone(Key, newest.Value.Span);
             else if (newest.Run.End >= start)
                 writer.AddPlaces(Key, newest.Value.Span);
             await writer.PaceAsync(cancellationToken).ConfigureAwait(false);

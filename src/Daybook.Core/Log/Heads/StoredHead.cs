@@ -19,12 +19,23 @@ internal readonly record struct InlineState(long Version, long Fingerprint, Read
 /// <param name="Snapshot">That snapshot.</param>
 internal readonly record struct StoredHead(long Version, Location Last, long Time, long SnapshotVersion, Location Snapshot)
 {
-    private const byte Complete = 1, HasTime = 2, HasSnapshot = 4, HasState = 8;
+    private const byte Complete = 1, HasTime = 2, HasSnapshot = 4, HasState = 8, HasTimes = 16;
+
+    private readonly StreamTimes _times;
 
     /// <summary>False for a head that only a replay has seen: older runs have the rest.</summary>
     public bool IsComplete { get; init; }
 
     public InlineState? State { get; init; }
+
+    /// <summary>Bounds for the times of its events. They are stored only if they do not follow from <see cref="Time"/>.</summary>
+    public StreamTimes Times
+    {
+        get => _times == default ? Implied : _times;
+        init => _times = value == Implied ? default : value;
+    }
+
+    private StreamTimes Implied => default(StreamTimes).With(Time, Version);
 
     public StreamView View => new(Version, Last, Snapshot, SnapshotVersion, null);
 
@@ -38,6 +49,7 @@ internal readonly record struct StoredHead(long Version, Location Last, long Tim
         return new(last.Version, last.Last, last.Time, snapshot.SnapshotVersion, snapshot.Snapshot)
         {
             IsComplete = older.IsComplete, State = State ?? older.State,
+            Times = Version > older.Version ? Times.After(older.Times) : older.Times,
         };
     }
 
@@ -50,14 +62,16 @@ internal readonly record struct StoredHead(long Version, Location Last, long Tim
         return new(version, last, time, folded, snapshot)
         {
             IsComplete = (flags & Complete) != 0,
+            Times = (flags & HasTimes) != 0 ? StreamTimes.Read(ref decoder) : default,
             State = (flags & HasState) != 0 ? new(version - decoder.ReadVarint(), decoder.ReadInt64(), value[decoder.Position..]) : null,
         };
     }
 
     public void Write(RecordEncoder encoder)
     {
+        var times = IsComplete && Times.Undated == 0 ? Times with { Earliest = Times.Latest } : Times;
         encoder.WriteByte((byte)((IsComplete ? Complete : 0) | (Time != 0 ? HasTime : 0) | (Snapshot.IsNone ? 0 : HasSnapshot)
-            | (State is null ? 0 : HasState)));
+            | (State is null ? 0 : HasState) | (times == Implied ? 0 : HasTimes)));
         encoder.WriteVarint(Version);
         encoder.WriteLocation(Last);
         if (Time != 0)
@@ -67,6 +81,8 @@ internal readonly record struct StoredHead(long Version, Location Last, long Tim
             encoder.WriteVarint(SnapshotVersion);
             encoder.WriteLocation(Snapshot);
         }
+        if (times != Implied)
+            times.Write(encoder);
         if (State is not { } state)
             return;
         encoder.WriteVarint(Version - state.Version);

@@ -47,7 +47,10 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
             RecordBodies.WritePrepared(encoder, id, branch.Header with { Fingerprint = 0 }, branch.Streams.Count);
             branch.WriteGroups(encoder, state.Streams);
         });
-        return new(id, at, [.. branch.Streams.Select(events => StreamWrite.Recorded(events[0].Stream, events[^1].Version.Value))]);
+        return new(id, at, [.. branch.Streams.Select(events => StreamWrite.Recorded(events[0].Stream, events[^1].Version.Value))])
+        {
+            Time = branch.Header.Options.OriginalTime?.UtcTicks ?? 0,
+        };
     }
 
     public void Decide(TransactionId id, PartitionId[] participants, ImportedBranch branch) =>
@@ -67,7 +70,7 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
                 RecordBodies.WritePrevious(encoder, head.Last);
         });
         foreach (var (index, head) in heads.Index())
-            head.Advance(prepared.Writes[index].LastVersion, at);
+            head.Advance(prepared.Writes[index].LastVersion, at, prepared.Time);
     }
 
     public void End(TransactionId id) => Write(RecordKind.End, encoder => RecordBodies.WriteEnd(encoder, id));

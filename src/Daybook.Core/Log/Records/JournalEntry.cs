@@ -15,6 +15,9 @@ internal readonly record struct JournalEntry(LedgerId Ledger, uint Entry, EntryF
     /// <summary>What its records may use.</summary>
     public EntryFeatures Features => EntryFormat.Of(Data.Span).Features;
 
+    /// <summary>Whether it may have been written below level 0.3.0.</summary>
+    public bool IsBelowLevel03 => Data.Span[1] < EntryFormat.Last;
+
     /// <summary>Where its records stand, in order.</summary>
     public List<int> Places()
     {

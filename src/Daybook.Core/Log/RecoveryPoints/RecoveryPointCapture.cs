@@ -170,11 +170,13 @@ internal sealed class RecoveryPointCapture : IDisposable
                 _open.Encoder.WriteText(write.Stream.Value);
                 _open.Encoder.WriteVarint(write.LastVersion);
             }
+            var hasTime = !_hasHeads && prepared.Time != 0;
             if (prepared.IsFollower)
-            {
                 _open.Encoder.Require(EntryFeatures.Batches);
-                _open.Encoder.WriteByte(1);
-            }
+            if (prepared.IsFollower || hasTime)
+                _open.Encoder.WriteByte(prepared.IsFollower ? (byte)1 : (byte)0);
+            if (hasTime)
+                _open.Encoder.WriteInt64(prepared.Time);
             _open.Complete();
             TurnPageIfFull();
         }

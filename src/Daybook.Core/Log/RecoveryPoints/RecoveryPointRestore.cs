@@ -92,7 +92,8 @@ internal sealed class RecoveryPointRestore(PartitionState state)
         for (var i = 0; i < writes.Length; i++)
             writes[i] = StreamWrite.Recorded(decoder.ReadStream(), decoder.ReadVarint());
         var isFollower = !decoder.AtEnd && decoder.ReadByte() == 1;
-        state.Prepared.Add(transaction, new PreparedTransaction(transaction, at, writes) { IsFollower = isFollower });
+        var time = decoder.AtEnd ? 0 : decoder.ReadInt64();
+        state.Prepared.Add(transaction, new PreparedTransaction(transaction, at, writes) { IsFollower = isFollower, Time = time });
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

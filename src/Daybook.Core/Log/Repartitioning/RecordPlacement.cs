@@ -252,7 +252,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
         RecordBodies.WritePrepared(encoder, transaction, record.Command, groups: 1);
         journal.WriteGroup(head, group.Count, group.Events, hasExpired: false);
         journal.Complete();
-        head.Advance(group.LastVersion, journal.Resolve(transaction, at));
+        head.Advance(group.LastVersion, journal.Resolve(transaction, at), record.Command.Ticks);
     }
 
     /// <summary>Copies a conflict to the partition of its stream. A rejection names no stream, so every heir gets it.</summary>

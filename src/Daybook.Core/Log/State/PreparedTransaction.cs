@@ -11,4 +11,7 @@ internal readonly record struct PreparedTransaction(TransactionId Id, Location A
     /// <summary>Whether one of its groups <see cref="EventGroup.IsFollower"/>. The record that commits it then states where the previous
     /// events of its streams are.</summary>
     public bool IsFollower { get; init; }
+
+    /// <summary>The time of its events in UTC ticks; 0 if a recovery point below level 0.3.0 has named it.</summary>
+    public long Time { get; init; }
 }

@@ -57,11 +57,14 @@ internal sealed class Replay(PartitionState state)
         if (record.IsAccepted)
             Advance(record.Groups, at, record.Command);
         if (record.IsSnapshot && _movesHeads)
+        {
+            _updates.Apply(); // its milestone needs the times of the events before it
             state.Streams.GetOrAdd(record.Snapshot.Stream).NoteSnapshot(record.Snapshot.Version, at);
+        }
         switch (record.Step)
         {
             case TransactionStep.Prepared:
-                Prepare(record.Transaction, record.Groups, at);
+                Prepare(record.Transaction, record.Groups, at, record.Command.Ticks);
                 break;
             case TransactionStep.Decided:
                 state.Decided[record.Transaction] = record.Participants.ToArray();
@@ -96,10 +99,10 @@ internal sealed class Replay(PartitionState state)
             return;
         _updates.Apply(); // the places of a stream are noted in order
         foreach (var write in prepared.Writes)
-            state.Streams.GetOrAdd(write.Stream.Value).Advance(write.LastVersion, at);
+            state.Streams.GetOrAdd(write.Stream.Value).Advance(write.LastVersion, at, prepared.Time);
     }
 
-    private void Prepare(TransactionId transaction, EventGroups groups, Location at)
+    private void Prepare(TransactionId transaction, EventGroups groups, Location at, long time)
     {
         var (writes, isFollower) = (new StreamWrite[groups.Left], false);
         for (var i = 0; i < writes.Length; i++)
@@ -108,6 +111,6 @@ internal sealed class Replay(PartitionState state)
             writes[i] = StreamWrite.Recorded(RecordDecoder.StreamOf(group.Stream), group.LastVersion);
             isFollower |= group.IsFollower;
         }
-        state.Prepared.Add(transaction, new PreparedTransaction(transaction, at, writes) { IsFollower = isFollower });
+        state.Prepared.Add(transaction, new PreparedTransaction(transaction, at, writes) { IsFollower = isFollower, Time = time });
     }
 }

@@ -6,7 +6,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Log;
 
 /// <summary>A partition as its next owner would find it: the confirmed part of its journal, replayed without taking it over.</summary>
-internal sealed class StoredPartition : IStreamPlaces
+internal sealed class StoredPartition : IStreamPlaces, IMilestones
 {
     /// <summary>More than any book remembers, so that a command is found as long as its owner finds it.</summary>
     private const int MostCommands = 10_000_000;
@@ -23,6 +23,9 @@ internal sealed class StoredPartition : IStreamPlaces
 
     /// <summary>Reads and folds single streams.</summary>
     public EventStreamReader Reader { get; }
+
+    /// <summary>Reads single streams as of a time.</summary>
+    public AsOfReader AsOf => field ??= new(Id, _journal, Reader, this);
 
     /// <summary>The transactions that it voted yes for and has not resolved, oldest first.</summary>
     public IReadOnlyCollection<PreparedTransaction> Prepared => _state.Prepared.Values;
@@ -58,9 +61,32 @@ internal sealed class StoredPartition : IStreamPlaces
     public async ValueTask<StreamView> ViewOfAsync(StreamId stream, CancellationToken cancellationToken)
     {
         var replayed = _state.Streams.Find(stream.Value)?.Stored ?? default;
-        return (replayed.IsComplete || !_state.Streams.IsPartial ? replayed
-            : replayed.Over(await _heads.FindAsync(stream.Value, cancellationToken).ConfigureAwait(false))).View;
+        var head = replayed.IsComplete || !_state.Streams.IsPartial ? replayed
+            : replayed.Over(await _heads.FindAsync(stream.Value, cancellationToken).ConfigureAwait(false));
+        return head.View with { Times = head.Times };
     }
+
+    /// <summary>What <see cref="AsOfReader.ListAsync"/> finds, and after it what is only prepared for the stream.</summary>
+    public async ValueTask<List<DatedRecord>> ListAsync(StreamId stream, AsOfPoint point, CancellationToken cancellationToken)
+    {
+        var view = await ViewOfAsync(stream, cancellationToken).ConfigureAwait(false);
+        var records = await AsOf.ListAsync(stream.Value, view, point, cancellationToken).ConfigureAwait(false);
+        foreach (var prepared in Prepared.Where(each => Array.Exists(each.Writes, write => write.Stream == stream)))
+        {
+            var entry = await new RecordReader(_journal).EntryAsync(prepared.At, cancellationToken).ConfigureAwait(false);
+            var command = entry.RecordAt(prepared.At.Byte).Read().Command;
+            records.Add(new DatedRecord(long.MaxValue, command.Id, command.Ticks, entry.IsBelowLevel03 ? JournalClock.Tolerance.Ticks : 0));
+        }
+        return records;
+    }
+
+    /// <summary>Its own replay notes no milestones, so a journal without runs has none.</summary>
+    public async ValueTask<IReadOnlyList<Milestone>?> NearAsync(string stream, long time, CancellationToken cancellationToken) =>
+        _journal.Manifest.Heads is null ? null
+            : await _heads.ReadAsync(0, (runs, _, token) => runs.MilestonesAsync(stream, time, token), cancellationToken)
+                .ConfigureAwait(false);
+
+    public ValueTask KeepAsync(string stream, StreamSurvey survey, CancellationToken cancellationToken) => default;
 
     public async ValueTask<IReadOnlyList<(long Version, Location At)>> FindAsync(
         string stream, long from, long to, CancellationToken cancellationToken) => PlaceList.Between(

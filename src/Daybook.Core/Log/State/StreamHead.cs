@@ -12,6 +12,7 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
 {
     private long _version;
     private long _time;
+    private StreamTimes _times;
 
     public string Name { get; } = name;
 
@@ -22,7 +23,7 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
     public long Version
     {
         get => IsResolved ? _version : throw Unresolved();
-        set => _version = value;
+        set => (_version, _times) = (value, StreamTimes.UnknownUpTo(value));
     }
 
     /// <summary>The record that holds the event of that version.</summary>
@@ -47,9 +48,9 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
     public bool IsEmpty => _version == 0 && IsResolved;
 
     /// <summary>What it knows so far.</summary>
-    public StoredHead Stored => new(_version, Last, _time, SnapshotVersion, Snapshot) { IsComplete = IsResolved };
+    public StoredHead Stored => new(_version, Last, _time, SnapshotVersion, Snapshot) { IsComplete = IsResolved, Times = _times };
 
-    public StreamView ViewWith(object? state) => new(Version, Last, Snapshot, SnapshotVersion, state);
+    public StreamView ViewWith(object? state) => new(Version, Last, Snapshot, SnapshotVersion, state) { Times = _times };
 
     /// <summary>Notes a record with later events; does nothing for an earlier one.</summary>
     /// <param name="version">The version of the last of them.</param>
@@ -59,21 +60,37 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
     {
         if (version <= _version)
             return;
-        (_version, Last, _time) = (version, at, time);
+        (_version, Last, _time, _times) = (version, at, time, _times.With(time, version));
         changes?.Add(this, version, at);
     }
 
     public void NoteSnapshot(long version, Location at)
     {
         (SnapshotVersion, Snapshot) = (version, at);
-        changes?.Add(this);
+        changes?.Add(this, milestone: changes.Limit == 0 || _times.Undated > 0 || version < _version ? null
+            : new Milestone(_times.Latest, version, version == _version ? Last : Location.None, at) { IsPartial = !IsResolved });
+    }
+
+    /// <summary>Notes that the index lacks the milestones of its events so far.</summary>
+    public void ForgetTimes() => _times = StreamTimes.UnknownUpTo(_version);
+
+    /// <summary>Gives the index the times and milestones that it has lacked.</summary>
+    public void Adopt(StreamSurvey survey)
+    {
+        if (changes is not { Limit: > 0 } || Change == HeadChanges.Untracked || _times.Undated != survey.Undated)
+            return;
+        _times = (_times with { Undated = 0 }).After(survey.Early);
+        changes.Add(this);
+        foreach (var milestone in survey.Milestones)
+            changes.Add(this, milestone: milestone);
     }
 
     /// <summary>Completes it with what the index has.</summary>
     public void Resolve(in StoredHead found)
     {
-        (_version, Last, _time, SnapshotVersion, Snapshot) = Stored.Over(found);
-        IsResolved = true;
+        var whole = Stored.Over(found);
+        (_version, Last, _time, SnapshotVersion, Snapshot) = whole;
+        (_times, IsResolved) = (whole.Times, true);
     }
 
     private InvalidOperationException Unresolved() => new($"The head of stream '{Name}' was not looked up.");

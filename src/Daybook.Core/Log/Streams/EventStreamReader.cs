@@ -87,6 +87,15 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         }
     }
 
+    /// <summary>The state in the snapshot of a view; null if there is none that the model can use as it is.</summary>
+    public async ValueTask<object?> TrustedSnapshotAsync(
+        string stream, StreamView view, AggregateModel model, FoldWatch? watch, CancellationToken cancellationToken) =>
+        model.Dependency is null && model.Form.IsStored
+        && await SnapshotAsync(view, view.Version, cancellationToken).ConfigureAwait(false) is { } stored
+        && model.Trusts(stored.Fingerprint)
+            ? Read(stream, model, stored, watch)
+            : null;
+
     /// <summary>The state that is stored with a head; null if it cannot be read.</summary>
     public static object? Read(string stream, AggregateModel model, in InlineState inline, FoldWatch? watch) =>
         Read(stream, model, new StoredSnapshot(inline.Fingerprint, inline.Bytes.ToArray()), watch);

@@ -64,7 +64,8 @@ internal sealed class RecordReader(JournalReader journal)
         return (record.Outcome(new Position(partition, OffsetOf(entry, at))), CommandHeader.Of(record.Command));
     }
 
-    private async ValueTask<JournalEntry> EntryAsync(Location at, CancellationToken cancellationToken)
+    /// <summary>The entry that has a record.</summary>
+    public async ValueTask<JournalEntry> EntryAsync(Location at, CancellationToken cancellationToken)
     {
         var step = (long)_lastEntry - at.Entry;
         _lastEntry = at.Entry;

@@ -79,6 +79,10 @@ internal sealed class StreamChain(JournalReader journal, string stream, IStreamP
             yield return slice;
     }
 
+    /// <summary>The error for a record that does not have the version that the chain says.</summary>
+    public static DaybookException Misplaced(StreamMark mark, StreamSlice slice) => new(ErrorCode.Corrupted,
+        $"The record at {mark.At} ends with version {slice.LastVersion} of stream '{slice.Stream}', not {mark.Version}.");
+
     /// <summary>Whether it pays to look up places on the way back to a version. If few versions lie between, the last record shows how
     /// many events a record has.</summary>
     private async ValueTask<bool> IsFarAsync(StreamMark last, long version, CancellationToken cancellationToken)
@@ -127,9 +131,6 @@ internal sealed class StreamChain(JournalReader journal, string stream, IStreamP
             return kept;
         _records.MostBefore = mostBefore;
         var slice = await _records.ReadSliceAsync(mark.At, stream, cancellationToken).ConfigureAwait(false);
-        return slice.LastVersion == mark.Version
-            ? slice
-            : throw new DaybookException(ErrorCode.Corrupted,
-                $"The record at {mark.At} ends with version {slice.LastVersion} of stream '{stream}', not {mark.Version}.");
+        return slice.LastVersion == mark.Version ? slice : throw Misplaced(mark, slice);
     }
 }

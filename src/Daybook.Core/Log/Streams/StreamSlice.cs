@@ -23,9 +23,16 @@ internal sealed record StreamSlice(
     /// <summary>The record before this one.</summary>
     public StreamMark Before => new(Previous, FirstVersion - 1);
 
+    /// <summary>Whether the other parts of its transaction may have other times: below level 0.3.0, each partition may have dated its
+    /// own. Only <see cref="DetachedFrom"/> sets it.</summary>
+    public bool HasOwnTime { get; private init; }
+
     /// <summary>The same events, without keeping a much larger entry in memory.</summary>
-    public StreamSlice DetachedFrom(JournalEntry entry) =>
-        Encoded.Length < entry.Data.Length / 4 ? this with { Encoded = Encoded.ToArray() } : this;
+    public StreamSlice DetachedFrom(JournalEntry entry) => this with
+    {
+        Encoded = Encoded.Length < entry.Data.Length / 4 ? Encoded.ToArray() : Encoded,
+        HasOwnTime = entry.IsBelowLevel03,
+    };
 
     /// <summary>The events, oldest first.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: they have expired.</exception>

@@ -13,6 +13,9 @@ internal sealed record StreamView(long Version, Location Last, Location Snapshot
     /// <summary>A stored state that the model trusts, and that is no older than the snapshot; null if none is known.</summary>
     public InlineState? Inline { get; init; }
 
+    /// <summary>Bounds for the times of its events. Only the view of a read has them.</summary>
+    public StreamTimes Times { get; init; }
+
     /// <summary>A stream without events.</summary>
     public static StreamView Empty { get; } = new(0, Location.None, Location.None, 0, null);
 }

@@ -81,6 +81,13 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
         });
     }
 
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    protected override Task<AsOfReport> AsOfAsync(
+        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken) =>
+        RunAsync(AsOfQuery.States, [("streams", string.Join('\n', streams)), ("time", $"{time:O}")], cancellationToken);
+
     public override async Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken)
     {
         foreach (var partition in partitions)

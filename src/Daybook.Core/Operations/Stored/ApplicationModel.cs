@@ -34,9 +34,10 @@ internal sealed class ApplicationModel(string path, BookModel code)
         }
     }
 
+    /// <summary>The head and the fold of an aggregate, and reasons to doubt its states.</summary>
     /// <exception cref="DaybookException">The aggregate does not exist, the assembly has no state for the stream, or its events do not
     /// match the stored ones.</exception>
-    public async Task<StateHistory> FoldAsync(
+    public async Task<(StreamView View, AggregateModel Model, string[] Warnings)> FindAsync(
         StoredBook book, StoredPartition? partition, StreamId stream, CancellationToken cancellationToken)
     {
         var model = code.AggregateOf(stream)
@@ -48,17 +49,24 @@ internal sealed class ApplicationModel(string path, BookModel code)
         if (shapes.Refusal is { } refusal)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{refusal} The tool does not run the builder, so give --app a release that has opened this book.");
-        var otherFold = FollowRecordedFold(model, records.Shapes);
+        var doubts = shapes.Rollbacks.Select(found => found.Message).Concat(FollowRecordedFold(model, records.Shapes));
+        return (view, model, [.. doubts.Select(why => $"The state may be wrong. {why}")]);
+    }
+
+    /// <inheritdoc cref="FindAsync" path="/exception"/>
+    public async Task<StateHistory> FoldAsync(
+        StoredBook book, StoredPartition? partition, StreamId stream, CancellationToken cancellationToken)
+    {
+        var (view, model, warnings) = await FindAsync(book, partition, stream, cancellationToken).ConfigureAwait(false);
         return new StateHistory(stream, view.Version, async version =>
         {
-            var kept = await partition.Reader.FoldAsync(stream.Value, view, model, version, cancellationToken).ConfigureAwait(false);
+            var kept = await partition!.Reader.FoldAsync(stream.Value, view, model, version, cancellationToken).ConfigureAwait(false);
             var json = new ArrayBufferWriter<byte>();
             model.Form.Write(kept!, json);
             return JsonElement.Parse(json.WrittenSpan);
         })
         {
-            Warnings = [.. shapes.Rollbacks.Select(found => found.Message).Concat(otherFold)
-                .Select(why => $"The state may be wrong. {why}")],
+            Warnings = warnings,
         };
     }
 

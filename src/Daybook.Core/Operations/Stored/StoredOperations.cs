@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Operations;
@@ -53,11 +54,34 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
     protected override async Task<StateHistory> HistoryAsync(
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken)
     {
-        var path = Path.GetFullPath(application ?? throw new DaybookException(ErrorCode.InvalidArgument,
-            "Use --app DLL to specify the assembly that contains the aggregate's state and events. Only a running node does not need it."));
+        var path = PathOf(application);
         var partition = await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false);
         var code = ApplicationModel.Load(path, load, new StoredKeys(book, partition, keys));
         return await code.FoldAsync(book, partition, stream, cancellationToken).ConfigureAwait(false);
+    }
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    protected override async Task<AsOfReport> AsOfAsync(
+        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        var path = PathOf(application);
+        var reader = new StoredAsOf(_source, await book.ReadMapAsync(cancellationToken).ConfigureAwait(false));
+        var partitions = await reader.ReplayAsync(streams, cancellationToken).ConfigureAwait(false);
+        var (folded, warned) = (new (StoredPartition, StreamView, AggregateModel)[streams.Length], new HashSet<string>());
+        foreach (var together in Enumerable.Range(0, streams.Length).GroupBy(i => partitions[i]))
+        {
+            var code = ApplicationModel.Load(path, load, new StoredKeys(book, together.Key, keys));
+            foreach (var i in together)
+            {
+                var (view, model, warnings) = await code.FindAsync(book, together.Key, streams[i], cancellationToken).ConfigureAwait(false);
+                folded[i] = (together.Key!, view, model);
+                foreach (var warning in warnings.Where(warned.Add))
+                    warn(warning);
+            }
+        }
+        return await reader.ReadAsync(streams, folded, time, cancellationToken).ConfigureAwait(false);
     }
 
     public override Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken) => throw new DaybookException(
@@ -86,6 +110,10 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
         }
         return feeds;
     }
+
+    private static string PathOf(string? application) => Path.GetFullPath(application ?? throw new DaybookException(
+        ErrorCode.InvalidArgument,
+        "Use --app DLL to specify the assembly that contains the aggregate's state and events. Only a running node does not need it."));
 
     /// <summary>Needs only the last ledger of each journal, which is not offloaded unless the book is a clone.</summary>
     private async Task<JournalEnd[]> MeasureAsync(int partitions, CancellationToken cancellationToken)

@@ -101,13 +101,14 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     /// <summary>Advances streams by the prepared record that a record just written commits. It writes no snapshot.</summary>
     /// <param name="writes">The prepared writes.</param>
     /// <param name="at">The resolved record.</param>
+    /// <param name="time">The time of the events, in UTC ticks.</param>
     /// <param name="isDurable">Whether the decision is known to be durable. A later owner would then learn of it, so the next transaction
     /// need not wait for the resolved record.</param>
-    public void ApplyPrepared(LockedWrites writes, Location at, bool isDurable)
+    public void ApplyPrepared(LockedWrites writes, Location at, long time, bool isDurable)
     {
         while (writes.TryNext(out var head, out var write))
         {
-            Advance(head, write.LastVersion, at, time: 0, write.Model, write.State, write.StateIsKnown);
+            Advance(head, write.LastVersion, at, time, write.Model, write.State, write.StateIsKnown);
             if (isDurable)
                 head.Hot!.SafeAfter = 0;
         }

@@ -91,6 +91,8 @@ internal sealed class PartitionContext
         loaded.Head.Resolve(loaded.Found);
         if (loaded.Model is not null)
             StateSizes.Loaded(this, Cache.Put(loaded.Head, loaded.Model, loaded.State, isKnown: true), loaded);
+        if (loaded is { Found.State: not null, Head: { Hot: { } hot } head }) // such a load does not measure the events since the snapshot
+            hot.Cost = hot.Cost.AtLeast(LoadCost.Of((int)Math.Min(head.Version - head.SnapshotVersion, SnapshotSpacing.InlineEvents), 0));
         if (loaded.IsWorthStoring)
             State.Streams.Changes.Add(loaded.Head);
     }

@@ -161,16 +161,19 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     /// <summary>The size of a state is known only once it is serialized, so attempts that fail become rarer. A state that will be
-    /// stored with its head needs no snapshot.</summary>
+    /// stored with its head needs snapshots only for reads as of a time, and gets fewer.</summary>
     private void SnapshotIfWorthIt(StreamHead head, AggregateModel model, object state)
     {
         var (hot, worth) = (head.Hot!, head.Hot!.Cost.Worth);
+        var least = head.Version - head.SnapshotVersion < SnapshotSpacing.InlineEvents && context.State.Streams.IsTracked
+            && InlineStates.Suit(model, context.Limits) ? InlineState.MostBytes : 0;
+        if (hot.Cost.Needed > 0 && hot.Cost.Needed < least) // it was that small at the last attempt
+            return;
         hot.Cost = hot.Cost with { Needed = worth + (worth / 2) };
         try
         {
-            var least = context.State.Streams.IsTracked && InlineStates.Suit(model, context.Limits) ? InlineState.MostBytes : 0;
             var bytes = Snapshot(head, model, state, leastBytes: least, mostBytes: worth);
-            hot.Cost = hot.Cost with { Needed = bytes < least ? int.MaxValue : Math.Max(hot.Cost.Needed, bytes) };
+            hot.Cost = hot.Cost with { Needed = bytes < least ? bytes : Math.Max(hot.Cost.Needed, bytes) };
         }
         catch (DaybookException)
         {

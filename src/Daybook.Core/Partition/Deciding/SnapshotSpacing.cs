@@ -6,6 +6,9 @@ namespace Daybook.Core.Partition;
 /// </summary>
 internal static class SnapshotSpacing
 {
+    /// <summary>A state that is stored with its head gets no snapshot for fewer events, however scattered they are.</summary>
+    public const int InlineEvents = 12;
+
     /// <summary>States up to this size follow <c>SnapshotEvery</c> alone.</summary>
     private const int SmallBytes = 16 * 1024;
 

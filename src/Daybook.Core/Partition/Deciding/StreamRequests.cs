@@ -72,6 +72,8 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
         object? state = null;
         if (read.Model is not null ? !StateCache.TryGet(head, read.Model, out state) : !head.IsResolved)
             return Load(read, head, read.Model);
+        if (read.Survey is { } survey)
+            head.Adopt(survey);
         context.Outbox.ReplyFromMemory(read, head.ViewWith(state), head.Hot?.ChangedIn ?? 0);
         return true;
     }

@@ -86,6 +86,17 @@ internal sealed class HeadKeeper(PartitionContext context)
             context.Outbox.Reply(request, places);
     }
 
+    public void Find(MilestonesRequest request)
+    {
+        var head = _table.Find(request.Stream);
+        if (!_table.IsTracked || head?.Change == HeadChanges.Untracked)
+            context.Outbox.Reply(request, null);
+        else if (head is not null && _table.Changes.Capture().MilestonesOf(head.Change) is [_, ..] noted)
+            context.Outbox.ReplyWhenDurable(request, noted);
+        else
+            context.Outbox.Reply(request, []);
+    }
+
     public void List(ListRequest request)
     {
         var (range, place) = (request.Range, request.From.Place);

@@ -24,6 +24,15 @@ internal sealed class OwnerReads(
     public EventStreamReader Streams { get; } =
         new(partition, journal.Reader) { Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post) };
 
+    /// <summary>Single streams as of a time.</summary>
+    public AsOfReader AsOf => field ??= new(partition, journal.Reader, Streams, new OwnerMilestones(heads, post));
+
+    /// <inheritdoc cref="AsOfReader.FoldAsync(string, StreamView, AggregateModel, AsOfPoint, FoldWatch?, CancellationToken)"/>
+    public async Task<PastState> FoldAsync(
+        string stream, StreamView view, AggregateModel model, AsOfPoint point, CancellationToken cancellationToken) =>
+        (PastState)(await WatchAsync(async watch =>
+            await AsOf.FoldAsync(stream, view, model, point, watch, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false))!;
+
     /// <summary>The state of a stream after a number of events, in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">An event cannot be read or folded, or the code for that does not return; the message names
     /// it.</exception>

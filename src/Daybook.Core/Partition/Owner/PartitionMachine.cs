@@ -162,6 +162,7 @@ internal sealed class PartitionMachine
             case HeadsChanged changed: _heads.Adopt(changed); break;
             case FlushesPause: _heads.Fail(); break;
             case PlacesRequest places: _heads.Find(places); break;
+            case MilestonesRequest milestones: _heads.Find(milestones); break;
             case ListRequest list: _heads.List(list); break;
             case IInspection inspection: inspection.Run(new PartitionInspector(_context, _coordinator, _participant), _outbox); break;
             case PeerUp up: _coordinator.PeerUp(up.Peer, up.Epoch); _participant.PeerUp(up.Peer, up.Epoch); break;

@@ -195,7 +195,8 @@ internal sealed class LocalPartitionClient(
         return request.Task;
     }
 
-    private async ValueTask<(PartitionOwner Owner, StreamView View)> LookAsync(ReadRequest request, CancellationToken cancellationToken)
+    /// <summary>Looks at a stream. Its records must then be read through the same owner.</summary>
+    public async ValueTask<(PartitionOwner Owner, StreamView View)> LookAsync(ReadRequest request, CancellationToken cancellationToken)
     {
         var owner = router.OwnerOf(Map.Of(request.Stream));
         return (owner, await AskAsync(owner, request, cancellationToken).ConfigureAwait(false));
@@ -209,7 +210,7 @@ internal sealed class LocalPartitionClient(
     }
 
     /// <summary>A state that is kept in its stored form is read by the serializer, which is user code.</summary>
-    private ValueTask<object?> OpenAsync(PartitionOwner owner, StreamId stream, AggregateModel model, object? kept,
+    public ValueTask<object?> OpenAsync(PartitionOwner owner, StreamId stream, AggregateModel model, object? kept,
         CancellationToken cancellationToken) =>
         kept is null || model.StateType.IsInstanceOfType(kept)
             ? new(kept)

@@ -128,6 +128,8 @@ internal sealed class PartitionServer(
         RpcKind.Resolution => ResolutionRpc.Read(ref decoder),
         RpcKind.State => StateRpc.Read(ref decoder, model),
         RpcKind.Moment => MomentRpc.Read(ref decoder, model),
+        RpcKind.AsOf => AsOfRpc.Read(ref decoder, model),
+        RpcKind.DatedRecords => DatedRecordsRpc.Read(ref decoder),
         RpcKind.Events => EventsRpc.Read(ref decoder),
         RpcKind.Atomic => AtomicRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),

@@ -45,8 +45,10 @@ internal sealed class ParticipantBranches(PartitionContext context, BranchLocks 
         {
             var writes = branch.Locked(proposal.Writes);
             var at = recorder.Prepared(proposal.Id, proposal.Header(message.TimeTicks), writes);
-            context.State.Prepared.Add(proposal.Id,
-                new PreparedTransaction(proposal.Id, at, proposal.Writes) { IsFollower = !writes.MatchCurrentVersions() });
+            context.State.Prepared.Add(proposal.Id, new PreparedTransaction(proposal.Id, at, proposal.Writes)
+            {
+                IsFollower = !writes.MatchCurrentVersions(), Time = message.TimeTicks,
+            });
             AddMember(branch, proposal.Id);
             (branch.PreparedIn, branch.PreparedSince) = (context.Batches.Open.Number, context.Now);
         }
@@ -59,7 +61,8 @@ internal sealed class ParticipantBranches(PartitionContext context, BranchLocks 
         {
             var prepared = TakeNext(branch);
             var writes = branch.Locked(branch.FoldsEvents ? PreparedStates.Complete(context, branch, prepared.Writes) : prepared.Writes);
-            decider.ApplyPrepared(writes, recorder.Committed(prepared, writes), isDurable: !context.SharesOrder(last.Coordinator));
+            decider.ApplyPrepared(writes, recorder.Committed(prepared, writes), prepared.Time,
+                isDurable: !context.SharesOrder(last.Coordinator));
         }
         if (branch.IsPrepared)
             return;

@@ -26,6 +26,8 @@ internal enum RpcKind : byte
     Extent = 24,
     Steps = 25,
     Atomic = 28,
+    AsOf = 41,
+    DatedRecords = 42,
 }
 
 /// <summary>A request to the owner of a partition in another process. Each kind defines its wire format and that of its response.</summary>

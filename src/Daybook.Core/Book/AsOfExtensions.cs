@@ -1,0 +1,75 @@
+using System.Collections;
+
+namespace Daybook;
+
+/// <summary>Typed overloads of <see cref="IDaybook.ReadTogetherAsOfAsync"/>, which reads aggregates as they were at a time.</summary>
+public static class AsOfExtensions
+{
+    /// <summary>Reads an aggregate as it was at a time: with its events up to the first one that is dated later.</summary>
+    /// <param name="book">The book.</param>
+    /// <param name="key">The aggregate's key.</param>
+    /// <param name="time">The time. For a date, use <see cref="AsOfTime.EndOfDay"/>.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>Version 0 and no state if the aggregate did not exist yet.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: the state needs events that were deleted.</exception>
+    public static async ValueTask<Aggregate<TState>> ReadAsOfAsync<TState>(
+        this IDaybook book, object key, DateTimeOffset time, CancellationToken cancellationToken = default)
+        where TState : class
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        return As<TState>((await book.ReadTogetherAsOfAsync([(typeof(TState), key)], time, cancellationToken).ConfigureAwait(false))[0]);
+    }
+
+    /// <summary>Reads two aggregates as they were at a time, with only whole transactions.</summary>
+    /// <param name="book">The book.</param>
+    /// <param name="first">The key of the first aggregate.</param>
+    /// <param name="second">The key of the second.</param>
+    /// <param name="time">The time.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public static async ValueTask<(Aggregate<TFirst> First, Aggregate<TSecond> Second)> ReadTogetherAsOfAsync<TFirst, TSecond>(
+        this IDaybook book, object first, object second, DateTimeOffset time, CancellationToken cancellationToken = default)
+        where TFirst : class
+        where TSecond : class
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        var read = await book.ReadTogetherAsOfAsync([(typeof(TFirst), first), (typeof(TSecond), second)], time, cancellationToken)
+            .ConfigureAwait(false);
+        return (As<TFirst>(read[0]), As<TSecond>(read[1]));
+    }
+
+    /// <summary>Reads aggregates of one type as they were at a time, with only whole transactions.</summary>
+    /// <param name="book">The book.</param>
+    /// <param name="keys">Their keys. A key may be repeated.</param>
+    /// <param name="time">The time.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>One result for each key, in the same order.</returns>
+    public static async ValueTask<IReadOnlyList<Aggregate<TState>>> ReadTogetherAsOfAsync<TState>(
+        this IDaybook book, IEnumerable<object> keys, DateTimeOffset time, CancellationToken cancellationToken = default)
+        where TState : class
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        ArgumentNullException.ThrowIfNull(keys);
+        var read = await book.ReadTogetherAsOfAsync([.. keys.Select(static key => (typeof(TState), key))], time, cancellationToken)
+            .ConfigureAwait(false);
+        return [.. read.Select(As<TState>)];
+    }
+
+    /// <summary>Reads aggregates of one type as they were at a time, by keys of a value type such as <see cref="Guid"/>.</summary>
+    /// <param name="book">The book.</param>
+    /// <param name="keys">Their keys. A key may be repeated.</param>
+    /// <param name="time">The time.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>One result for each key, in the same order.</returns>
+    public static ValueTask<IReadOnlyList<Aggregate<TState>>> ReadTogetherAsOfAsync<TState>(
+        this IDaybook book, IEnumerable keys, DateTimeOffset time, CancellationToken cancellationToken = default)
+        where TState : class
+    {
+        ArgumentNullException.ThrowIfNull(keys);
+        return keys is string key
+            ? throw new ArgumentException($"'{key}' is one key. Pass a list of keys, or call {nameof(ReadAsOfAsync)}.", nameof(keys))
+            : book.ReadTogetherAsOfAsync<TState>(keys.Cast<object>(), time, cancellationToken);
+    }
+
+    private static Aggregate<TState> As<TState>(Aggregate<object> read)
+        where TState : class => new(read.Stream, read.Version, (TState?)read.State);
+}

@@ -1,0 +1,38 @@
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>The milestones in an owner's table and runs. The table is asked first, so a flush in between hides nothing.</summary>
+/// <param name="worker">Has the runs.</param>
+/// <param name="post">Gives the owner a request.</param>
+internal sealed class OwnerMilestones(HeadWorker worker, Action<Request> post) : IMilestones
+{
+    public async ValueTask<IReadOnlyList<Milestone>?> NearAsync(string stream, long time, CancellationToken cancellationToken)
+    {
+        var request = new MilestonesRequest(stream);
+        post(request);
+        if (await request.AnswerAsync(cancellationToken).ConfigureAwait(false) is not { } noted)
+            return null;
+        var recent = Milestone.Complete(noted, noted.Exists(each => each.IsPartial)
+            ? (await worker.FindAsync([stream], cancellationToken).ConfigureAwait(false))[0]
+            : default);
+        if (recent is not [var oldest, ..] || oldest.Latest > time)
+            recent.AddRange(await worker.ReadAsync(0, (runs, _, token) => runs.MilestonesAsync(stream, time, token), cancellationToken)
+                .ConfigureAwait(false));
+        return recent;
+    }
+
+    public async ValueTask KeepAsync(string stream, StreamSurvey survey, CancellationToken cancellationToken)
+    {
+        var request = new ReadRequest(new StreamId(stream), null) { Survey = survey };
+        post(request);
+        await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
+    }
+}
+
+/// <summary>Asks for the milestones of a stream that no run has yet, newest first; null if the partition has no index. Answered once they
+/// are durable.</summary>
+internal sealed class MilestonesRequest(string stream) : Request<List<Milestone>?>
+{
+    public string Stream => stream;
+}

@@ -1,0 +1,89 @@
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.Upgrading;
+using Xunit.Abstractions;
+
+namespace Daybook.Core.Tests.AsOf;
+
+/// <summary>How many store reads a state as of a time takes on a book that was just opened. Each record has an entry to itself.</summary>
+public sealed class AsOfCostTests(ITestOutputHelper output)
+{
+    private const int MostReads = 50;
+
+    private static readonly string s_wallet = DatedBook.KeysIn(0).First();
+    private static readonly string s_payer = DatedBook.KeysIn(1).First();
+
+    [Fact]
+    public Task Stream_of_100_000_events_takes_at_most_50_reads() => MeasureAsync(100_000, others: 0, byTransfer: false);
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(18, true)]
+    [InlineData(32, false)]
+    public Task Scattered_stream_takes_at_most_50_reads(int others, bool byTransfer) =>
+        MeasureAsync(Tier.Size(2_000, 100_000), others, byTransfer);
+
+    [Fact]
+    public async Task Stream_that_is_cold_at_every_write_gets_its_snapshots_too()
+    {
+        await using var dated = new DatedBook { Limits = OneRecordPerEntry };
+        await dated.OpenAsync();
+        await dated.FundAsync(s_wallet);
+        for (var version = 3; version <= 40; version++)
+        {
+            await dated.OpenAsync();
+            await dated.AcceptAsync(new Change(s_wallet, 1));
+        }
+        var look = new ReadRequest(StreamId.For("wallet", s_wallet), null);
+        dated.Book.OwnerOf(default).Post(look);
+        Assert.Equal(36, (await look.Task).SnapshotVersion);
+    }
+
+    [Fact]
+    public async Task Stream_from_before_the_upgrade_is_read_whole_only_once()
+    {
+        const int Events = 20_000;
+        await using var dated = new DatedBook(await LevelBook.AtOldLevelAsync()) { Limits = OneRecordPerEntry };
+        await WriteAsync(dated, Events, others: 0, byTransfer: false);
+        await dated.FinalizeAsync();
+        Assert.InRange(await ColdReadsAsync(dated, Events / 2), MostReads + 1, Events);
+        foreach (var version in new[] { 2, 399, Events / 2, Events - 1 })
+            Assert.InRange(await ColdReadsAsync(dated, version), 1, MostReads);
+    }
+
+    private static PartitionLimits OneRecordPerEntry(PartitionLimits limits) => limits with { BatchBytes = EntryFrame.HeaderBytes };
+
+    private static async Task WriteAsync(DatedBook dated, int events, int others, bool byTransfer)
+    {
+        var neighbors = DatedBook.KeysIn(0).Skip(1).Take(others).ToArray();
+        await dated.OpenAsync();
+        await dated.FundAsync([s_wallet, s_payer, .. neighbors]);
+        for (var version = 3; version <= events; version++)
+        {
+            dated.Now = DatedBook.Start.AddMinutes(version);
+            await (byTransfer ? dated.AcceptAsync(new Move(s_payer, s_wallet, 1)) : dated.AcceptAsync(new Change(s_wallet, 1)));
+            await Task.WhenAll(neighbors.Select(neighbor => dated.AcceptAsync(new Change(neighbor, 1))));
+        }
+    }
+
+    private static async Task<int> ColdReadsAsync(DatedBook dated, int version)
+    {
+        await dated.OpenAsync();
+        var before = dated.Store.Calls;
+        var read = await dated.Book.ReadAsOfAsync<Wallet>(s_wallet, DatedBook.Start.AddMinutes(version));
+        Assert.Equal((version, 1_000_000 + version - 2), (read.Version.Value, read.State!.Amount));
+        return dated.Store.Calls - before;
+    }
+
+    private async Task MeasureAsync(int events, int others, bool byTransfer)
+    {
+        await using var dated = new DatedBook { Limits = OneRecordPerEntry };
+        await WriteAsync(dated, events, others, byTransfer);
+        var reads = new List<int>();
+        foreach (var version in Enumerable.Range(0, 40).Select(i => 2 + (i * ((events / 40) + 1))).Concat([11, 199, events - 1, events]))
+            reads.Add(await ColdReadsAsync(dated, version));
+        output.WriteLine($"{events} events, {others} others: median {reads.Order().ElementAt(reads.Count / 2)}, most {reads.Max()} reads");
+        Assert.InRange(reads.Max(), 1, MostReads);
+    }
+}
