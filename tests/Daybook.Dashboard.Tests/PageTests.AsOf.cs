@@ -8,7 +8,7 @@ namespace Daybook.Dashboard.Tests;
 
 public sealed partial class PageTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task States_are_shown_as_of_a_time_and_the_address_keeps_the_question()
     {
         var browser = await shared.BlankAsync();

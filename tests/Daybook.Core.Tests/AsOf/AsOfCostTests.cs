@@ -14,20 +14,31 @@ public sealed class AsOfCostTests(ITestOutputHelper output)
     private static readonly string s_wallet = DatedBook.KeysIn(0).First();
     private static readonly string s_payer = DatedBook.KeysIn(1).First();
 
-    [Fact]
-    public Task Stream_of_100_000_events_takes_at_most_50_reads() => MeasureAsync(100_000, others: 0, byTransfer: false);
-
+    /// <summary>A smaller limit of dirty heads gives the index as many runs as that of a larger book.</summary>
     [Theory]
-    [InlineData(3, true)]
-    [InlineData(18, true)]
-    [InlineData(32, false)]
-    public Task Scattered_stream_takes_at_most_50_reads(int others, bool byTransfer) =>
-        MeasureAsync(Tier.Size(2_000, 100_000), others, byTransfer);
+    [InlineData(100_000, 0, false, 32_768)]
+    [InlineData(100_000, 1, true, 2048)]
+    [InlineData(2_000, 18, true, 512)]
+    [InlineData(2_000, 32, false, 512)]
+    public async Task State_at_any_time_takes_at_most_50_reads(int events, int others, bool byTransfer, int dirtyHeads)
+    {
+        await using var dated = new DatedBook
+        {
+            Limits = limits => limits with { BatchBytes = EntryFrame.HeaderBytes, DirtyHeads = dirtyHeads },
+        };
+        await WriteAsync(dated, events, others, byTransfer);
+        var reads = new List<int>();
+        foreach (var version in Enumerable.Range(0, 40).Select(i => 2 + (i * ((events / 40) + 1))).Concat([11, 199, events - 1, events]))
+            reads.Add(await ColdReadsAsync(dated, version));
+        var runs = dated.Book.OwnerOf(default).Heads.Indexer.Open.Current.All.Count;
+        output.WriteLine($"{events} events, {runs} runs: median {reads.Order().ElementAt(reads.Count / 2)}, most {reads.Max()} reads");
+        Assert.InRange(reads.Max(), 1, MostReads);
+    }
 
     [Fact]
     public async Task Stream_that_is_cold_at_every_write_gets_its_snapshots_too()
     {
-        await using var dated = new DatedBook { Limits = OneRecordPerEntry };
+        await using var dated = new DatedBook();
         await dated.OpenAsync();
         await dated.FundAsync(s_wallet);
         for (var version = 3; version <= 40; version++)
@@ -44,15 +55,13 @@ public sealed class AsOfCostTests(ITestOutputHelper output)
     public async Task Stream_from_before_the_upgrade_is_read_whole_only_once()
     {
         const int Events = 20_000;
-        await using var dated = new DatedBook(await LevelBook.AtOldLevelAsync()) { Limits = OneRecordPerEntry };
+        await using var dated = new DatedBook(await LevelBook.AtOldLevelAsync());
         await WriteAsync(dated, Events, others: 0, byTransfer: false);
         await dated.FinalizeAsync();
         Assert.InRange(await ColdReadsAsync(dated, Events / 2), MostReads + 1, Events);
         foreach (var version in new[] { 2, 399, Events / 2, Events - 1 })
             Assert.InRange(await ColdReadsAsync(dated, version), 1, MostReads);
     }
-
-    private static PartitionLimits OneRecordPerEntry(PartitionLimits limits) => limits with { BatchBytes = EntryFrame.HeaderBytes };
 
     private static async Task WriteAsync(DatedBook dated, int events, int others, bool byTransfer)
     {
@@ -74,16 +83,5 @@ public sealed class AsOfCostTests(ITestOutputHelper output)
         var read = await dated.Book.ReadAsOfAsync<Wallet>(s_wallet, DatedBook.Start.AddMinutes(version));
         Assert.Equal((version, 1_000_000 + version - 2), (read.Version.Value, read.State!.Amount));
         return dated.Store.Calls - before;
-    }
-
-    private async Task MeasureAsync(int events, int others, bool byTransfer)
-    {
-        await using var dated = new DatedBook { Limits = OneRecordPerEntry };
-        await WriteAsync(dated, events, others, byTransfer);
-        var reads = new List<int>();
-        foreach (var version in Enumerable.Range(0, 40).Select(i => 2 + (i * ((events / 40) + 1))).Concat([11, 199, events - 1, events]))
-            reads.Add(await ColdReadsAsync(dated, version));
-        output.WriteLine($"{events} events, {others} others: median {reads.Order().ElementAt(reads.Count / 2)}, most {reads.Max()} reads");
-        Assert.InRange(reads.Max(), 1, MostReads);
     }
 }

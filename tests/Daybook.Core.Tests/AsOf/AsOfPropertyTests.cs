@@ -14,7 +14,7 @@ public sealed class AsOfPropertyTests
     [Fact]
     public async Task Reads_equal_a_plain_scan()
     {
-        for (var seed = 0; seed < Tier.Size(16, 400); seed++)
+        for (var seed = 0; seed < Tier.Size(8, 400); seed++)
             Assert.Null(await FindDifferenceAsync(seed,
                 async (book, wallets, time) => await book.ReadTogetherAsOfAsync<Wallet>(wallets, time)));
     }

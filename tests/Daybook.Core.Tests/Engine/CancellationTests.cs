@@ -15,6 +15,7 @@ public sealed class CancellationTests
         ["IDaybook.PositionsOfAsync"] = new((b, t) => b.Book.PositionsOfAsync(b.Moved, t).AsTask()),
         ["IDaybook.ReadAsync"] = new((b, t) => b.Book.ReadAsync<Wallet>("a", null, t).AsTask()),
         ["IDaybook.ReadTogetherAsync"] = new((b, t) => b.Book.ReadTogetherAsync<Wallet>(["a", "b"], t).AsTask()),
+        ["IDaybook.ReadTogetherAsOfAsync"] = new((b, t) => b.Book.ReadAsOfAsync<Wallet>("a", DateTimeOffset.MaxValue, t).AsTask()),
         ["IDaybook.TruncateAsync"] = new((b, t) => b.Book.TruncateAsync(b.Partition, default, t).AsTask()),
         ["IEventStore.AppendAsync"] = new(
             (b, t) => b.Book.Streams.AppendAsync(

@@ -14,7 +14,7 @@ public sealed class LoadCostTests
 
     [Theory]
     [InlineData(0, 10, 200, 0)]
-    [InlineData(40, 10, 200, 0)] // the state is stored with its head
+    [InlineData(40, 10, 200, 5)] // fewer, because the state is stored with its head
     [InlineData(40, 600, 200, 7)]
     [InlineData(40, 600, 0, 0)]
     [InlineData(0, 200_000, 200, 14)]

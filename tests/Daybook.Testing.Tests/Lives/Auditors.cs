@@ -28,20 +28,44 @@ internal sealed class Auditors(Life life)
     {
         string[] keys = [.. Accounts.OfPurchases];
         random.Shuffle(keys);
-        if (await TryReadAsync(keys) is not { } read)
+        if (await TryAsync(async book => await book.ReadTogetherAsync<Account>(keys)) is not { } read)
             return;
         Reads += read.Any(account => account.State is not null) ? 1 : 0;
         if (read.Sum(account => account.State?.Balance ?? 0) is var total and not 0)
             throw new DifferenceException([new Difference("total", $"of {string.Join(", ", read)}", 0, total)]);
     }
 
-    private async Task<IReadOnlyList<Aggregate<Account>>?> TryReadAsync(string[] keys)
+    /// <summary>Reads as of the time of one of the last purchases, unless its events were deleted.</summary>
+    /// <exception cref="DifferenceException">The total is not zero, or a state is not the fold of its events.</exception>
+    public async Task ReadPastAsync(Random random)
+    {
+        string[] keys = [.. Accounts.OfPurchases];
+        await TryAsync(async book =>
+        {
+            var fees = (await book.ReadAsync<Account>(keys[^1])).Stream;
+            if (await book.Streams.ReadAsync(fees, direction: ReadDirection.Backwards).Take(1 + random.Next(200)).LastOrDefaultAsync()
+                is not { Metadata.Time: var time })
+                return null;
+            var read = await book.ReadTogetherAsOfAsync<Account>(keys, time);
+            if (read.Sum(account => account.State?.Balance ?? 0) is var total and not 0)
+                throw new DifferenceException([new Difference("total", $"as of {time:O} of {string.Join(", ", read)}", 0, total)]);
+            var events = await book.Streams.ReadAsync(fees).TakeWhile(recorded => recorded.Metadata.Time <= time).CountAsync();
+            var expected = await book.ReadAsync<Account>(keys[^1], new StreamVersion(events));
+            var alone = await book.ReadAsOfAsync<Account>(keys[^1], time);
+            return expected == alone ? read : throw new DifferenceException([new Difference("state", $"as of {time:O}", expected, alone)]);
+        }, ErrorCode.Truncated);
+    }
+
+    private async Task<IReadOnlyList<Aggregate<Account>>?> TryAsync(
+        Func<IDaybook, Task<IReadOnlyList<Aggregate<Account>>?>> read, ErrorCode? tolerated = null)
     {
         try
         {
-            return Deployment.Server?.Book is { } book
-                ? await book.ReadTogetherAsync<Account>(keys).AsTask().WaitAsync(s_patience, Deployment.Scheduler.Time)
-                : null;
+            return Deployment.Server?.Book is { } book ? await read(book).WaitAsync(s_patience, Deployment.Scheduler.Time) : null;
+        }
+        catch (DaybookException e) when (e.Code == tolerated)
+        {
+            return null;
         }
         catch (Exception e) when (e is TimeoutException or DaybookException and ({ IsTransient: true } or { Code: ErrorCode.Closed }))
         {

@@ -33,6 +33,7 @@ internal sealed class Rush(Life life)
         var isEffective = await operation();
         await rush;
         await Auditors.ReadAsync(random); // a restore may have cut through the rush
+        await Auditors.ReadPastAsync(random);
         if (restores)
             await SendAsync(life.Expected.Sent.Where(sent => sent.Command is Purchase).TakeLast(Purchases));
         else if (step.Operation == Operation.Work)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
@@ -12,7 +13,7 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
 {
     private long _version;
     private long _time;
-    private StreamTimes _times;
+    private StrongBox<StreamTimes>? _times; // null while they follow from the last event, as they do for most streams
 
     public string Name { get; } = name;
 
@@ -23,7 +24,7 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
     public long Version
     {
         get => IsResolved ? _version : throw Unresolved();
-        set => (_version, _times) = (value, StreamTimes.UnknownUpTo(value));
+        set => (_version, _time, _times) = (value, 0, null);
     }
 
     /// <summary>The record that holds the event of that version.</summary>
@@ -48,9 +49,23 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
     public bool IsEmpty => _version == 0 && IsResolved;
 
     /// <summary>What it knows so far.</summary>
-    public StoredHead Stored => new(_version, Last, _time, SnapshotVersion, Snapshot) { IsComplete = IsResolved, Times = _times };
+    public StoredHead Stored => new(_version, Last, _time, SnapshotVersion, Snapshot) { IsComplete = IsResolved, Times = Times };
 
-    public StreamView ViewWith(object? state) => new(Version, Last, Snapshot, SnapshotVersion, state) { Times = _times };
+    /// <summary>Set it after the version and the time of the last event.</summary>
+    private StreamTimes Times
+    {
+        get => _times?.Value ?? default(StreamTimes).With(_time, _version);
+        set
+        {
+            var needed = IsResolved && value.Undated == 0 ? value with { Earliest = value.Latest } : value;
+            if (needed == default(StreamTimes).With(_time, _version))
+                _times = null;
+            else
+                (_times ??= new()).Value = needed;
+        }
+    }
+
+    public StreamView ViewWith(object? state) => new(Version, Last, Snapshot, SnapshotVersion, state) { Times = Times };
 
     /// <summary>Notes a record with later events; does nothing for an earlier one.</summary>
     /// <param name="version">The version of the last of them.</param>
@@ -60,26 +75,29 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
     {
         if (version <= _version)
             return;
-        (_version, Last, _time, _times) = (version, at, time, _times.With(time, version));
+        if (_times is null && IsResolved && _time > 0 && time >= _time)
+            (_version, Last, _time) = (version, at, time);
+        else
+            (_version, Last, _time, Times) = (version, at, time, Times.With(time, version));
         changes?.Add(this, version, at);
     }
 
     public void NoteSnapshot(long version, Location at)
     {
         (SnapshotVersion, Snapshot) = (version, at);
-        changes?.Add(this, milestone: changes.Limit == 0 || _times.Undated > 0 || version < _version ? null
-            : new Milestone(_times.Latest, version, version == _version ? Last : Location.None, at) { IsPartial = !IsResolved });
+        changes?.Add(this, milestone: changes.Limit == 0 || Times.Undated > 0 || version < _version ? null
+            : new Milestone(Times.Latest, version, version == _version ? Last : Location.None, at) { IsPartial = !IsResolved });
     }
 
     /// <summary>Notes that the index lacks the milestones of its events so far.</summary>
-    public void ForgetTimes() => _times = StreamTimes.UnknownUpTo(_version);
+    public void ForgetTimes() => Times = StreamTimes.UnknownUpTo(_version);
 
     /// <summary>Gives the index the times and milestones that it has lacked.</summary>
     public void Adopt(StreamSurvey survey)
     {
-        if (changes is not { Limit: > 0 } || Change == HeadChanges.Untracked || _times.Undated != survey.Undated)
+        if (changes is not { Limit: > 0 } || Change == HeadChanges.Untracked || Times.Undated != survey.Undated)
             return;
-        _times = (_times with { Undated = 0 }).After(survey.Early);
+        Times = (Times with { Undated = 0 }).After(survey.Early);
         changes.Add(this);
         foreach (var milestone in survey.Milestones)
             changes.Add(this, milestone: milestone);
@@ -90,7 +108,7 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
     {
         var whole = Stored.Over(found);
         (_version, Last, _time, SnapshotVersion, Snapshot) = whole;
-        (_times, IsResolved) = (whole.Times, true);
+        (IsResolved, Times) = (true, whole.Times);
     }
 
     private InvalidOperationException Unresolved() => new($"The head of stream '{Name}' was not looked up.");

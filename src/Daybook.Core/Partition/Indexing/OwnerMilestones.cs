@@ -7,6 +7,9 @@ namespace Daybook.Core.Partition;
 /// <param name="post">Gives the owner a request.</param>
 internal sealed class OwnerMilestones(HeadWorker worker, Action<Request> post) : IMilestones
 {
+    /// <summary>A survey of this many events is stored at once. Shorter ones wait for the next flush, so that they share a run.</summary>
+    private const int LongStream = 10_000;
+
     public async ValueTask<IReadOnlyList<Milestone>?> NearAsync(string stream, long time, CancellationToken cancellationToken)
     {
         var request = new MilestonesRequest(stream);
@@ -26,7 +29,8 @@ internal sealed class OwnerMilestones(HeadWorker worker, Action<Request> post) :
     {
         var request = new ReadRequest(new StreamId(stream), null) { Survey = survey };
         post(request);
-        await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
+        if ((await request.AnswerAsync(cancellationToken).ConfigureAwait(false)).Version >= LongStream)
+            await worker.TryFlushAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 }
 
