@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Core.Partition;
 using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Operations;
