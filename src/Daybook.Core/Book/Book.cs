@@ -108,6 +108,11 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         _client.Scoped.ReadTogetherAsync(aggregates, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken = default) =>
+        _client.Scoped.ReadTogetherAsOfAsync(aggregates, time, cancellationToken);
+
+    /// <inheritdoc/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before,
         CancellationToken cancellationToken = default) =>

@@ -1,3 +1,4 @@
+import { asOf } from './asof.js';
 import { commands } from './commands.js';
 import { keys } from './keys.js';
 import { letters } from './letters.js';
@@ -10,7 +11,9 @@ import { chooseTenantWith } from './tenant.js';
 import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
-const pages = { '': overview, partitions: partition, streams, commands, keys, rejections, timeline, timers, 'dead-letters': letters };
+const pages = {
+  '': overview, partitions: partition, streams, 'as-of': asOf, commands, keys, rejections, timeline, timers, 'dead-letters': letters,
+};
 let refresh = null, timer = 0;
 
 function show() {
