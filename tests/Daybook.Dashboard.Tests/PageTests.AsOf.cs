@@ -1,4 +1,3 @@
-using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;

@@ -1,7 +1,6 @@
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Servers.Debian;
-using Microsoft.Playwright;
 using static Daybook.Cli.Tests.InProcessTool;
 using static Microsoft.Playwright.Assertions;
 

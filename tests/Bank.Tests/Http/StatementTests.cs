@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Bank.Tests.Running;
-using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Microsoft.Extensions.DependencyInjection;
 using static Microsoft.Playwright.Assertions;

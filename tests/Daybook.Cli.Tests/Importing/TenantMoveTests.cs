@@ -149,7 +149,7 @@ public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture
     }
 
     /// <summary>The pending timer is due last, so any other would have fired before it.</summary>
-    private static async Task ExpectRungAsync(IDaybook scope)
+    private static async Task ExpectRungAsync(TenantBook scope)
     {
         await Wait.UntilAsync(
             async () => (await scope.ReadAsync<Member>("ann")).State!.History.Contains("pending30", StringComparison.Ordinal),
