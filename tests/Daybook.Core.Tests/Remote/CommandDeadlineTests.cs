@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Testing.Faults;
@@ -16,6 +17,7 @@ public sealed class CommandDeadlineTests : IPartitionNetwork
     private readonly FaultyLedgerStore _ledgers;
     private bool _isCut;
     private bool _losesRequests;
+    private int _messagesLeft = int.MaxValue;
 
     public CommandDeadlineTests() => _ledgers = new(new MemoryLedgerStore { Scheduler = _scheduler }, _scheduler);
 
@@ -68,6 +70,28 @@ public sealed class CommandDeadlineTests : IPartitionNetwork
         Assert.InRange(_scheduler.Time.GetElapsedTime(start), s_timeout * 0.95, s_timeout + TimeSpan.FromMilliseconds(5));
     });
 
+    [Fact]
+    public void Shed_commands_do_not_pile_up_behind_a_lock_that_is_in_doubt() => Run(async () =>
+    {
+        var free = Enumerable.Range(0, 100).Select(number => $"free{number}")
+            .First(key => new PartitionMap(2).Of(StreamId.For("wallet", key)).Value == 1);
+        _messagesLeft = 3; // the lock, its grant and the prepare
+        Assert.IsType<Outcome.InDoubt>(await _books[0].Send(new Move(s_here, s_there, 1)));
+        var calls = new List<Task>();
+
+        for (; calls.Count < 1500; await _scheduler.DelayAsync(s_timeout / 100, _scheduler.Time))
+        {
+            calls.Add(_books[1].Send(new Change(s_there, 1)).AsTask());
+            await _books[1].Send(new Open(free, 1)); // keeps the window open
+        }
+
+        Assert.InRange(_books[1].Partitions[1].LockWaits, 50, 300);
+        await Task.WhenAll(calls).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _messagesLeft = int.MaxValue;
+        await _scheduler.DelayAsync(s_timeout, _scheduler.Time);
+        Assert.Equal((50, 0), (await _books[1].AmountOf(s_there), _books[1].Partitions[1].LockWaits));
+    });
+
     async ValueTask<byte[]> IPartitionNetwork.AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
     {
         if (!_losesRequests)
@@ -78,7 +102,7 @@ public sealed class CommandDeadlineTests : IPartitionNetwork
 
     void IPartitionNetwork.Send(PartitionId to, byte[] message)
     {
-        if (!_isCut)
+        if (!_isCut && _messagesLeft-- > 0)
             _books[to.Value].Node.Receive(message);
     }
 

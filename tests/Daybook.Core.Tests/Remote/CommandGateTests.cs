@@ -62,6 +62,31 @@ public sealed class CommandGateTests : IDisposable
     });
 
     [Fact]
+    public void Stuck_stream_does_not_use_up_the_probes_after_another_command_has_failed() => _scheduler.Run(async () =>
+    {
+        for (var i = 0; i < 1000; i++)
+            _ = SendAsync(Stuck);
+        await FailAsync();
+        await _scheduler.DelayAsync(s_timeout / 10, _scheduler.Time);
+
+        var (isServed, waited) = await SendAsync("free");
+
+        Assert.True(isServed);
+        Assert.InRange(waited, TimeSpan.Zero, s_timeout / 40);
+    });
+
+    [Fact]
+    public void Caller_of_a_command_that_fails_at_once_cannot_block_the_release_of_the_next() => _scheduler.Run(async () =>
+    {
+        for (var i = 0; i < 16; i++)
+            _ = SendAsync($"k{i}");
+        var failing = FailAsync();
+        _ = SendAsync("next");
+
+        Assert.Contains("next", await failing);
+    });
+
+    [Fact]
     public void Outage_that_ends_just_in_time_sheds_only_the_commands_that_have_expired() => _scheduler.Run(async () =>
     {
         _busyUntil = _scheduler.Time.GetUtcNow() + (s_timeout * 0.95);
@@ -92,7 +117,7 @@ public sealed class CommandGateTests : IDisposable
     public void Dispose() => _log.Dispose();
 
     private CommandGate GateOf(PartitionMap map) => new(map, s_timeout, new AdmissionLimit(100_000, _scheduler, _scheduler.Time),
-        new ShedLog(_log.CreateLogger("test"), _scheduler.Time), _scheduler, _scheduler.Time);
+        new BookClosing(), new ShedLog(_log.CreateLogger("test"), _scheduler.Time), _scheduler, _scheduler.Time);
 
     /// <summary>A transaction with amy is stuck.</summary>
     private async Task PostAsync(CommandGate gate, params string[] accounts)
@@ -115,6 +140,21 @@ public sealed class CommandGateTests : IDisposable
         {
             return (false, _scheduler.Time.GetElapsedTime(start));
         }
+    }
+
+    /// <summary>Sends a command that fails as soon as it is released.</summary>
+    /// <returns>What had been sent when its caller continued.</returns>
+    private async Task<string[]> FailAsync()
+    {
+        var request = new RetryProbe(new StreamId("failing"), Books.NewId(), CommandOptions.None, 0, "", false);
+        Task call = _gate.SendAsync(request, static (command, slot) =>
+        {
+            slot.Leave(null, command.StartedAt);
+            throw new DaybookException(ErrorCode.InvalidArgument, "It cannot be serialized.");
+        }).AsTask();
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Assert.True(call.IsFaulted);
+        return [.. _sent];
     }
 
     private async ValueTask<Outcome> ServeAsync(string key, WriteRequest command, WindowSlot slot)

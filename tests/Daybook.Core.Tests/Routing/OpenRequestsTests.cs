@@ -99,6 +99,26 @@ public sealed class OpenRequestsTests
         Assert.True(_open.IsEmpty);
     }
 
+    [Fact]
+    public async Task Closing_ends_unsent_requests_at_once_and_lets_the_others_get_their_responses()
+    {
+        var (answered, unanswered) = (Ask(), Ask());
+        _owner = null;
+        var unsent = Ask();
+
+        _open.Close(RouteTimes.Closing);
+        _owner = "a";
+        Pass(RouteTimes.Closing - RouteTimes.Tick);
+        Respond("a", 1, s_result);
+        Pass(RouteTimes.Tick);
+
+        Assert.DoesNotContain("a3", _sent);
+        Assert.Equal(ErrorCode.Closed, (await Assert.ThrowsAsync<DaybookException>(() => unsent)).Code);
+        Assert.Equal(s_result, await answered);
+        Assert.True(_open.IsEmpty);
+        await Assert.ThrowsAsync<InDoubtException>(() => unanswered);
+    }
+
     private Task<byte[]> Ask()
     {
         var response = new Promise<byte[]>(new InlineScheduler());

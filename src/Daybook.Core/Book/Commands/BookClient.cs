@@ -72,6 +72,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         TimeProvider time, string? observedAs)
     {
         var partitions = new RemotePartitions(models, () => book, options, network.AskAsync, closing, scheduler, time);
+        closing.Token.Register(network.Close);
         return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs);
     }
 
@@ -105,7 +106,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
             return models.MayChange || model.Behaviors.Length > 0 || model.TryCommand<TCommand>() is not { IsPlain: true } binding
                 || FormerIds.Of(id) is not null
                 ? SendThroughPipelineAsync(command, id, given, cancellationToken)
-                : Send(new CommandRequest<TCommand>(binding.For(command, given), command, id, given));
+                : Send(new CommandRequest<TCommand>(binding.For(command, given), command, id, given), cancellationToken);
         }
         catch (DaybookException e)
         {
@@ -228,18 +229,18 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         where TCommand : notnull =>
         Pipeline.SendAsync(model => SentCommand.Of(model, command), command.GetType().Name, id, given, cancellationToken);
 
-    private ValueTask<Outcome> Send(WriteRequest request)
+    private ValueTask<Outcome> Send(WriteRequest request, CancellationToken cancellationToken)
     {
         if (request.HasTwoSpellings)
-            return SendRespelledAsync(request);
+            return SendRespelledAsync(request, cancellationToken);
         RequestCheck.Targets(request, maxStreams);
-        return partitions.SendAsync(request);
+        return partitions.SendAsync(request, cancellationToken);
     }
 
-    private async ValueTask<Outcome> SendRespelledAsync(WriteRequest request)
+    private async ValueTask<Outcome> SendRespelledAsync(WriteRequest request, CancellationToken cancellationToken)
     {
         await Keys.RespellAsync(request).ConfigureAwait(false);
         RequestCheck.Targets(request, maxStreams);
-        return await partitions.SendAsync(request).ConfigureAwait(false);
+        return await partitions.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 }

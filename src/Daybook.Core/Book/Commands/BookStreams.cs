@@ -39,7 +39,7 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
             var given = RequestCheck.Command(id, options);
             RequestCheck.Stream(stream);
             RequestCheck.Events(events.Span, maxRecordBytes);
-            return partitions.SendAsync(AppendRequest.For(models.Now, stream, expected, events.Span, id, given));
+            return partitions.SendAsync(AppendRequest.For(models.Now, stream, expected, events.Span, id, given), cancellationToken);
         }
         catch (LoadNeededException needed)
         {

@@ -138,7 +138,7 @@ internal sealed partial class CommandPassage(
             cancellationToken.ThrowIfCancellationRequested();
             var request = current.Request(_id, prepared);
             isSent = true;
-            var outcome = current.Open(await pipeline.SendAsync(request).ConfigureAwait(false));
+            var outcome = current.Open(await pipeline.SendAsync(request, cancellationToken).ConfigureAwait(false));
             return request.IsRetry ? Recorded(outcome) : outcome;
         }
         catch (Exception e) when (isSent ? IsInvalid(e) : RecordedOutcomes.MayOverrule(e, cancellationToken))

@@ -10,7 +10,8 @@ namespace Daybook;
 /// <param name="models">What is registered.</param>
 /// <param name="recorded">Finds the outcomes of earlier attempts.</param>
 /// <param name="send">Sends it to its partition.</param>
-internal sealed class CommandPipeline(CurrentModel models, RecordedOutcomes recorded, Func<WriteRequest, ValueTask<Outcome>> send)
+internal sealed class CommandPipeline(
+    CurrentModel models, RecordedOutcomes recorded, Func<WriteRequest, CancellationToken, ValueTask<Outcome>> send)
 {
     public CurrentModel Models => models;
 
@@ -40,7 +41,7 @@ internal sealed class CommandPipeline(CurrentModel models, RecordedOutcomes reco
     });
 
     /// <summary>Sends a request to its partition.</summary>
-    public ValueTask<Outcome> SendAsync(WriteRequest request) => send(request);
+    public ValueTask<Outcome> SendAsync(WriteRequest request, CancellationToken cancellationToken) => send(request, cancellationToken);
 
     private static bool IsMalformed(Exception? e) => e is not null && (e is JsonException || IsMalformed(e.InnerException));
 

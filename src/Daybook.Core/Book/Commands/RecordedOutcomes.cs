@@ -157,5 +157,6 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     }
 
     private async ValueTask<Outcome?> SendAsync(RetryProbe probe, CancellationToken cancellationToken) =>
-        RetryProbe.OutcomeIn(await partitions.SendAsync(probe).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false));
+        RetryProbe.OutcomeIn(
+            await partitions.SendAsync(probe, cancellationToken).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false));
 }

@@ -82,7 +82,14 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
     /// <summary>Takes a response in the form of 0.2.0, which does not name its sender.</summary>
     public void ReceiveResponse(long number, byte[] bytes) => _route.Receive(new Letter(LetterKind.Response, number, bytes));
 
-    public void Dispose() => _timer.Dispose();
+    public void Close() => _route.Close(RouteTimes.Closing);
+
+    /// <summary>Without ticks, no request would ever time out.</summary>
+    public void Dispose()
+    {
+        _timer.Dispose();
+        _route.Close(TimeSpan.Zero);
+    }
 
     /// <inheritdoc cref="IRouteHost.Candidates"/>
     public abstract IEnumerable<object> Candidates();

@@ -17,6 +17,11 @@ internal interface IPartitionNetwork
     {
     }
 
+    /// <summary>The book was closed. New requests fail, and those that were sent are in doubt unless they get a response soon.</summary>
+    void Close()
+    {
+    }
+
     /// <summary>Sends a request to the process that owns a partition, and returns its response.</summary>
     /// <exception cref="DaybookException">No response came within the timeout. The request may still have been received.</exception>
     ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout);

@@ -48,6 +48,7 @@ internal sealed class BookEngine
         Feeds = new BookFeeds(Storage, _closing, plan.Map, Router.FeedOf, scheduler, time);
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
+        _closing.Token.Register(() => Network?.Close());
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs);
         Projections.Owners = partitions;

@@ -18,7 +18,7 @@ internal sealed class PartitionContext
     {
         (_ownership, State, Model, Limits, Watch) = (ownership, state, model, limits, watch);
         Cache = new StateCache(limits.CachedStates, state.Streams, limits.StatesOnProbation) { MostBytes = limits.CachedBytes };
-        Locks = new LockTable(Cache);
+        Locks = new LockTable(Id, Cache);
         Batches = new BatchQueue(ownership.Ledger, ownership.Next) { Level = ownership.Level };
         Outbox = new Outbox(ownership, Batches, limits);
         History = new CommandHistory(this);

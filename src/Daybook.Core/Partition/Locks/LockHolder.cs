@@ -13,6 +13,9 @@ internal readonly struct LockHolder
 
     public bool IsNobody => Request is null && Branch is null;
 
+    /// <summary>Whether it is a command that was shed, or the branch of a transaction that has ended.</summary>
+    public bool HasGivenUp => Branch is { IsReleased: true } || Request is WriteRequest { Wait.IsWithdrawn: true };
+
     public static implicit operator LockHolder(Request request) => new(request, null);
 
     public static implicit operator LockHolder(Branch branch) => new(null, branch);

@@ -42,6 +42,25 @@ internal sealed class LockQueue<TWaiter>
             _rest.Enqueue((waiter, _served + _holdingOthers.Count + (kind == WaiterKind.Request ? 0 : MostOvertaking)));
     }
 
+    /// <summary>Removes waiters, as if they had been served. The others keep their order.</summary>
+    /// <param name="leaves">Is called once for each waiter.</param>
+    public void RemoveAll(Func<TWaiter, bool> leaves)
+    {
+        for (var left = _holdingOthers.Count; left > 0; left--)
+        {
+            var waiter = _holdingOthers.Dequeue();
+            if (leaves(waiter))
+                _served++;
+            else
+                _holdingOthers.Enqueue(waiter);
+        }
+        for (var left = _rest.Count; left > 0; left--)
+        {
+            if (_rest.Dequeue() is var waiting && !leaves(waiting.Waiter))
+                _rest.Enqueue(waiting);
+        }
+    }
+
     /// <summary>Takes the waiter whose turn is next.</summary>
     public bool TryDequeue([MaybeNullWhen(false)] out TWaiter waiter)
     {

@@ -6,8 +6,11 @@ namespace Daybook.Core.Partition;
 /// Which request or transaction holds which stream, and which wait for it (<see cref="LockQueue{TWaiter}"/>). It calls nobody back:
 /// after a release, <see cref="TryNext"/> returns the waiters whose turn has come.
 /// </summary>
-internal sealed class LockTable(StateCache cache)
+internal sealed class LockTable(PartitionId partition, StateCache cache)
 {
+    /// <summary>A shorter queue is not searched for waiters that have given up.</summary>
+    private const int LeastSwept = 256;
+
     private readonly Queue<LockGrant> _refused = [];
     private readonly Queue<StreamHead> _released = [];
     private readonly List<StreamLock> _locks = []; // by number, in use or not
@@ -49,6 +52,8 @@ internal sealed class LockTable(StateCache cache)
         }
         held.Waiting.Enqueue(holder, kind);
         Waiting++;
+        if (held.Waiting.Count >= held.SweepAt)
+            Sweep(head, held);
         return false;
     }
 
@@ -111,6 +116,20 @@ internal sealed class LockTable(StateCache cache)
         return false;
     }
 
+    /// <summary>No admission limit counts those that have given up, so they would pile up behind a transaction that is in doubt.</summary>
+    private void Sweep(StreamHead head, StreamLock held)
+    {
+        held.Waiting.RemoveAll(waiter =>
+        {
+            if (!waiter.HasGivenUp)
+                return false;
+            Waiting--;
+            _refused.Enqueue(new LockGrant(waiter, head, PartitionErrors.WaitedTooLong(partition)));
+            return true;
+        });
+        held.SweepAt = Math.Max(LeastSwept, 2 * held.Waiting.Count);
+    }
+
     private StreamLock NewLock()
     {
         _locks.Add(new StreamLock(_locks.Count + 1));
@@ -119,7 +138,7 @@ internal sealed class LockTable(StateCache cache)
 
     private void Remove(StreamHead head, StreamLock held)
     {
-        head.Hot!.Lock = 0;
+        (head.Hot!.Lock, held.SweepAt) = (0, LeastSwept);
         _unused.Push(held);
     }
 
@@ -131,5 +150,6 @@ internal sealed class LockTable(StateCache cache)
         public readonly LockQueue<LockHolder> Waiting = new();
         public LockHolder Holder;
         public DaybookException? Suspended;
+        public int SweepAt = LeastSwept;
     }
 }

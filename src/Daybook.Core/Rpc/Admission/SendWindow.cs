@@ -10,8 +10,8 @@ namespace Daybook.Core.Rpc;
 internal sealed class SendWindow : IThreadPoolWorkItem
 {
     /// <summary>
-    /// A window may be full of commands that wait for one stream. So each tick sends one for another stream, while fewer than this
-    /// many of those are in flight. A fast response to it shows that the others were overtaken, and opens the window.
+    /// A window may be full of commands that wait for one stream. So each tick sends one more, for a stream that has no such probe,
+    /// while fewer than this many are in flight. A fast response shows that the others were overtaken, and opens the window.
     /// </summary>
     private const int MostProbes = 2;
 
@@ -21,18 +21,20 @@ internal sealed class SendWindow : IThreadPoolWorkItem
     private readonly PartitionId _partition;
     private readonly WindowSize _size;
     private readonly WaitingCommands _queue;
+    private readonly List<(int Number, StreamId Stream)> _probes = []; // in flight
+    private readonly BookClosing _closing;
     private readonly ShedLog _log;
     private readonly Scheduler _scheduler;
     private readonly TimeProvider _time;
     private readonly TickTimer _ticks;
     private int _waiting; // includes a command that is being released, so that no new one overtakes it
-    private int _probes; // in flight
     private bool _isReleasing;
     private bool _isProbeDue;
 
-    public SendWindow(PartitionId partition, TimeSpan timeout, ShedLog log, Scheduler scheduler, TimeProvider time)
+    public SendWindow(PartitionId partition, TimeSpan timeout, BookClosing closing, ShedLog log, Scheduler scheduler, TimeProvider time)
     {
-        (_partition, _size, _queue, _log, _scheduler, _time) = (partition, new(timeout), new(timeout), log, scheduler, time);
+        (_partition, _size, _queue) = (partition, new(timeout), new(timeout));
+        (_closing, _log, _scheduler, _time) = (closing, log, scheduler, time);
         _ticks = new TickTimer(time, timeout / 20 < s_rarestTick ? timeout / 20 : s_rarestTick, Tick);
     }
 
@@ -44,7 +46,7 @@ internal sealed class SendWindow : IThreadPoolWorkItem
         ? (waiting + Math.Max(0.0, -_size.Room)) / _size.Limit
         : (1.0 - _size.Room) / _size.Limit;
 
-    private bool MayProbe => _isProbeDue && _probes < MostProbes;
+    private bool MayProbe => _isProbeDue && _probes.Count < MostProbes;
 
     public WindowSlot Enter(Instant now) => new(this, _size.Send(), now);
 
@@ -59,6 +61,10 @@ internal sealed class SendWindow : IThreadPoolWorkItem
         }
     }
 
+    /// <summary>A command that still waits when the token is cancelled gets the default slot.</summary>
+    public CancellationTokenRegistration WithdrawOn(WaitingCommand waiting, CancellationToken cancellationToken) =>
+        cancellationToken.UnsafeRegister(_ => Withdraw(waiting), null);
+
     public void Leave(in WindowSlot slot, bool isAnswered, Instant startedAt)
     {
         var now = Instant.Now(_time);
@@ -67,7 +73,8 @@ internal sealed class SendWindow : IThreadPoolWorkItem
             return;
         lock (_lock)
         {
-            _probes -= slot.IsProbe ? 1 : 0;
+            if (slot.IsProbe)
+                EndProbe(slot.Number);
             _size.Adjust(slot.Number, latency, isAnswered, isWanted: _queue.Count > 0, now);
             if (isAnswered)
                 _queue.Responded(now);
@@ -80,25 +87,50 @@ internal sealed class SendWindow : IThreadPoolWorkItem
     /// <summary>Releases commands one after the other. Each is sent on this thread, so they keep their order.</summary>
     public void Execute()
     {
-        while (TakeNext(out var isProbe) is { } next)
+        while (TakeNext(out var slot) is { } next)
         {
-            next.Answer(Enter(Instant.Now(_time)) with { IsProbe = isProbe });
+            next.Release(slot);
             Interlocked.Decrement(ref _waiting);
         }
     }
 
-    private WaitingCommand? TakeNext(out bool isProbe)
+    private WaitingCommand? TakeNext(out WindowSlot slot)
     {
         lock (_lock)
         {
             var now = Instant.Now(_time);
             ShedExpired(now);
-            isProbe = _size.Room <= 0;
-            var next = !isProbe || MayProbe ? _queue.Take(isProbe, now) : null;
-            _probes += isProbe && next is not null ? 1 : 0;
+            var isProbe = _size.Room <= 0;
+            var next = !isProbe ? _queue.Take(null, now) : MayProbe ? _queue.Take(IsProbed, now) : null;
+            slot = next is null ? default : Enter(now) with { IsProbe = isProbe };
+            if (isProbe && next is not null)
+                _probes.Add((slot.Number, next.Command.First.Stream));
             (_isReleasing, _isProbeDue) = (next is not null, false);
             return next;
         }
+    }
+
+    private bool IsProbed(StreamId stream)
+    {
+        foreach (var probe in _probes)
+        {
+            if (probe.Stream == stream)
+                return true;
+        }
+        return false;
+    }
+
+    private void EndProbe(int number) => _probes.RemoveAll(probe => probe.Number == number);
+
+    private void Withdraw(WaitingCommand waiting)
+    {
+        lock (_lock)
+        {
+            if (!_queue.Remove(waiting))
+                return;
+            Interlocked.Decrement(ref _waiting);
+        }
+        AnswerRun.Start(_scheduler, waiting.ReplyWith(default));
     }
 
     private void StartReleasing()
@@ -123,11 +155,11 @@ internal sealed class SendWindow : IThreadPoolWorkItem
 
     private void ShedExpired(Instant now)
     {
-        List<Reply>? replies = null;
-        while (_queue.TakeExpired(now) is { } expired)
+        var (replies, isClosed) = (default(List<Reply>), _closing.HasBegun);
+        while ((isClosed ? _queue.TakeOldest() : _queue.TakeExpired(now)) is { } expired)
         {
             Interlocked.Decrement(ref _waiting);
-            (replies ??= []).Add(new Reply(expired, _log.Shed(_partition)));
+            (replies ??= []).Add(new Reply(expired, isClosed ? BookClosing.Error() : _log.Shed(_partition)));
         }
         if (replies is not null)
             AnswerRun.Start(_scheduler, [.. replies]);

@@ -5,7 +5,23 @@ namespace Daybook.Core.Rpc;
 /// <summary>A command that waits for room in a <see cref="SendWindow"/>.</summary>
 internal sealed class WaitingCommand(WriteRequest command) : Request<WindowSlot>
 {
+    private volatile bool _isBeingReleased;
+
     public WriteRequest Command => command;
+
+    /// <summary>Its place in the queue.</summary>
+    public LinkedListNode<WaitingCommand>? Node { get; set; }
+
+    /// <summary>Whether the window waits for <see cref="Release"/> to return.</summary>
+    public bool IsBeingReleased => _isBeingReleased;
+
+    /// <summary>Has it sent, on this thread.</summary>
+    public void Release(WindowSlot slot)
+    {
+        _isBeingReleased = true;
+        Answer(slot);
+        _isBeingReleased = false;
+    }
 }
 
 /// <summary>
@@ -22,7 +38,6 @@ internal sealed class WaitingCommands(TimeSpan timeout)
     private Instant? _respondingSince;
     private bool _isOverloaded;
     private bool _isTimingOut;
-    private StreamId _lastTaken;
 
     public int Count => _queue.Count;
 
@@ -30,8 +45,19 @@ internal sealed class WaitingCommands(TimeSpan timeout)
     {
         if (_queue.Count == 0)
             (_respondingSince, _isOverloaded, _isTimingOut) = (null, false, false);
-        _queue.AddLast(waiting);
+        waiting.Node = _queue.AddLast(waiting);
     }
+
+    /// <returns>False if it does not wait any more.</returns>
+    public bool Remove(WaitingCommand waiting)
+    {
+        if (waiting.Node is not { List: not null } node)
+            return false;
+        _queue.Remove(node);
+        return true;
+    }
+
+    public WaitingCommand? TakeOldest() => _queue.First?.Value is { } oldest && Remove(oldest) ? oldest : null;
 
     /// <summary>Notes that a command got its outcome.</summary>
     public void Responded(Instant now)
@@ -65,17 +91,16 @@ internal sealed class WaitingCommands(TimeSpan timeout)
     /// Takes the next command to send. While commands time out, it skips those with less than half of their time left: they would soon
     /// give up their places, and leave the partition ever more work that nobody waits for.
     /// </summary>
-    /// <param name="isProbe">Whether to skip the commands for the stream of the last one taken.</param>
+    /// <param name="skips">Whether to skip the commands for a stream; null for none.</param>
     /// <param name="now">The time.</param>
-    public WaitingCommand? Take(bool isProbe, Instant now)
+    public WaitingCommand? Take(Func<StreamId, bool>? skips, Instant now)
     {
         for (var node = _queue.First; node is not null; node = node.Next)
         {
             var command = node.Value.Command;
-            if ((isProbe && command.First.Stream == _lastTaken) || (_isTimingOut && now.Since(command.StartedAt) > timeout / 2))
+            if (skips?.Invoke(command.First.Stream) == true || (_isTimingOut && now.Since(command.StartedAt) > timeout / 2))
                 continue;
             _queue.Remove(node);
-            _lastTaken = command.First.Stream;
             return node.Value;
         }
         return null;

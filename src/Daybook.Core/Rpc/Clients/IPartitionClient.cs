@@ -16,8 +16,10 @@ internal interface IPartitionClient : ISubscriptionRecords
     PartitionMap Map { get; }
 
     /// <summary>Sends a command or an append to the partition of the first stream that it names.</summary>
+    /// <param name="request">The command or append.</param>
+    /// <param name="cancellationToken">Withdraws it while it waits to be sent into a cluster.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Overloaded"/>: too many requests are under way.</exception>
-    ValueTask<Outcome> SendAsync(WriteRequest request);
+    ValueTask<Outcome> SendAsync(WriteRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>The outcome of a command that a partition has recorded; null when it does not remember it.</summary>
     ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>

@@ -37,7 +37,7 @@ internal sealed class LocalPartitionClient(
 
     public BookAgreement Agreement => agreement;
 
-    public ValueTask<Outcome> SendAsync(WriteRequest request) =>
+    public ValueTask<Outcome> SendAsync(WriteRequest request, CancellationToken cancellationToken = default) =>
         router.Refusal is { } refusal ? ValueTask.FromException<Outcome>(refusal)
         : TrailingEvents.Concern(request) ? TrailingEvents.SendAsync(request, this, PostAsync) : PostAsync(request);
 

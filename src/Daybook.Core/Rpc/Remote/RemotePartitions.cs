@@ -30,7 +30,7 @@ internal sealed class RemotePartitions(
     /// <summary>Every command of this process passes it once, even if its partition is owned here.</summary>
     public CommandGate Gate => field ?? Interlocked.CompareExchange(ref field, NewGate(), null) ?? field;
 
-    private Func<WriteRequest, WindowSlot, ValueTask<Outcome>> Send => field ??= SendAsync;
+    private Func<WriteRequest, WindowSlot, ValueTask<Outcome>> Send => field ??= SendNowAsync;
 
     /// <summary>Folds the states that arrive in another shape.</summary>
     public ForeignFolds Folds => field ??= new(this, options.HandlerTimeout, scheduler, time);
@@ -38,10 +38,11 @@ internal sealed class RemotePartitions(
     /// <summary>How long commands to a partition have been waiting without any of them completing.</summary>
     public TimeSpan CommandsWaitingFor(PartitionId partition) => _sender.CommandsWaitingFor(partition);
 
-    public ValueTask<Outcome> SendAsync(WriteRequest request) => Gate.SendAsync(request, Send);
+    public ValueTask<Outcome> SendAsync(WriteRequest request, CancellationToken cancellationToken = default) =>
+        Gate.SendAsync(request, Send, cancellationToken);
 
     /// <summary>Sends a command that has passed the <see cref="Gate"/>, and leaves its slot afterwards.</summary>
-    public ValueTask<Outcome> SendAsync(WriteRequest request, WindowSlot slot) =>
+    public ValueTask<Outcome> SendNowAsync(WriteRequest request, WindowSlot slot) =>
         _sender.SendAsync(new WriteRpc(Map.Of(request.First.Stream), request, models.Now), slot);
 
     public async ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
@@ -108,7 +109,7 @@ internal sealed class RemotePartitions(
     }
 
     private CommandGate NewGate() =>
-        new(Map, options.RequestTimeout, _sender.Admission, new ShedLog(models.Objects.Logger, time), scheduler, time);
+        new(Map, options.RequestTimeout, _sender.Admission, closing, new ShedLog(models.Objects.Logger, time), scheduler, time);
 
     private ValueTask<List<RecordedEvent>> PageAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, int most, CancellationToken cancellationToken) =>

@@ -16,7 +16,8 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
 
     private Func<WriteRequest, WindowSlot, ValueTask<Outcome>> Route => field ??= RouteAsync;
 
-    public ValueTask<Outcome> SendAsync(WriteRequest request) => elsewhere.Gate.SendAsync(request, Route);
+    public ValueTask<Outcome> SendAsync(WriteRequest request, CancellationToken cancellationToken = default) =>
+        elsewhere.Gate.SendAsync(request, Route, cancellationToken);
 
     public ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken) =>
@@ -53,7 +54,7 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
         try
         {
             if (!router.Owns(Map.Of(request.First.Stream)))
-                return outcome = await AskElsewhereAsync(static (client, request) => client.SendAsync(request, default), request)
+                return outcome = await AskElsewhereAsync(static (client, request) => client.SendNowAsync(request, default), request)
                     .ConfigureAwait(false);
             try
             {
@@ -80,7 +81,7 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
     {
         try
         {
-            return await elsewhere.SendAsync(request, default).ConfigureAwait(false);
+            return await elsewhere.SendNowAsync(request, default).ConfigureAwait(false);
         }
         catch (DaybookException) when (doubt is not null)
         {

@@ -24,18 +24,27 @@ internal sealed class OpenRequests<TPeer>(
     private readonly Dictionary<long, Request> _open = [];
     private long _last;
     private TimeSpan _usual = RouteTimes.LatestInquiry / Late;
+    private TimeSpan? _closesAt;
 
     public bool IsEmpty => _open.Count == 0;
 
     /// <summary>Sends a request now, or as soon as its partition has an owner.</summary>
     public void Add(PartitionId partition, byte[] bytes, Promise<byte[]> response, TimeSpan timeout, TimeSpan now)
     {
+        if (_closesAt is not null)
+        {
+            response.TrySetException(BookClosing.Error());
+            return;
+        }
         var late = TimeSpan.FromTicks(Math.Clamp(Late * _usual.Ticks, RouteTimes.Tick.Ticks, RouteTimes.LatestInquiry.Ticks));
         var request = new Request(partition, new Letter(LetterKind.Request, ++_last, bytes), response, now, timeout, late);
         _open.Add(_last, request);
         if (ownerOf(partition) is { } owner)
             Send(request, owner);
     }
+
+    /// <summary>Refuses new requests. The open ones end at the first review from the given time on.</summary>
+    public void Close(TimeSpan at) => _closesAt = _closesAt < at ? _closesAt : at;
 
     /// <param name="from">The sender; null if the call does not name it.</param>
     /// <param name="response">A letter of that kind.</param>
@@ -65,7 +74,9 @@ internal sealed class OpenRequests<TPeer>(
         {
             var (age, owner) = (now - request.Since, ownerOf(request.Partition));
             lacksOwner |= owner is null;
-            if (request.Receiver is null && (age > request.Timeout || (owner is null && age > RouteTimes.WaitForOwner)))
+            if (now >= _closesAt || (request.Receiver is null && _closesAt is not null))
+                Fail(request, request.Receiver is null ? BookClosing.Error() : Unanswered(request.Partition));
+            else if (request.Receiver is null && (age > request.Timeout || (owner is null && age > RouteTimes.WaitForOwner)))
                 Fail(request, noOwner(request.Partition));
             else if (age > request.Timeout)
                 Fail(request, TimedOut(request.Partition));
@@ -81,6 +92,9 @@ internal sealed class OpenRequests<TPeer>(
 
     private static InDoubtException TimedOut(PartitionId partition) => new(ErrorCode.Unavailable,
         $"The owner of partition {partition} did not respond in time (option {nameof(DaybookOptions.RequestTimeout)}).");
+
+    private static InDoubtException Unanswered(PartitionId partition) =>
+        new(ErrorCode.Closed, $"The book was closed before the owner of partition {partition} responded.");
 
     /// <summary>An error of one attempt does not show that the other one had no effect.</summary>
     private static InDoubtException InDoubtAfter(DaybookException error) =>

@@ -83,6 +83,17 @@ internal sealed class Route
             LinkTo(peer).Out.Add(Letter.Probe);
     }
 
+    /// <summary>Refuses new requests, and ends those that get no response within the given time. Messages still pass.</summary>
+    public void Close(TimeSpan after)
+    {
+        var now = Now;
+        lock (_lock)
+        {
+            _open.Close(now + after);
+            _open.Review(now);
+        }
+    }
+
     /// <summary>Call it every <see cref="RouteTimes.Tick"/>, one caller at a time.</summary>
     public void Tick()
     {

@@ -15,6 +15,9 @@ internal static class RouteTimes
     /// <summary>How long one attempt of a request waits for a process to claim its partition.</summary>
     public static readonly TimeSpan WaitForOwner = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>How long the requests that were sent may still get their responses after the book was closed.</summary>
+    public static readonly TimeSpan Closing = TimeSpan.FromSeconds(1);
+
     /// <summary>How often quiet processes are probed.</summary>
     public static readonly TimeSpan Probe = TimeSpan.FromSeconds(1);
 

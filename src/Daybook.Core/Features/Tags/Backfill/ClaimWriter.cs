@@ -123,7 +123,8 @@ internal sealed class ClaimWriter(CheckedBook book, BookModel model, AggregateMo
     {
         var request = AppendRequest.For(model, claim, ExpectedVersion.Exactly(read), [model.Codec.Encode(new ValueTaken(owner.Value))],
             new CommandId(book.Scheduler.NewId()), new CommandOptions { Tenant = model.Codec.Reserved.ScopeOf(claim).Tenant });
-        return await book.Partitions.SendAsync(request).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
+        return await book.Partitions.SendAsync(request, cancellationToken).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false)
+            is Outcome.Accepted;
     }
 
     /// <summary>Forgotten people all have the same replacement, which is not a conflict.</summary>

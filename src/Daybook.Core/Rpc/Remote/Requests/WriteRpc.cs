@@ -46,7 +46,7 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
     }
 
     public override ValueTask<Outcome> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.SendAsync(request);
+        owner.SendAsync(request, cancellationToken);
 
     public override Outcome ReadResponse(ref RecordDecoder decoder)
     {
