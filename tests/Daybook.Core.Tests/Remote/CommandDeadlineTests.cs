@@ -74,15 +74,16 @@ public sealed class CommandDeadlineTests : IPartitionNetwork
     public void Shed_commands_do_not_pile_up_behind_a_lock_that_is_in_doubt() => Run(async () =>
     {
         var free = Enumerable.Range(0, 100).Select(number => $"free{number}")
-            .First(key => new PartitionMap(2).Of(StreamId.For("wallet", key)).Value == 1);
+            .Where(key => new PartitionMap(2).Of(StreamId.For("wallet", key)).Value == 1).ToList();
         _messagesLeft = 3; // the lock, its grant and the prepare
         Assert.IsType<Outcome.InDoubt>(await _books[0].Send(new Move(s_here, s_there, 1)));
         var calls = new List<Task>();
 
         for (; calls.Count < 1500; await _scheduler.DelayAsync(s_timeout / 100, _scheduler.Time))
         {
-            calls.Add(_books[1].Send(new Change(s_there, 1)).AsTask());
-            await _books[1].Send(new Open(free, 1)); // keeps the window open
+            var call = calls.Count % 20 == 0 ? _books[1].Send(new Move(s_there, free[1], 1)) : _books[1].Send(new Change(s_there, 1));
+            calls.Add(call.AsTask());
+            await _books[1].Send(new Open(free[0], 1)); // keeps the window open
         }
 
         Assert.InRange(_books[1].Partitions[1].LockWaits, 50, 300);
