@@ -81,8 +81,9 @@ public sealed class CommandDeadlineTests : IPartitionNetwork
 
         for (; calls.Count < 1500; await _scheduler.DelayAsync(s_timeout / 100, _scheduler.Time))
         {
-            var call = calls.Count % 20 == 0 ? _books[1].Send(new Move(s_there, free[1], 1)) : _books[1].Send(new Change(s_there, 1));
-            calls.Add(call.AsTask());
+            calls.Add(calls.Count % 20 == 0
+                ? _books[1].Send(new Move(s_there, free[1], 1)).AsTask()
+                : _books[1].Send(new Change(s_there, 1)).AsTask());
             await _books[1].Send(new Open(free[0], 1)); // keeps the window open
         }
 

@@ -62,13 +62,14 @@ public sealed class WaitingCommandTests : IDisposable
         await SendManyAsync();
         using var caller = new CancellationTokenSource();
         var (command, id) = (new Open("cancelled", 1), Books.NewId());
-        var call = (way switch
+        var call = way switch
         {
-            "plain" => _book.SendAsync(command, id, cancellationToken: caller.Token),
+            "plain" => _book.SendAsync(command, id, cancellationToken: caller.Token).AsTask(),
             "append" => _book.Client.Streams.AppendAsync(
-                new StreamId("raw"), ExpectedVersion.Any, new[] { new EventData("noted", "{}"u8.ToArray()) }, id, null, caller.Token),
-            _ => _book.Client.SendAsync(model => SentCommand.Of(model, command), id, null, null, caller.Token),
-        }).AsTask();
+                new StreamId("raw"), ExpectedVersion.Any, new[] { new EventData("noted", "{}"u8.ToArray()) }, id, null, caller.Token)
+                .AsTask(),
+            _ => _book.Client.SendAsync(model => SentCommand.Of(model, command), id, null, null, caller.Token).AsTask(),
+        };
         await PassAsync(s_soon);
         await Assert.ThrowsAsync<DaybookException>(() => SendAsync("one-too-many"));
 
