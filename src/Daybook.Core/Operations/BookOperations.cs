@@ -95,9 +95,35 @@ internal abstract partial class BookOperations : IAsyncDisposable
         return states;
     }
 
+    /// <summary>The versions and states of aggregates as of one time. Other parameters are as for <see cref="StatesAsync"/>.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one of them does not exist even now.</exception>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    public async Task<(long Version, JsonElement State)[]> StatesAsOfAsync(
+        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken) =>
+        [.. (await AsOfAsync(streams, time, application, load, warn, cancellationToken).ConfigureAwait(false)).Aggregates
+            .Select(row => (row.Version, JsonElement.Parse(row.State ?? "null")))];
+
     /// <inheritdoc cref="BookAdmin.AreSideEffectsOffAsync"/>
     public async Task<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) =>
         (await QueryAsync<SideEffectsReport>(cancellationToken).ConfigureAwait(false)).AreOff;
+
+    /// <inheritdoc cref="RejectionsReport"/>
+    public async Task<(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)> RejectionsAsync(
+        CancellationToken cancellationToken, params (string Name, string? Value)[] arguments)
+    {
+        var report = await QueryAsync<RejectionsReport>(cancellationToken, arguments).ConfigureAwait(false);
+        return (report.Commands, report.HasMore, report.Notes);
+    }
+
+    /// <inheritdoc cref="TimelineReport"/>
+    public async Task<(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)> TimelineAsync(
+        CancellationToken cancellationToken, params (string Name, string? Value)[] arguments)
+    {
+        var report = await QueryAsync<TimelineReport>(cancellationToken, arguments).ConfigureAwait(false);
+        return (report.Commands, report.HasMore, report.Notes);
+    }
 
     /// <summary>The plugins that serve in the node.</summary>
     public async Task<IReadOnlyList<PluginRow>> PluginsAsync(CancellationToken cancellationToken) =>
@@ -159,6 +185,12 @@ internal abstract partial class BookOperations : IAsyncDisposable
     [RequiresDynamicCode(TypeReflection.Needed)]
     protected abstract Task<StateHistory> HistoryAsync(
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken);
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    protected abstract Task<AsOfReport> AsOfAsync(
+        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken);
 
     protected abstract Task<TReport> RunAsync<TReport>(
         Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken);

@@ -24,11 +24,15 @@ internal static class Catalog
         StreamQueries.Categories,
         StreamQueries.Events,
         StreamQueries.State,
+        AsOfQuery.States,
         RecordPage.OfStream,
         RecordPage.OfPartition,
         ExportedBook.Describe,
         SharePage.OfPartition,
         OutcomeReport.OfCommand,
+        KeyReport.OfKey,
+        RejectionsReport.OfStream,
+        TimelineReport.OfCorrelation,
         TrailSearch.Trail,
         RejectedReport.OfPartition,
         TransactionsReport.InDoubt,
@@ -45,10 +49,13 @@ internal static class Catalog
     internal static void RegisterOwnerQueries()
     {
         OwnerQueries.Register(StatusQuery.Number, StatusQuery.Read);
+        OwnerQueries.Register(SettledQuery.Number, SettledQuery.Read);
         OwnerQueries.Register(AcceptQuery.Number, AcceptQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
         OwnerQueries.Register(RejectedQuery.Number, RejectedQuery.Read);
+        OwnerQueries.Register(CommandQuery.Number, CommandQuery.Read);
+        OwnerQueries.Register(CommandSearchQuery.Number, CommandSearchQuery.Read);
         OwnerQueries.Register(TenantOrderQuery.Number, TenantOrderQuery.Read);
         OwnerQueries.Register(TenantStepQuery.Number, TenantStepQuery.Read);
         OwnerQueries.Register(TenantNamesQuery.Number, TenantNamesQuery.Read);

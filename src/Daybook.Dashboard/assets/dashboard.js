@@ -1,14 +1,20 @@
+import { asOf } from './asof.js';
 import { commands } from './commands.js';
+import { keys } from './keys.js';
 import { letters } from './letters.js';
 import { overview } from './overview.js';
 import { partition } from './partition.js';
+import { rejections } from './rejections.js';
 import { streams } from './streams.js';
+import { timeline } from './timeline.js';
 import { chooseTenantWith } from './tenant.js';
 import { tenants } from './tenants.js';
 import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
-const pages = { '': overview, partitions: partition, streams, commands, timers, tenants, 'dead-letters': letters };
+const pages = {
+  '': overview, partitions: partition, streams, 'as-of': asOf, commands, keys, rejections, timeline, timers, tenants, 'dead-letters': letters,
+};
 let refresh = null, timer = 0;
 
 function show() {

@@ -24,7 +24,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     public RecordedOutcomes Recorded => field ??= new(models, partitions);
 
     /// <summary>Reads several aggregates at one moment.</summary>
-    public MomentReads Moments => field ??= new(models, partitions, Keys, maxStreams);
+    public MomentReads Moments => field ??= new(models, partitions, Keys, maxStreams, Time);
 
     /// <summary>The same calls in the scope of the calling code. Those of this class take stored names.</summary>
     public ScopedClient Scoped => field ??= new(this);
@@ -39,6 +39,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     public IPartitionClient Partitions => partitions;
 
     public IEventStore Streams => streams;
+
+    /// <summary>The clock of the book.</summary>
+    public required TimeProvider Time { get; init; }
 
     /// <summary>Opens readers by transaction.</summary>
     public required TransactionReaders Transactions { get; init; }
@@ -70,7 +73,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry);
         return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry)
         {
-            Transactions = transactions, Removals = new RemovalClient(partitions, scheduler, time),
+            Transactions = transactions, Time = time, Removals = new RemovalClient(partitions, scheduler, time),
             Redactions = new RedactionClient(models, partitions, options.HandlerTimeout, scheduler, time),
         };
     }
@@ -81,6 +84,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         TimeProvider time, string? observedAs)
     {
         var partitions = new RemotePartitions(models, () => book, options, network.AskAsync, closing, scheduler, time);
+        closing.Token.Register(network.Close);
         return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs);
     }
 
@@ -114,7 +118,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
             return models.MayChange || model.Behaviors.Length > 0 || model.TryCommand<TCommand>() is not { IsPlain: true } binding
                 || FormerIds.Of(id) is not null
                 ? SendThroughPipelineAsync(command, id, given, cancellationToken)
-                : Send(new CommandRequest<TCommand>(binding.For(command, given), command, id, given));
+                : Send(new CommandRequest<TCommand>(binding.For(command, given), command, id, given), cancellationToken);
         }
         catch (DaybookException e)
         {
@@ -237,18 +241,18 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         where TCommand : notnull =>
         Pipeline.SendAsync(model => SentCommand.Of(model, command), command.GetType().Name, id, given, cancellationToken);
 
-    private ValueTask<Outcome> Send(WriteRequest request)
+    private ValueTask<Outcome> Send(WriteRequest request, CancellationToken cancellationToken)
     {
         if (request.HasTwoSpellings)
-            return SendRespelledAsync(request);
+            return SendRespelledAsync(request, cancellationToken);
         RequestCheck.Targets(request, maxStreams);
-        return partitions.SendAsync(request);
+        return partitions.SendAsync(request, cancellationToken);
     }
 
-    private async ValueTask<Outcome> SendRespelledAsync(WriteRequest request)
+    private async ValueTask<Outcome> SendRespelledAsync(WriteRequest request, CancellationToken cancellationToken)
     {
         await Keys.RespellAsync(request).ConfigureAwait(false);
         RequestCheck.Targets(request, maxStreams);
-        return await partitions.SendAsync(request).ConfigureAwait(false);
+        return await partitions.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 }

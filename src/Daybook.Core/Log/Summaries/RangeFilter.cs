@@ -41,6 +41,12 @@ internal sealed class RangeFilter(int[] categories, int[] types, int[] tenants, 
             tenant is null ? [] : [tenant.Value], RangeTraits.None);
     }
 
+    /// <summary>The filter for the rejected commands that named one of some streams.</summary>
+    public static RangeFilter OfRejections(string[] streams) => new(KeysOf(streams, SummaryKeys.OfRejected), [], [], RangeTraits.None);
+
+    /// <summary>The filter for the ranges with one of some traits. It asks for a key that no name has, so it cannot be sent.</summary>
+    public static RangeFilter OfTraits(RangeTraits traits) => new([-1], [], [], traits);
+
     /// <summary>A filter that also matches the ranges of another one. It is for reads in this process, and cannot be sent.</summary>
     public RangeFilter Or(RangeFilter other) => new(categories, types, tenants, also) { Other = other };
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -26,6 +27,15 @@ internal sealed class OwnerReads(
         Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post, services.Models.Tenants),
         Stale = () => services.Stale.GetValueOrDefault(partition),
     };
+
+    /// <summary>Single streams as of a time.</summary>
+    public AsOfReader AsOf => field ??= new(partition, journal.Reader, Streams, new OwnerMilestones(heads, post));
+
+    /// <inheritdoc cref="AsOfReader.FoldAsync(string, StreamView, AggregateModel, AsOfPoint, FoldWatch?, CancellationToken)"/>
+    public async Task<PastState> FoldAsync(
+        string stream, StreamView view, AggregateModel model, AsOfPoint point, CancellationToken cancellationToken) =>
+        (PastState)(await WatchAsync(async watch =>
+            await AsOf.FoldAsync(stream, view, model, point, watch, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false))!;
 
     /// <summary>The state of a stream after a number of events, in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">An event cannot be read or folded, or the code for that does not return; the message names
@@ -100,6 +110,32 @@ internal sealed class OwnerReads(
                 : new Reply(lookup.Request, new DaybookException(ErrorCode.Unavailable, why, e));
         }
     }
+
+    /// <summary>The record of a command; null if the partition has forgotten it.</summary>
+    /// <param name="id">The command.</param>
+    /// <param name="at">Its durable record, if the window has it.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async ValueTask<FoundCommand?> FindAsync(CommandId id, Location? at, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (at is { } record)
+            {
+                var (outcome, header) = await new RecordReader(journal.Reader).ReadCommandAsync(partition, record, cancellationToken)
+                    .ConfigureAwait(false);
+                return new FoundCommand(outcome, header);
+            }
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            // A run has kept it.
+        }
+        return await runs.FindAsync(partition, id, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="IValueTransform.OpenAsync"/>
+    public ValueTask<Outcome> OpenAsync(Outcome recorded, CancellationToken cancellationToken) =>
+        services.Models.Now.Codec.Transform.OpenAsync(recorded, cancellationToken);
 
     /// <summary>The window may name a truncated record: just after a truncation, or if it was enlarged since. A run has it then.</summary>
     private async Task<FoundCommand> ReadAsync(RecordLookup lookup)

@@ -16,8 +16,10 @@ internal interface IPartitionClient : ISubscriptionRecords
     PartitionMap Map { get; }
 
     /// <summary>Sends a command or an append to the partition of the first stream that it names.</summary>
+    /// <param name="request">The command or append.</param>
+    /// <param name="cancellationToken">Withdraws it while it waits to be sent into a cluster.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Overloaded"/>: too many requests are under way.</exception>
-    ValueTask<Outcome> SendAsync(WriteRequest request);
+    ValueTask<Outcome> SendAsync(WriteRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>The outcome of a command that a partition has recorded; null when it does not remember it.</summary>
     ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
@@ -49,6 +51,10 @@ internal interface IPartitionClient : ISubscriptionRecords
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The states to be used, in the order of the targets.</returns>
     ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken);
+
+    /// <summary>The state of an aggregate as of a time, to be used.</summary>
+    ValueTask<PastState> ReadAsOfAsync(StreamId stream, AggregateModel model, AsOfPoint point, CancellationToken cancellationToken) =>
+        QueryAsync(new AsOfRpc(Map.Of(stream), stream, model, point), cancellationToken);
 
     /// <summary>Waits until a projection shows everything up to an event.</summary>
     async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)

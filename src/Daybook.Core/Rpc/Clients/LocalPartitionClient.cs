@@ -48,7 +48,7 @@ internal sealed class LocalPartitionClient(
 
     public BookAgreement Agreement => agreement;
 
-    public ValueTask<Outcome> SendAsync(WriteRequest request) =>
+    public ValueTask<Outcome> SendAsync(WriteRequest request, CancellationToken cancellationToken = default) =>
         router.Refusal is { } refusal ? ValueTask.FromException<Outcome>(refusal)
         : TrailingEvents.Concern(request) ? TrailingEvents.SendAsync(request, this, PostAsync) : PostAsync(request);
 
@@ -222,7 +222,8 @@ internal sealed class LocalPartitionClient(
         return request.Task;
     }
 
-    private async ValueTask<(PartitionOwner Owner, StreamView View)> LookAsync(ReadRequest request, CancellationToken cancellationToken)
+    /// <summary>Looks at a stream. Its records must then be read through the same owner.</summary>
+    public async ValueTask<(PartitionOwner Owner, StreamView View)> LookAsync(ReadRequest request, CancellationToken cancellationToken)
     {
         if (!request.SkipsLock) // a command in flight may need such a read
             await Pause.PassAsync(cancellationToken).ConfigureAwait(false);
@@ -238,7 +239,7 @@ internal sealed class LocalPartitionClient(
     }
 
     /// <summary>A state that is kept in its stored form is read by the serializer, which is user code.</summary>
-    private ValueTask<object?> OpenAsync(PartitionOwner owner, StreamId stream, AggregateModel model, object? kept,
+    public ValueTask<object?> OpenAsync(PartitionOwner owner, StreamId stream, AggregateModel model, object? kept,
         CancellationToken cancellationToken) =>
         kept is null || model.StateType.IsInstanceOfType(kept)
             ? new(kept)

@@ -135,7 +135,7 @@ internal sealed class ClaimWriter(CheckedBook book, BookModel model, AggregateMo
 
         Task<Outcome> SendAsync(CommandOptions given) => book.Partitions.SendAsync(AppendRequest.For(
             model, claim, ExpectedVersion.Exactly(read), [model.Codec.Encode(new ValueTaken(owner.Value))],
-            new CommandId(book.Scheduler.NewId()), given)).AsTask().WaitAsync(cancellationToken);
+            new CommandId(book.Scheduler.NewId()), given), cancellationToken).AsTask().WaitAsync(cancellationToken);
     }
 
     /// <summary>Forgotten people all have the same replacement, which is not a conflict.</summary>

@@ -46,7 +46,7 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
     }
 
     public override ValueTask<Outcome> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.SendAsync(request);
+        owner.SendAsync(request, cancellationToken);
 
     public override Outcome ReadResponse(ref RecordDecoder decoder)
     {
@@ -54,6 +54,17 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
             ?? throw new DaybookException(ErrorCode.Corrupted, "The command response from another process contains no outcome.");
         request.IsRetry = !decoder.AtEnd && decoder.ReadByte() == 1;
         return outcome;
+    }
+
+    /// <summary>Encodes the whole response to a command that has an outcome.</summary>
+    public byte[] ResponseWith(Outcome outcome)
+    {
+        var encoder = EncoderPool.Take();
+        MessageBodies.WriteError(encoder, null);
+        WriteResponse(encoder, outcome);
+        var bytes = encoder.WrittenSpan.ToArray();
+        EncoderPool.Return(encoder);
+        return bytes;
     }
 
     protected override void WriteResponse(RecordEncoder encoder, Outcome response)
