@@ -1,4 +1,5 @@
 using Daybook.Memory;
+using Daybook.Servers.Leaks;
 using Daybook.Subjects;
 using Daybook.Testing.Simulation;
 using Microsoft.Extensions.DependencyInjection;
@@ -57,6 +58,12 @@ internal sealed class ClubBook
         _builder = sameBuilder ? _builder! : NewBuilder();
         Book = await _builder.OpenAsync(_services, _scheduler.Time);
     }
+
+    public DateTimeOffset Now => _scheduler.Time.GetUtcNow();
+
+    /// <summary>The ledgers and coordination records that have a value.</summary>
+    public async Task<SortedSet<string>> SearchAsync(string value) =>
+        (await (await new LeakSearch(value).InLedgersAsync(_ledgers)).InRecordsAsync(_coordinator)).Places;
 
     public CommandId NewId() => new(_scheduler.NewId());
 

@@ -51,6 +51,35 @@ public sealed class TenantDeletionTests
     }, book => book.AddReaction<Undeliverable>());
 
     [Fact]
+    public void Earlier_states_rejections_and_users_go_with_their_tenant() => ClubBook.Run(async club =>
+    {
+        var (rejected, tenants) = (club.NewId(), new[] { (Book: club.North, Key: "hushhush"), (Book: club.Other, Key: "staysput") });
+        foreach (var (book, key) in tenants)
+        {
+            await club.AcceptAsync(book, new Join(key, key, key));
+            for (var i = 0; i < 600; i++)
+                await club.AcceptAsync(book, new Reward(key, 1));
+            await book.SendAsync(new Give(key, "nobody", 1), rejected, new CommandOptions { User = key });
+        }
+        var before = club.Now;
+        await club.PassAsync(5);
+        foreach (var (book, key) in tenants)
+            await club.AcceptAsync(book, new Reward(key, 1));
+        await club.ReopenAsync();
+        Assert.Contains(await club.SearchAsync("hushhush"), place => place.StartsWith("Heads", StringComparison.Ordinal));
+
+        await club.Book.Admin.DeleteTenantAsync("north");
+
+        Assert.Empty(await club.SearchAsync("hushhush"));
+        Assert.Null((await club.North.ReadAsOfAsync<Member>("hushhush", before)).State);
+        Assert.Empty((await club.North.RejectionsOfAsync<Member>("hushhush")).Commands);
+        Assert.Null(await club.North.FindCommandAsync(rejected));
+        Assert.Equal(600, (await club.Other.ReadAsOfAsync<Member>("staysput", before)).State?.Points);
+        Assert.Single((await club.Other.RejectionsOfAsync<Member>("staysput")).Commands);
+        Assert.NotNull(await club.Other.FindCommandAsync(rejected));
+    });
+
+    [Fact]
     public void Name_of_a_deleted_tenant_stays_closed() => ClubBook.Run(async club =>
     {
         var first = club.NewId();

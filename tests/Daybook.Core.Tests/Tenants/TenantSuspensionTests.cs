@@ -1,6 +1,9 @@
 using Daybook.Core.Tests.Remote;
 using Daybook.Core.Tests.Upgrading;
+using Daybook.Memory;
 using Daybook.Subjects;
+using Daybook.Testing;
+using Daybook.Testing.Time;
 
 namespace Daybook.Core.Tests.Tenants;
 
@@ -76,6 +79,25 @@ public sealed class TenantSuspensionTests
         foreach (var member in members)
             Assert.Equal([1], await ClubBook.PointsAsync(member, club.North));
     }, book => book.AddReaction<Welcome>());
+
+    [Fact]
+    public async Task Book_settles_while_a_suspended_tenant_has_an_overdue_timer()
+    {
+        var clock = new ManualTime();
+        await using var book = await new DaybookBuilder().UseLedgers(_ => new(new MemoryLedgerStore()))
+            .UseCoordinator(_ => new(new MemoryCoordinator())).UseSubjectKeys(new MemorySubjectKeyStore()).AddHandlers(typeof(ClubHandlers))
+            .AddTimers().OpenAsync(time: clock);
+        await book.ForTenant("north").SendAsync(s_ann, CommandId.From("test", "join"));
+        await book.ForTenant("north").SendAsync(new Promise("ann", 5, InSeconds: 1), CommandId.From("test", "promise"));
+        await book.Admin.SuspendTenantAsync("north");
+        clock.Advance(TimeSpan.FromSeconds(2));
+
+        await book.WaitUntilSettledAsync();
+        Assert.Equal([0], await ClubBook.PointsAsync("ann", book.ForTenant("north")));
+        await book.Admin.ResumeTenantAsync("north");
+        await book.WaitUntilSettledAsync();
+        Assert.Equal([5], await ClubBook.PointsAsync("ann", book.ForTenant("north")));
+    }
 
     [Fact]
     public void Wrong_name_or_scope_changes_nothing() => ClubBook.Run(async club =>

@@ -47,6 +47,9 @@ internal sealed class PartitionTimers : IAsyncDisposable
     /// <inheritdoc cref="TimerSends.IsSending"/>
     public bool IsSending(string tenant) => _sends.IsSending(tenant);
 
+    /// <summary>Whether a timer waits for its tenant to be resumed.</summary>
+    public bool Holds(TimerRow row) => _tenants.IsSuspended(row.Command?.Scope());
+
     /// <summary>The queue has a new timer, or gets it before it is read next.</summary>
     public void Scheduled(DateTimeOffset at)
     {

@@ -34,12 +34,18 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
             timers.RolledBack();
     }
 
-    /// <summary>The time of the partition's first timer, if that is due and its end is not in the table yet; otherwise null.</summary>
+    /// <summary>The time of the partition's first timer, if that is due and its end is not in the table yet; otherwise null. Those of
+    /// suspended tenants do not count.</summary>
     public async ValueTask<DateTimeOffset?> FirstDueAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         var queue = TimerTable.QueueOf(partition);
-        await foreach (var (key, row) in table.QueryAsync(queue, limit: 1, cancellationToken: cancellationToken).ConfigureAwait(false))
-            return key.StartsWith(queue, StringComparison.Ordinal) && row.At <= time.GetUtcNow() ? row.At : null;
+        await foreach (var (key, row) in table.QueryAsync(queue, cancellationToken: cancellationToken).ConfigureAwait(false))
+        {
+            if (!key.StartsWith(queue, StringComparison.Ordinal) || row.At > time.GetUtcNow())
+                break;
+            if (_partitions.GetValueOrDefault(partition)?.Holds(row) != true)
+                return row.At;
+        }
         return null;
     }
 

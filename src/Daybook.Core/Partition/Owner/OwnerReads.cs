@@ -130,6 +130,10 @@ internal sealed class OwnerReads(
         {
             // A run has kept it.
         }
+        catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted)
+        {
+            return null;
+        }
         return await runs.FindAsync(partition, id, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false);
     }
 
