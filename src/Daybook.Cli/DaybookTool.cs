@@ -20,6 +20,7 @@ using Daybook.Cli.Redactions;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Status;
 using Daybook.Cli.Streams;
+using Daybook.Cli.Tenants;
 using Daybook.Cli.Transactions;
 using Daybook.Cli.Upgrades;
 using Daybook.Files;
@@ -107,6 +108,8 @@ internal static class DaybookTool
             EventCommands.Create(variable),
             AggregateCommands.Create(variable),
             OutcomeCommand.Create(variable),
+            RejectionsCommand.Create(variable),
+            TimelineCommand.Create(variable),
             TransactionCommands.Create(variable),
             LedgerCommands.Create(),
             FolderCommands.Doctor(variable),
@@ -119,6 +122,7 @@ internal static class DaybookTool
             ReactionCommands.Create(variable),
             DeadLetterCommands.Create(variable),
             RedactCommand.Create(variable),
+            TenantCommands.Create(variable),
             BackupCommands.Backup(time ?? TimeProvider.System),
             BackupCommands.Restore(),
             BackupCommands.Verify(),

@@ -4,8 +4,8 @@ namespace Daybook;
 /// The name of a stream: the ordered events of one aggregate. By convention <c>category/key</c>, for example <c>account/alice</c>.
 /// </summary>
 /// <remarks>
-/// One to <see cref="MaxLength"/> characters without control characters; compared ordinally. The default value names no stream and
-/// is refused by every call that takes one.
+/// One to <see cref="MaxLength"/> characters without control characters; compared ordinally. The default value names no stream, and
+/// every call rejects it. <see cref="StreamIdExtensions"/> adds <c>Category</c>, <c>Key</c> and <c>Tenant</c>.
 /// </remarks>
 public readonly record struct StreamId : IComparable<StreamId>
 {
@@ -49,6 +49,9 @@ public readonly record struct StreamId : IComparable<StreamId>
 
     /// <summary>Orders by ordinal name.</summary>
     public static bool operator >=(StreamId left, StreamId right) => left.CompareTo(right) >= 0;
+
+    /// <summary>Whether a stored key starts with <see cref="TenantMark"/>.</summary>
+    internal static bool HasTenantMark(ReadOnlySpan<char> key) => key is ['@', ..] && key.StartsWith(TenantMark, StringComparison.Ordinal);
 
     private static string Validated(string value)
     {

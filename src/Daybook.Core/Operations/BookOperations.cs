@@ -15,7 +15,7 @@ namespace Daybook.Core.Operations;
 /// without writing to them, or asks one of its nodes. Reads of unbounded size have their own members; every other query of the
 /// <see cref="Catalog"/> goes through <see cref="QueryAsync"/>.
 /// </summary>
-internal abstract class BookOperations : IAsyncDisposable
+internal abstract partial class BookOperations : IAsyncDisposable
 {
     /// <summary>The environment variable that holds the token for a node, because other users can see a command line.</summary>
     public const string TokenVariable = "DAYBOOK_TOKEN";
@@ -62,20 +62,6 @@ internal abstract class BookOperations : IAsyncDisposable
         bool withCopies, (string? Prefix, string? Type) only, CancellationToken cancellationToken) =>
         new BookEvents(await FeedsAsync(withCopies, only, cancellationToken).ConfigureAwait(false)).ReadAsync(cancellationToken);
 
-    /// <summary>Opens the lines of an export: all matching events that the book has at this moment, partition by partition.</summary>
-    /// <param name="withCopies">See <see cref="OpenEventsWithCopiesAsync"/>.</param>
-    /// <param name="matches">Selects the events.</param>
-    /// <param name="only">What all matching events have.</param>
-    /// <param name="warn">Receives what the lines lack.</param>
-    /// <param name="cancellationToken">Stops reading.</param>
-    public async Task<IAsyncEnumerable<string>> OpenExportAsync(
-        bool withCopies, Func<RecordedEvent, bool> matches, (string? Prefix, string? Type) only, Action<string> warn,
-        CancellationToken cancellationToken)
-    {
-        var opening = OpenEventsAsync(withCopies, only, cancellationToken);
-        return new BookExport(this, withCopies).LinesAsync(await opening.ConfigureAwait(false), matches, warn, cancellationToken);
-    }
-
     /// <summary>The last matching events, oldest first, and if it <paramref name="follows"/>, all later ones.</summary>
     public async Task<IAsyncEnumerable<RecordedEvent>> TailAsync(
         int count, Func<RecordedEvent, bool> matches, (string? Prefix, string? Type) only, bool follows,
@@ -109,9 +95,35 @@ internal abstract class BookOperations : IAsyncDisposable
         return states;
     }
 
+    /// <summary>The versions and states of aggregates as of one time. Other parameters are as for <see cref="StatesAsync"/>.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one of them does not exist even now.</exception>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    public async Task<(long Version, JsonElement State)[]> StatesAsOfAsync(
+        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken) =>
+        [.. (await AsOfAsync(streams, time, application, load, warn, cancellationToken).ConfigureAwait(false)).Aggregates
+            .Select(row => (row.Version, JsonElement.Parse(row.State ?? "null")))];
+
     /// <inheritdoc cref="BookAdmin.AreSideEffectsOffAsync"/>
     public async Task<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) =>
         (await QueryAsync<SideEffectsReport>(cancellationToken).ConfigureAwait(false)).AreOff;
+
+    /// <inheritdoc cref="RejectionsReport"/>
+    public async Task<(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)> RejectionsAsync(
+        CancellationToken cancellationToken, params (string Name, string? Value)[] arguments)
+    {
+        var report = await QueryAsync<RejectionsReport>(cancellationToken, arguments).ConfigureAwait(false);
+        return (report.Commands, report.HasMore, report.Notes);
+    }
+
+    /// <inheritdoc cref="TimelineReport"/>
+    public async Task<(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)> TimelineAsync(
+        CancellationToken cancellationToken, params (string Name, string? Value)[] arguments)
+    {
+        var report = await QueryAsync<TimelineReport>(cancellationToken, arguments).ConfigureAwait(false);
+        return (report.Commands, report.HasMore, report.Notes);
+    }
 
     /// <summary>The plugins that serve in the node.</summary>
     public async Task<IReadOnlyList<PluginRow>> PluginsAsync(CancellationToken cancellationToken) =>
@@ -153,6 +165,10 @@ internal abstract class BookOperations : IAsyncDisposable
     public async Task<bool> ReplayAsync(DeadLetter letter, CancellationToken cancellationToken) =>
         await ActAsync("replay", AddressOf(letter), cancellationToken).ConfigureAwait(false) is null;
 
+    /// <summary>Starts to <c>suspend</c>, <c>resume</c> or <c>delete</c> a tenant, as the verb says.</summary>
+    public Task ChangeTenantAsync(string verb, string tenant, CancellationToken cancellationToken) =>
+        ActAsync($"{verb}-tenant", new() { ["tenant"] = tenant }, cancellationToken);
+
     /// <summary>Deletes a dead letter.</summary>
     public Task DropAsync(DeadLetter letter, CancellationToken cancellationToken) => ActAsync("drop", AddressOf(letter), cancellationToken);
 
@@ -169,6 +185,12 @@ internal abstract class BookOperations : IAsyncDisposable
     [RequiresDynamicCode(TypeReflection.Needed)]
     protected abstract Task<StateHistory> HistoryAsync(
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken);
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    protected abstract Task<AsOfReport> AsOfAsync(
+        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken);
 
     protected abstract Task<TReport> RunAsync<TReport>(
         Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken);

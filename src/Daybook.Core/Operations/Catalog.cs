@@ -24,16 +24,21 @@ internal static class Catalog
         StreamQueries.Categories,
         StreamQueries.Events,
         StreamQueries.State,
+        AsOfQuery.States,
         RecordPage.OfStream,
         RecordPage.OfPartition,
         ExportedBook.Describe,
         SharePage.OfPartition,
         OutcomeReport.OfCommand,
+        KeyReport.OfKey,
+        RejectionsReport.OfStream,
+        TimelineReport.OfCorrelation,
         TrailSearch.Trail,
         RejectedReport.OfPartition,
         TransactionsReport.InDoubt,
         LetterQueries.List,
         RemovalQuery.Unfinished,
+        TenantOperations.List,
         UpgradeQuery.Status,
         SideEffectsReport.Status,
     ];
@@ -44,10 +49,16 @@ internal static class Catalog
     internal static void RegisterOwnerQueries()
     {
         OwnerQueries.Register(StatusQuery.Number, StatusQuery.Read);
+        OwnerQueries.Register(SettledQuery.Number, SettledQuery.Read);
         OwnerQueries.Register(AcceptQuery.Number, AcceptQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
         OwnerQueries.Register(RejectedQuery.Number, RejectedQuery.Read);
+        OwnerQueries.Register(CommandQuery.Number, CommandQuery.Read);
+        OwnerQueries.Register(CommandSearchQuery.Number, CommandSearchQuery.Read);
+        OwnerQueries.Register(TenantOrderQuery.Number, TenantOrderQuery.Read);
+        OwnerQueries.Register(TenantStepQuery.Number, TenantStepQuery.Read);
+        OwnerQueries.Register(TenantNamesQuery.Number, TenantNamesQuery.Read);
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);
         OwnerQueries.Register(ReplayLetterQuery.Number, ReplayLetterQuery.Read);
         OwnerQueries.Register(DropLetterQuery.Number, DropLetterQuery.Read);

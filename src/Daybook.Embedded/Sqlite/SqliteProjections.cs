@@ -13,7 +13,8 @@ namespace Daybook.Embedded.Sqlite;
 /// version of a projection fills tables of its own from the first event, and the lower one's are dropped when it has caught up.
 /// </summary>
 public sealed class SqliteProjections
-    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IPurgingStore, IAsyncDisposable
+    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IPurgingStore, ITenantSink,
+        IEventsTableSink, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
@@ -61,6 +62,15 @@ public sealed class SqliteProjections
         }
     }
 
+    async ValueTask ITenantSink.SweepAsync(string prefix, CancellationToken cancellationToken)
+    {
+        if (IsMissing)
+            return;
+        await Database.Writes.RunAsync(scope => SqliteTenants.Sweep(scope.Session, prefix), cancellationToken).ConfigureAwait(false);
+        await Database.FlushAsync().ConfigureAwait(false);
+        await Database.ScrubAsync(isNeeded: true, rewrites: true).ConfigureAwait(false);
+    }
+
     /// <inheritdoc/>
     public void Bind(Guid book) => Database.Book = book.ToString();
 
@@ -78,6 +88,11 @@ public sealed class SqliteProjections
         ArgumentNullException.ThrowIfNull(projection);
         return _writers.GetOrAdd(ProjectionId.Of(projection.GetType()), id => new SqliteRelationalWriter(Database, id, projection));
     }
+
+    IProjectionWriter IEventsTableSink.EventsWriter(object projection) =>
+        _writers.GetOrAdd(ProjectionId.Of(projection.GetType()), id => new SqliteEventsWriter(Database, id));
+
+    IEventRows IEventsTableSink.RowsOf(IProjectionWriter build) => (SqliteEventsWriter)build;
 
     /// <inheritdoc/>
     public ICheckpoints Checkpoints(string name) => new SqliteReactionCheckpoints(Database, name);

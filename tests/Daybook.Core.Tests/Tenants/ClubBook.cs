@@ -1,4 +1,5 @@
 using Daybook.Memory;
+using Daybook.Servers.Leaks;
 using Daybook.Subjects;
 using Daybook.Testing.Simulation;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,7 +12,6 @@ internal sealed class ClubBook
     private readonly SimulatedScheduler _scheduler = new(seed: 1);
     private readonly MemoryLedgerStore _ledgers;
     private readonly MemoryCoordinator _coordinator;
-    private readonly MemorySubjectKeyStore _keys = new();
     private readonly Action<DaybookBuilder>? _configure;
     private IServiceProvider? _services;
     private DaybookBuilder? _builder;
@@ -20,6 +20,8 @@ internal sealed class ClubBook
         (_ledgers, _coordinator, _configure) = (new() { Scheduler = _scheduler }, new() { Scheduler = _scheduler }, configure);
 
     public Book Book { get; private set; } = null!;
+
+    public MemorySubjectKeyStore Keys { get; } = new();
 
     public TenantBook North => Book.ForTenant("north");
 
@@ -42,6 +44,13 @@ internal sealed class ClubBook
         await books.ToAsyncEnumerable().Select(async (book, token) => await book.ReadAsync<Member>(member, null, token))
             .Select(read => read.State?.Points ?? -1).ToListAsync();
 
+    public static async Task<DaybookException> FailsAsync(ErrorCode code, Task call)
+    {
+        var error = await Assert.ThrowsAsync<DaybookException>(() => call);
+        Assert.True(error.Code == code, $"{error.Code}: {error.Message}");
+        return error;
+    }
+
     public async Task ReopenAsync(bool sameBuilder = false)
     {
         if (Book is not null)
@@ -49,6 +58,12 @@ internal sealed class ClubBook
         _builder = sameBuilder ? _builder! : NewBuilder();
         Book = await _builder.OpenAsync(_services, _scheduler.Time);
     }
+
+    public DateTimeOffset Now => _scheduler.Time.GetUtcNow();
+
+    /// <summary>The ledgers and coordination records that have a value.</summary>
+    public async Task<SortedSet<string>> SearchAsync(string value) =>
+        (await (await new LeakSearch(value).InLedgersAsync(_ledgers)).InRecordsAsync(_coordinator)).Places;
 
     public CommandId NewId() => new(_scheduler.NewId());
 
@@ -58,12 +73,14 @@ internal sealed class ClubBook
             Assert.IsType<Outcome.Accepted>(await book.SendAsync(command, NewId()));
     }
 
-    public async Task PassAsync(int seconds) => await _scheduler.DelayAsync(TimeSpan.FromSeconds(seconds), _scheduler.Time, default);
+    public Task PassAsync(int seconds) => PassAsync(TimeSpan.FromSeconds(seconds));
+
+    public async Task PassAsync(TimeSpan time) => await _scheduler.DelayAsync(time, _scheduler.Time, default);
 
     private DaybookBuilder NewBuilder()
     {
         var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
-            .UseSubjectKeys(_keys).AddHandlers(typeof(ClubHandlers)).AddTimers().AddProjection<Standings, Standing>()
+            .UseSubjectKeys(Keys).AddHandlers(typeof(ClubHandlers)).AddTimers().AddProjection<Standings, Standing>()
             .Configure(options => options.Partitions = 4);
         _configure?.Invoke(builder);
         return builder;

@@ -21,7 +21,7 @@ internal static class ExamplePages
     [
         ("docs/backup.md", 1, "Backup made", $"{AppendPayment} var afterPayment = DateTimeOffset.UtcNow; $0"),
         ("docs/backup.md", 3, "new DateTimeOffset(2026, 12, 22, 12, 0, 0, TimeSpan.Zero)", "afterPayment"),
-        ("docs/backup.md", 6, "book.Repartition", "restored.Repartition"), // the promotion has closed the first book
+        ("docs/backup.md", 6, "book.Admin.Repartition", "restored.Admin.Repartition"), // the promotion has closed the first book
         ("docs/hosting.md", 1, "await host.StopAsync();", $"$0\n{TypesOfTheReadme()}"),
         ("docs/hosting.md", 3, "var settings", $"{NewBuilder} $0"),
         ("docs/hosting.md", 5, "builder.AddDaybook", $"{NewBuilder} $0"),
@@ -43,9 +43,9 @@ internal static class ExamplePages
         ("docs/reading.md", 5, "payments)", "$0.Take(1)"),
         ("docs/reading.md", 6, "payments)", "$0.Take(1)"),
         ("docs/reading.md", 8, "in transactions", "$0.Take(1)"),
-        ("docs/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
-        ("docs/upgrading.md", 1, "var failures",
+        ("docs/runbooks/changing-an-event.md", 2, "var failures",
             """await (await new DaybookBuilder().UseEmbedded("copy-of-production").OpenAsync()).DisposeAsync(); $0"""),
+        ("docs/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
         ("docs/zookeeper-recipes.md", 1, "while (lease", "if (lease"),
         ("src/Daybook.Plugins/README.md", 1, "await book.SendAsync", "var added = $0"),
         ("src/Daybook.Plugins/README.md", 1, "await plugins.LoadAsync", """

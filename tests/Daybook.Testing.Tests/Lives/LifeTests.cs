@@ -32,6 +32,12 @@ public sealed class LifeTests(ITestOutputHelper output)
         Operation.LoseSink, Operation.Redact, Operation.Repartition,
     ];
 
+    private static readonly Operation[] s_offboarding =
+    [
+        Operation.Deploy, Operation.DeleteTenant, Operation.FinalizeUpgrade, Operation.Offload, Operation.DeleteTenant, Operation.Work,
+        Operation.Truncate, Operation.DeleteTenant, Operation.RestoreAtTime, Operation.Repartition, Operation.DeleteTenant, Operation.Retry,
+    ];
+
     [Fact]
     public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(8, soak: 1_850), Step.OfShortLife);
 
@@ -74,6 +80,25 @@ public sealed class LifeTests(ITestOutputHelper output)
 
         Assert.Equal(Redactions.Leak, failure.Subject);
         Assert.Contains("Journal ledger", failure.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Random lives seldom delete a tenant whose records are of an older level, truncated, offloaded or copied.</summary>
+    [Fact]
+    public void Lives_that_delete_tenants_match_the_model_and_keep_nothing_of_them()
+    {
+        var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 100), seed => Step.OfScript(seed, s_offboarding), false);
+        Assert.Contains(Operation.DeleteTenant, campaign.Effective.Keys);
+    }
+
+    [Fact]
+    public void Search_finds_a_deleted_tenant_in_a_partition_that_was_skipped()
+    {
+        var fault = SeededFault.All["a deletion skips a partition"];
+        var campaign = new Campaign(fault);
+
+        var failure = fault.Lives.Select(life => campaign.Run(life.Seed, life.Steps)).First(found => found is not null)!;
+
+        Assert.Matches(@"deleted tenant guest0 is still in: .*Journal ledger", failure.Cause.Message);
     }
 
     [Fact]

@@ -31,6 +31,7 @@ internal enum Operation
     FinalizeUpgrade,
     Import,
     Redact,
+    DeleteTenant,
 }
 
 /// <summary>What can happen to a real database. Only lives in PostgreSQL have these.</summary>

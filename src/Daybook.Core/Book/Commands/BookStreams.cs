@@ -39,7 +39,7 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
             var given = RequestCheck.Command(id, options);
             RequestCheck.Stream(stream);
             RequestCheck.Events(events.Span, maxRecordBytes);
-            return partitions.SendAsync(AppendRequest.For(models.Now, stream, expected, events.Span, id, given));
+            return partitions.SendAsync(AppendRequest.For(models.Now, stream, expected, events.Span, id, given), cancellationToken);
         }
         catch (LoadNeededException needed)
         {
@@ -66,6 +66,8 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         LoadNeededException needed, StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id,
         CommandOptions? options, CancellationToken cancellationToken)
     {
+        if (models.Tenants.IsDeleted(stream)) // the load would create a key for it
+            throw ClosedTenants.Deleted();
         await LoadNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
         return await AppendPlainAsync(stream, expected, events, id, options, cancellationToken).ConfigureAwait(false);
     }

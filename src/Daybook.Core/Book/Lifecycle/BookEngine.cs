@@ -6,6 +6,7 @@ using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Reactions;
 using Daybook.Projections;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -38,8 +39,8 @@ internal sealed class BookEngine
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
         Services = NewServices(new HeadMemory(Plan.Memory, Plan.Scheduler));
         Leaks = new LeakSweeper(Storage, Services);
-        Router = Parts.Own(new PartitionRouter(
-            Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned + Leaks.Owned + (_ => TookOver?.Invoke())));
+        Router = Parts.Own(new PartitionRouter(Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned + Leaks.Owned
+            + (_ => TookOver?.Invoke()) + (owner => Tenants?.Owned(owner))));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
@@ -52,10 +53,11 @@ internal sealed class BookEngine
         Feeds = new BookFeeds(Storage, _closing, plan.Map, Router.FeedOf, scheduler, time);
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
+        _closing.Token.Register(() => Network?.Close());
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs);
         Projections.Owners = partitions;
-        _atomic.Connect(Client.Transactions, partitions, Router.HeadOf);
+        _atomic.Connect(AtomicReaders(), partitions, Router.HeadOf);
         Node = NewNode(remote);
         Deploys = NewDeploys(readModels);
         Network?.Serve(Node);
@@ -89,6 +91,9 @@ internal sealed class BookEngine
     public LocalPartitionClient Local { get; }
 
     public LocalDeadLetters DeadLetters { get; }
+
+    /// <summary>Set before the book starts.</summary>
+    public TenantDesk? Tenants { get; set; }
 
     public BookFeeds Feeds { get; }
 
@@ -136,7 +141,9 @@ internal sealed class BookEngine
         Logging = Plan.Logging,
         Pace = Plan.Options.WarmStandby ? new StandbyPace(Plan.Scheduler, Plan.Time) : null,
         Consumers = Plan.ReadModels.Names,
-        Arriving = (partition, epoch, end, token) => Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
+        Arriving = (partition, epoch, end, token) => Task.WhenAll(
+            Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
+            new TenantRecords(Storage.Value!.Coordinator).RefreshAsync(Plan.Models.Tenants, token)),
         Replayed = Upgrade.ReplayedAsync,
         Leaving = Progress.LeaveAsync,
     };
@@ -156,6 +163,12 @@ internal sealed class BookEngine
             Storage, Level, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Scheduler, Plan.Time,
             Plan.Logging.CreateLogger<ProjectionHost>()),
         Projections.ReplayTargetOf);
+
+    /// <summary>Atomic projections may start before all partitions have an owner, and must retry even if a test has stopped the book's
+    /// clock. Only a simulation has its own scheduler.</summary>
+    private TransactionReaders AtomicReaders() => ReferenceEquals(Plan.Scheduler, Scheduler.ThreadPool)
+        ? Client.Transactions with { Retries = new Retries(Plan.Options.RequestTimeout, Plan.Scheduler, TimeProvider.System) }
+        : Client.Transactions;
 
     private DeployWatch NewDeploys(ReadModels models)
     {

@@ -28,10 +28,16 @@ internal static class BookFeatures
             book.Expiry = engine.Parts.Own(new ExpiryWorker(
                 engine.Storage, engine.Router, engine.Services, rules, engine.Client.Partitions, engine.Projections.SettleAsync));
         AttachRemovals(book, engine);
+        if (engine.Plan.ReadModels.HasEventsTable)
+            AttachEventsTable(book, engine);
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
         book.AllPersonalData = new BookPersonalData(book.Checked, book.Client.Streams, book, engine.Router);
         if (ForgottenSubjects.Following(book.Checked, engine.Router) is { } following)
             engine.Parts.Own(following).Start();
+        var tenants = new OffboardingBook(
+            book.Checked, engine.Storage, engine.Level, engine.Router, new TenantConsumers(book.Running, book));
+        engine.Local.Tenants = engine.Tenants = new TenantDesk(tenants);
+        engine.Parts.Own(new BackgroundWork(new SuspensionWatch(tenants).RunAsync, book.Scheduler)).Start();
     }
 
     /// <summary>The book is about to start. Its checks run once it owns partitions.</summary>
@@ -72,6 +78,13 @@ internal static class BookFeatures
         engine.Local.Removals = book.Removals = engine.Parts.Own(new RemovalWorker(host, engine.Level, RemovalKinds.For));
         engine.TookOver += book.Removals.Owned;
         book.Findings.Report("removals", () => book.Removals.Trouble);
+    }
+
+    private static void AttachEventsTable(Book book, BookEngine engine)
+    {
+        var follower = engine.Parts.Own(new EventsTableFollower(engine.Router, engine.Services, engine.Projections.OpenedAsync));
+        book.Removals.AfterRewrite = follower.PurgeAsync;
+        follower.Start();
     }
 
     /// <summary>A silo has joined its cluster by then, so it can reach the other partitions.</summary>

@@ -23,6 +23,8 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     public BookProgress Progress => progress;
 
+    public IReadOnlyList<ProjectionSet> Sets => _sets;
+
     public IReadOnlyList<ProjectionId> Registered => [.. _sets.SelectMany(set => set.Host?.Registered ?? [])];
 
     public IReadOnlyList<ProjectionStatus> Status =>
@@ -150,8 +152,16 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one would miss its events.</exception>
     public void Check(RegisteredEvents events) => ConsumerChecks.RequireEvents(own.Models.Opening.Value?.Projections ?? [], events);
 
+    /// <summary>Waits until the program's sink is open, and its projections run on a partition.</summary>
+    public async ValueTask<(ProjectionHost Host, IProjectionSink Sink)> OpenedAsync(PartitionId partition, CancellationToken token) =>
+        (await own.OpenedAsync(partition, token).ConfigureAwait(false), own.Models.Opened().Sink);
+
     /// <summary>Waits until the program's projections run on every partition that is owned now.</summary>
     public Task AttachedAsync() => own.AttachedAsync();
+
+    /// <summary>Waits until all sinks are open, so that <see cref="Registered"/> is complete.</summary>
+    public Task OpenedAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        Task.WhenAll(_sets.Select(set => set.OpenedAsync(partition, cancellationToken).AsTask()));
 
     /// <summary>Waits until every projection has applied everything before an offset, and keeps it through a power loss.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a reaction that does not run here has not.</exception>

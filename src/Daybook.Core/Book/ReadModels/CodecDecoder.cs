@@ -6,6 +6,8 @@ namespace Daybook;
 /// <summary>Reads event bodies for projections with the book's codec.</summary>
 internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedactingDecoder
 {
+    public CurrentModel Models => models;
+
     IReadOnlyList<string>? IEventDecoder.AllowedPrefixes => models.Now.Codec.Reserved.AllowedPrefixes;
 
     RegisteredEvents IEventDecoder.Registered => models.Now.Codec.Registered;
@@ -23,7 +25,13 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedact
 
     public string Redact(RecordedEvent? recorded, string text) => models.Now.Codec.Transform.Redact(recorded, text);
 
-    public bool Ignores(RecordedEvent recorded) => models.Now.Codec.IsIgnored(recorded.Type);
+    public bool Ignores(RecordedEvent recorded) => models.Now.Codec.IsIgnored(recorded.Type) || models.Tenants.IsDeleted(recorded.Stream);
+
+    bool IEventDecoder.IsDeleted(RecordedEvent recorded) => models.Tenants.IsDeleted(recorded.Stream);
+
+    bool IEventDecoder.HasDeletedTenants => models.Tenants.IsAnyDeleted;
+
+    bool IEventDecoder.Applies(TenantDeleted notice) => models.Tenants.IsDeleted(notice.Tenant);
 
     bool IEventDecoder.IsForeign(RecordedEvent recorded) =>
         !models.Now.Codec.IsKnown(recorded.Type) && models.Now.AggregateOf(recorded.Stream) is null;

@@ -23,4 +23,7 @@ internal enum EntryFeatures : ushort
 
     /// <summary>Records whose length changed after they were written.</summary>
     Resized = 32,
+
+    /// <summary>Records of a deleted tenant were removed.</summary>
+    Removed = 64,
 }

@@ -26,7 +26,7 @@ internal sealed class EventSelection
         if (filter?.Category is { } category)
             (_categories, _prefix) = ([category], Prefix(category) + _scope.Prefix);
         if (filter?.Group is { } group)
-            _group = new KeyGroup(map.Rule, _scope, group, filter.Category);
+            _group = new KeyGroup(map.Rule, _scope, group, filter.Category, models.Now.Aggregates.Select(each => each.Category));
         if (filter?.Types is { } types)
             _types = types.Count > 0 && !types.Any(string.IsNullOrEmpty)
                 ? [.. types]
@@ -64,7 +64,7 @@ internal sealed class EventSelection
     {
         if ((_prefix is not null && !IsInCategory(recorded)) || !(_scope.Contains(recorded.Stream) || LocalNotice(recorded) is not null))
             return false;
-        if (_group?.Contains(recorded.Stream) == false && !IsNoticeOfScope(recorded))
+        if ((_group?.Contains(recorded.Stream) == false && !IsNoticeOfScope(recorded)) || _models.Tenants.IsDeleted(recorded.Stream))
             return false;
         if (_types is not null)
             return Expanded(_types).Contains(recorded.Type);

@@ -11,7 +11,9 @@ internal sealed class EffectReader(EffectRun run, TailReader? tail)
 {
     private const int MostLoggedTypes = 100;
 
-    private readonly EventAudience _audience = EventAudience.In(run.Context, run.Effect.Id.Name);
+    private readonly EventAudience _audience =
+        EventAudience.In(run.Context, run.Effect.Id.Name) with { SkipsHistory = run.Effect.Start == ReactionStart.Now };
+
     private readonly int _records = Math.Min(run.Context.Options.BatchRecords, run.Effect.BatchRecords);
     private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
 
@@ -42,7 +44,7 @@ internal sealed class EffectReader(EffectRun run, TailReader? tail)
         if (tail is not null && !skipsAny && (ranges is null || hasCaughtUp)
             && await tail.ReadAsync(from, _records, stop).ConfigureAwait(false) is { } shared)
         {
-            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded));
+            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded) || run.Context.Decoder.IsDeleted(projected.Recorded));
             return shared;
         }
         var batch = _audience.Narrow(ranges is null

@@ -25,10 +25,28 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
 
     public override void Bind(IReactingBook book) => _book.TrySetResult(book);
 
+    /// <inheritdoc cref="TimerSends.IsSending"/>
+    public bool IsSending(PartitionId partition, string tenant) => _partitions.GetValueOrDefault(partition)?.IsSending(tenant) == true;
+
     public void RolledBack(ProjectionId projection, PartitionId partition)
     {
         if (projection.Name == TimerTable.Name && _partitions.TryGetValue(partition, out var timers))
             timers.RolledBack();
+    }
+
+    /// <summary>The time of the partition's first timer, if that is due and its end is not in the table yet; otherwise null. Those of
+    /// suspended tenants do not count.</summary>
+    public async ValueTask<DateTimeOffset?> FirstDueAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var queue = TimerTable.QueueOf(partition);
+        await foreach (var (key, row) in table.QueryAsync(queue, cancellationToken: cancellationToken).ConfigureAwait(false))
+        {
+            if (!key.StartsWith(queue, StringComparison.Ordinal) || row.At > time.GetUtcNow())
+                break;
+            if (_partitions.GetValueOrDefault(partition)?.Holds(row) != true)
+                return row.At;
+        }
+        return null;
     }
 
     /// <summary>If the journal does not take the mark now, the first timer that ends or the next owner makes up for that.</summary>
@@ -67,7 +85,7 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
         public override ValueTask TakeAsync(ProjectionBatch batch, CancellationToken cancellationToken)
         {
             foreach (var scheduled in batch.Events.Select(projected => projected.Body).OfType<CommandScheduled>())
-                _timers!.Expect(scheduled.At);
+                _timers!.Scheduled(scheduled.At);
             run.Progress.Finish(batch.Next);
             return ValueTask.CompletedTask;
         }

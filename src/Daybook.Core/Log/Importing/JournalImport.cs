@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Model;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
@@ -20,9 +21,13 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     private readonly List<ImportedJournal> _journals = [];
     private readonly Queue<(Task Durable, int Bytes)> _inFlight = [];
     private readonly List<TransactionId> _unended = [];
+    private readonly ClosedTenants _tenants = new();
     private PartitionMap _map = new(1);
     private long _bytesInFlight;
     private long _number;
+
+    /// <summary>Whether the commands get the mark of <see cref="CustomHeaders.AsHistory"/>.</summary>
+    public bool AsHistory { get; init; }
 
     /// <summary>Whether the book has no stream.</summary>
     public bool IsEmpty =>
@@ -32,6 +37,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     public async ValueTask TakeOverAsync(bool hasPreviewNames, Scheduler scheduler, CancellationToken cancellationToken)
     {
         _map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
+        await new TenantRecords(book.Coordinator).RefreshAsync(_tenants, cancellationToken).ConfigureAwait(false);
         var shares = MemoryShares.Of(new DaybookOptions { Partitions = _map.Count });
         var memory = new HeadMemory(shares, scheduler);
         for (var partition = new PartitionId(0); partition.Value < _map.Count; partition = new PartitionId(partition.Value + 1))
@@ -53,13 +59,17 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     }
 
     /// <summary>Appends one command.</summary>
-    /// <param name="events">All its events, those of each stream in order.</param>
+    /// <param name="events">All its events, those of each stream in order. A single one with version 0 gets the next.</param>
     /// <param name="coordinator">The partition that decided it; null if that is not known.</param>
     /// <param name="cancellationToken">Stops it between commands.</param>
     public async ValueTask AppendAsync(IReadOnlyList<RecordedEvent> events, PartitionId? coordinator, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var branches = ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow());
+        if (events.FirstOrDefault(recorded => _tenants.IsDeleted(recorded.Stream)) is { } refused)
+            throw new DaybookException(ErrorCode.TenantDeleted,
+                $"Tenant '{TenantScope.Of(refused.Stream).Tenant}' was deleted from this book, and its name cannot be used again. None " +
+                "of its events were imported. Import them into another book.");
+        var branches = await DivideAsync(events, coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var branch in branches)
             await JournalOf(branch).ResolveAsync(branch.Streams.Select(each => each[0].Stream), cancellationToken).ConfigureAwait(false);
         if (branches is [var only])
@@ -97,6 +107,20 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     }
 
     private ImportedJournal JournalOf(ImportedBranch branch) => _journals[branch.Partition.Value];
+
+    private async ValueTask<List<ImportedBranch>> DivideAsync(
+        IReadOnlyList<RecordedEvent> events, PartitionId? coordinator, CancellationToken cancellationToken)
+    {
+        if (events is [{ Version.Value: 0 } next])
+        {
+            var journal = _journals[_map.Of(next.Stream).Value];
+            await journal.ResolveAsync([next.Stream], cancellationToken).ConfigureAwait(false);
+            events = [next with { Version = new StreamVersion(journal.State.Streams.GetOrAdd(next.Stream.Value).Version + 1) }];
+        }
+        var branches = ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow());
+        return !AsHistory ? branches : branches.ConvertAll(
+            branch => branch with { Header = branch.Header with { Options = CustomHeaders.AsHistory(branch.Header.Options) } });
+    }
 
     /// <summary>No owner is left that could decide a transaction, so those without a decision are aborted (invariant T4).</summary>
     private async ValueTask SettleAsync(CancellationToken cancellationToken)

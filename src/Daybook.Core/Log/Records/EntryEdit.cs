@@ -6,9 +6,6 @@ namespace Daybook.Core.Log;
 /// <see cref="Location"/>.</summary>
 internal static class EntryEdit
 {
-    /// <summary>An editor writes this kind to remove a whole record. Side ledgers leave such a record out.</summary>
-    public const RecordKind Removed = (RecordKind)12;
-
     /// <returns>Null if no record changes.</returns>
     public static JournalEntry? Apply(JournalEntry entry, IRecordEditor editor)
     {

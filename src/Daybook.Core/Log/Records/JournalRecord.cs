@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
 
@@ -17,7 +18,7 @@ internal readonly ref struct JournalRecord
         _kind = kind;
         _body = body;
         var decoder = new RecordDecoder(body);
-        switch (kind)
+        switch (kind == RecordKind.Removed ? (RecordKind)decoder.ReadByte() : kind)
         {
             case RecordKind.Decision:
                 (Transaction, Step) = (decoder.ReadTransaction(), TransactionStep.Decided);
@@ -69,7 +70,12 @@ internal readonly ref struct JournalRecord
     public bool IsAccepted => _kind is RecordKind.Events or RecordKind.Decision;
 
     /// <summary>Whether the record holds the outcome of its command, which a retry is answered with.</summary>
-    public bool HasOutcome => IsAccepted || _kind is RecordKind.Rejected or RecordKind.Conflict;
+    public bool HasOutcome => IsAccepted || IsFailure;
+
+    /// <summary>Whether the record holds a rejection or a conflict.</summary>
+    public bool IsFailure => _kind is RecordKind.Rejected or RecordKind.Conflict;
+
+    public bool IsConflict => _kind == RecordKind.Conflict;
 
     /// <summary>The version that an accepted command reports to its client.</summary>
     public long ResultVersion { get; }
@@ -87,6 +93,12 @@ internal readonly ref struct JournalRecord
 
     /// <summary>The prepared record that this one commits or aborts.</summary>
     public Location PreparedAt { get; }
+
+    /// <summary>Whether it belonged to a deleted tenant. It then has no events and no outcome, but keeps its time and its step.</summary>
+    public bool IsRemoved => _kind == RecordKind.Removed;
+
+    /// <summary>Whether the record puts its command's id into the command window.</summary>
+    public bool HasCommandId => HasOutcome || (IsRemoved && Step != TransactionStep.Prepared && !Command.Bytes.IsEmpty);
 
     public bool IsSnapshot => _kind == RecordKind.Snapshot;
 
@@ -109,7 +121,8 @@ internal readonly ref struct JournalRecord
 
     /// <summary>The command's outcome.</summary>
     /// <param name="position">The record's position.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the record has none.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the record has none.
+    /// <see cref="ErrorCode.TenantDeleted"/>: it was removed.</exception>
     public Outcome Outcome(Position position)
     {
         if (IsAccepted)
@@ -121,6 +134,7 @@ internal readonly ref struct JournalRecord
             RecordKind.Rejected =>
                 new Outcome.Rejected(Command.Id, decoder.ReadText(), decoder.ReadByte() == 1 ? decoder.ReadText() : null),
             RecordKind.Conflict => new Outcome.Conflict(Command.Id, decoder.ReadStream(), new StreamVersion(decoder.ReadVarint())),
+            RecordKind.Removed => throw ClosedTenants.Deleted(),
             _ => throw new DaybookException(ErrorCode.Corrupted, $"The record at {position} is of kind {_kind} and holds no outcome."),
         };
     }
@@ -129,7 +143,7 @@ internal readonly ref struct JournalRecord
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/> or <see cref="ErrorCode.Corrupted"/>.</exception>
     public void ThrowIfUnknown(LedgerId ledger)
     {
-        if (!HasOutcome && Step == TransactionStep.None && !IsSnapshot)
+        if (!HasOutcome && Step == TransactionStep.None && !IsSnapshot && !IsRemoved)
             throw Unknown(ledger);
     }
 

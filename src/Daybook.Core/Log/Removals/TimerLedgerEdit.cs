@@ -56,7 +56,7 @@ internal sealed class TimerLedgerEdit(Journal journal, IRecordEditor editor)
         {
             var isEdited = editor.TryEdit(new(cursor.Kind, cursor.Body), edited);
             isChanged |= isEdited;
-            if (isEdited && (RecordKind)edited.WrittenSpan[0] == EntryEdit.Removed)
+            if (isEdited && (RecordKind)edited.WrittenSpan[0] == RecordKind.Removed)
                 continue;
             built.Begin(cursor.Kind);
             built.Encoder.WriteRaw(isEdited ? edited.WrittenSpan[1..] : cursor.Body);

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Daybook.Core.Model;
 
 /// <summary>
@@ -14,10 +12,7 @@ internal readonly record struct TenantScope
     /// <inheritdoc cref="StreamId.TenantMark"/>
     public const string Mark = StreamId.TenantMark;
 
-    private const int MaxNameLength = 64;
-
-    private static readonly SearchValues<char> s_nameCharacters =
-        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.");
+    private const int MaxNameLength = StreamIdExtensions.MaxTenantLength;
 
     private readonly string? _prefix;
 
@@ -27,6 +22,9 @@ internal readonly record struct TenantScope
 
     /// <summary>What the stored keys of the scope start with; empty for none.</summary>
     public string Prefix => _prefix ?? "";
+
+    /// <summary>Starts the stored names of its subscriptions. It is a hash, since those names are short and allow few characters.</summary>
+    public string SubscriptionPrefix => $"tenant-{NameBasedId.Of(Header, Prefix):N}-";
 
     public string? Tenant => _prefix?[Mark.Length..^1];
 
@@ -53,7 +51,7 @@ internal readonly record struct TenantScope
             : default;
     }
 
-    public static bool IsMarked(ReadOnlySpan<char> key) => key is ['@', ..] && key.StartsWith(Mark, StringComparison.Ordinal);
+    public static bool IsMarked(ReadOnlySpan<char> key) => StreamId.HasTenantMark(key);
 
     public static ReadOnlySpan<char> KeyOf(string stream) =>
         stream.IndexOf('/', StringComparison.Ordinal) is var slash and >= 0 ? stream.AsSpan(slash + 1) : [];
@@ -131,8 +129,7 @@ internal readonly record struct TenantScope
     private static Dictionary<string, string>? WithoutScope(IReadOnlyDictionary<string, string>? headers) =>
         headers?.Where(header => header.Key != Header).ToDictionary(StringComparer.Ordinal) is { Count: > 0 } others ? others : null;
 
-    public static bool IsName(ReadOnlySpan<char> text) =>
-        text.Length is > 0 and <= MaxNameLength && !text.ContainsAnyExcept(s_nameCharacters);
+    public static bool IsName(ReadOnlySpan<char> text) => StreamIdExtensions.IsTenantName(text);
 
     private string Local(string stream) => stream.Remove(stream.Length - KeyOf(stream).Length, Prefix.Length);
 }

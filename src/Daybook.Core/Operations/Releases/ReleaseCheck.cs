@@ -15,7 +15,7 @@ internal static class ReleaseCheck
         DaybookBuilder builder, Func<string, StreamId, StreamVersion, string, T> failure, IProgress<long>? progress,
         CancellationToken cancellationToken)
     {
-        var isProjected = builder.Projections.Classes.Count > 0;
+        var isProjected = builder.Projections.Classes.Count > (builder.Projections.HasEventsTable ? 1 : 0); // it takes any event
         builder.Register(model => model.IsTrial = true);
         var book = await builder.WithoutProjections().AllowMissingSubjectKeys().OpenAsync(cancellationToken: cancellationToken)
             .ConfigureAwait(false);
@@ -51,7 +51,7 @@ internal static class ReleaseCheck
     private static async Task<List<ReleaseFailure>> UniqueFailuresAsync(Book book, CancellationToken cancellationToken)
     {
         var failures = new List<ReleaseFailure>();
-        var backfill = await book.BackfillUniqueValuesAsync(cancellationToken).ConfigureAwait(false);
+        var backfill = await book.Admin.BackfillUniqueValuesAsync(cancellationToken).ConfigureAwait(false);
         foreach (var conflict in backfill.Conflicts.Where(conflict => conflict.Kind != UniqueConflictKind.Unreadable))
         {
             var last = await book.Streams.ReadAsync(conflict.Aggregate, null, ReadDirection.Backwards, cancellationToken).UntilTruncated()

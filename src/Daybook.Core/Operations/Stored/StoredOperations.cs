@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Operations;
@@ -15,7 +16,8 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
 
     public override async Task<IReadOnlyList<PartitionSummary>> PartitionsAsync(bool withJournals, CancellationToken cancellationToken)
     {
-        var rows = new PartitionSummary[await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)];
+        var map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
+        var rows = new PartitionSummary[map.Count];
         var ends = withJournals ? await MeasureAsync(rows.Length, cancellationToken).ConfigureAwait(false) : null;
         for (var i = 0; i < rows.Length; i++)
         {
@@ -27,7 +29,7 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
                 : PartitionSummary.Of(
                     i, owner, (await book.ReadJournalAsync(partition, cancellationToken).ConfigureAwait(false))?.Epoch.Value, null, null);
         }
-        return rows;
+        return Array.ConvertAll(rows, row => row with { Placement = map.Rule.ToString() });
     }
 
     public override Task FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
@@ -53,11 +55,34 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
     protected override async Task<StateHistory> HistoryAsync(
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken)
     {
-        var path = Path.GetFullPath(application ?? throw new DaybookException(ErrorCode.InvalidArgument,
-            "Use --app DLL to specify the assembly that contains the aggregate's state and events. Only a running node does not need it."));
+        var path = PathOf(application);
         var partition = await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false);
         var code = ApplicationModel.Load(path, load, new StoredKeys(book, partition, keys));
         return await code.FoldAsync(book, partition, stream, cancellationToken).ConfigureAwait(false);
+    }
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    protected override async Task<AsOfReport> AsOfAsync(
+        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        var path = PathOf(application);
+        var reader = new StoredAsOf(_source, await book.ReadMapAsync(cancellationToken).ConfigureAwait(false));
+        var partitions = await reader.ReplayAsync(streams, cancellationToken).ConfigureAwait(false);
+        var (folded, warned) = (new (StoredPartition, StreamView, AggregateModel)[streams.Length], new HashSet<string>());
+        foreach (var together in Enumerable.Range(0, streams.Length).GroupBy(i => partitions[i]))
+        {
+            var code = ApplicationModel.Load(path, load, new StoredKeys(book, together.Key, keys));
+            foreach (var i in together)
+            {
+                var (view, model, warnings) = await code.FindAsync(book, together.Key, streams[i], cancellationToken).ConfigureAwait(false);
+                folded[i] = (together.Key!, view, model);
+                foreach (var warning in warnings.Where(warned.Add))
+                    warn(warning);
+            }
+        }
+        return await reader.ReadAsync(streams, folded, time, cancellationToken).ConfigureAwait(false);
     }
 
     public override Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken) => throw new DaybookException(
@@ -74,8 +99,10 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
     protected override async Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(
         bool withCopies, (string? Prefix, string? Type) only, CancellationToken cancellationToken)
     {
-        var (feeds, filter) = (new List<MeasuredFeed>(), RangeFilter.OfPrefix(only.Prefix, only.Type));
-        await foreach (var journal in book.ReadJournalsAsync(cancellationToken).ConfigureAwait(false))
+        var (feeds, filter) = (new List<MeasuredFeed>(), RangeFilter.OfPrefix(only.Prefix, only.Type, OnlyTenant));
+        var group = await PartitionOfTenantAsync(cancellationToken).ConfigureAwait(false);
+        await foreach (var journal in book.ReadJournalsAsync(cancellationToken).Where(each => group is null || each.Partition == group)
+            .ConfigureAwait(false))
         {
             var feed = await LedgerFeed.OpenAsync(
                 journal.Partition, book.Ledgers, book.Coordinator, Scheduler.ThreadPool, TimeProvider.System, cancellationToken)
@@ -86,6 +113,26 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
         }
         return feeds;
     }
+
+    protected override async Task<IAsyncEnumerable<string>> OpenTenantExportAsync(
+        TenantScope scope, Func<RecordedEvent, bool> matches, DateTimeOffset? before, Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        var exported = await QueryAsync<ExportedBook>(cancellationToken).ConfigureAwait(false);
+        var group = await PartitionOfTenantAsync(cancellationToken).ConfigureAwait(false);
+        if (group is null) // a transaction within one partition is never in doubt
+            await CheckWholeAsync(scope, warn: null, cancellationToken).ConfigureAwait(false);
+        return new TenantExport(book, scope, matches, before).LinesAsync(exported, group, warn, cancellationToken);
+    }
+
+    /// <summary>The partition that has all of <see cref="BookOperations.OnlyTenant"/>; null if there is none.</summary>
+    private async Task<PartitionId?> PartitionOfTenantAsync(CancellationToken cancellationToken) => OnlyTenant is { } tenant
+        ? (await book.ReadMapAsync(cancellationToken).ConfigureAwait(false)).OfGroup(TenantScope.Named(tenant))
+        : null;
+
+    private static string PathOf(string? application) => Path.GetFullPath(application ?? throw new DaybookException(
+        ErrorCode.InvalidArgument,
+        "Use --app DLL to specify the assembly that contains the aggregate's state and events. Only a running node does not need it."));
 
     /// <summary>Needs only the last ledger of each journal, which is not offloaded unless the book is a clone.</summary>
     private async Task<JournalEnd[]> MeasureAsync(int partitions, CancellationToken cancellationToken)

@@ -43,6 +43,9 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
         return null;
     }
 
+    public async Task<CommandFinder> CommandsAsync(CancellationToken cancellationToken) =>
+        new(new StoredJournals(book, await book.ReadMapAsync(cancellationToken).ConfigureAwait(false)));
+
     public async Task<(IReadOnlyList<PartitionId> Candidates, IReadOnlyList<PartitionId> Silent)> FindInDoubtAsync(
         CancellationToken cancellationToken) =>
         (await ListPartitionsAsync(cancellationToken).ConfigureAwait(false), []);
@@ -68,6 +71,11 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
             : (await book.Progress.ListAsync(cancellationToken).ConfigureAwait(false)).Select(each => each.Reaction);
 
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => book.AreSideEffectsOffAsync(cancellationToken);
+
+    public ValueTask<IReadOnlyList<TenantStatus>> TenantsAsync(string? tenant, CancellationToken cancellationToken) =>
+        new TenantRecords(book.Coordinator).DescribeAsync(tenant, async () => await ReplayAllAsync(cancellationToken)
+            .SelectMany(partition => partition.TenantsAsync(cancellationToken)).ToHashSetAsync(null, cancellationToken)
+            .ConfigureAwait(false), cancellationToken);
 
     public Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken) =>
         UpgradeSteps.ReadStatusAsync(book, cancellationToken);

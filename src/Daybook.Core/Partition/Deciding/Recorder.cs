@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
@@ -43,17 +44,24 @@ internal sealed class Recorder(PartitionContext context)
         return record.Commit();
     }
 
+    /// <summary>A rejection with the aggregates that its command names, unless they make the record too large.</summary>
     public Location Rejected(WriteRequest request, string reason, string? detail, long time)
     {
-        using var record = Begin(RecordKind.Rejected);
-        RecordBodies.WriteRejected(record.Encoder, HeaderOfFailure(request, time), reason, detail);
-        return record.Commit();
+        var named = request.All?.Take(request.Named).Select(target => target.Stream) ?? [request.First.Stream];
+        try
+        {
+            return Rejected(HeaderOfFailure(request, time, named), reason, detail);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.TooLarge)
+        {
+            return Rejected(HeaderOfFailure(request, time, null), reason, detail);
+        }
     }
 
     public Location Conflict(WriteRequest request, StreamHead head)
     {
         using var record = Begin(RecordKind.Conflict);
-        RecordBodies.WriteConflict(record.Encoder, HeaderOfFailure(request, context.Now), head.Name, head.Version);
+        RecordBodies.WriteConflict(record.Encoder, HeaderOfFailure(request, context.Now, null), head.Name, head.Version);
         return record.Commit();
     }
 
@@ -161,16 +169,19 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     /// <summary>The size of a state is known only once it is serialized, so attempts that fail become rarer. A state that will be
-    /// stored with its head needs no snapshot.</summary>
+    /// stored with its head needs snapshots only for reads as of a time, and gets fewer.</summary>
     private void SnapshotIfWorthIt(StreamHead head, AggregateModel model, object state)
     {
         var (hot, worth) = (head.Hot!, head.Hot!.Cost.Worth);
+        var least = head.Version - head.SnapshotVersion < SnapshotSpacing.InlineEvents && context.State.Streams.IsTracked
+            && InlineStates.Suit(model, context.Limits) ? InlineState.MostBytes : 0;
+        if (hot.Cost.Needed > 0 && hot.Cost.Needed < least) // it was that small at the last attempt
+            return;
         hot.Cost = hot.Cost with { Needed = worth + (worth / 2) };
         try
         {
-            var least = context.State.Streams.IsTracked && InlineStates.Suit(model, context.Limits) ? InlineState.MostBytes : 0;
             var bytes = Snapshot(head, model, state, leastBytes: least, mostBytes: worth);
-            hot.Cost = hot.Cost with { Needed = bytes < least ? int.MaxValue : Math.Max(hot.Cost.Needed, bytes) };
+            hot.Cost = hot.Cost with { Needed = bytes < least ? bytes : Math.Max(hot.Cost.Needed, bytes) };
         }
         catch (DaybookException)
         {
@@ -179,8 +190,20 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     /// <summary>The result of a failed attempt is not sealed, so a book that seals values must not record it.</summary>
-    private CommandHeader HeaderOfFailure(WriteRequest request, long time) =>
-        request.Header(time, context.Model.Codec.Transforms ? null : request.Result);
+    private CommandHeader HeaderOfFailure(WriteRequest request, long time, IEnumerable<StreamId>? streams)
+    {
+        var header = request.Header(time, context.Model.Codec.Transforms ? null : request.Result);
+        return context.Batches.Level >= BookLevels.V03
+            ? RejectionHeaders.Add(header, request.Name, streams)
+            : RejectionHeaders.Remove(header);
+    }
+
+    private Location Rejected(in CommandHeader header, string reason, string? detail)
+    {
+        using var record = Begin(RecordKind.Rejected);
+        RecordBodies.WriteRejected(record.Encoder, header, reason, detail);
+        return record.Commit();
+    }
 
     private void WriteGroups(RecordEncoder encoder, LockedWrites writes, WriteRequest? request)
     {

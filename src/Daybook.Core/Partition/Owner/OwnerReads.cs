@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -18,14 +19,23 @@ internal sealed class OwnerReads(
     private StateLoader? _states;
 
     /// <summary>Lists the streams.</summary>
-    public OwnerHeads Heads { get; } = new(heads, post);
+    public OwnerHeads Heads { get; } = new(heads, post, services.Models.Tenants);
 
     /// <summary>The events of single streams.</summary>
     public EventStreamReader Streams { get; } = new(partition, journal.Reader)
     {
-        Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post),
+        Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post, services.Models.Tenants),
         Stale = () => services.Stale.GetValueOrDefault(partition),
     };
+
+    /// <summary>Single streams as of a time.</summary>
+    public AsOfReader AsOf => field ??= new(partition, journal.Reader, Streams, new OwnerMilestones(heads, post));
+
+    /// <inheritdoc cref="AsOfReader.FoldAsync(string, StreamView, AggregateModel, AsOfPoint, FoldWatch?, CancellationToken)"/>
+    public async Task<PastState> FoldAsync(
+        string stream, StreamView view, AggregateModel model, AsOfPoint point, CancellationToken cancellationToken) =>
+        (PastState)(await WatchAsync(async watch =>
+            await AsOf.FoldAsync(stream, view, model, point, watch, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false))!;
 
     /// <summary>The state of a stream after a number of events, in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">An event cannot be read or folded, or the code for that does not return; the message names
@@ -86,6 +96,10 @@ internal sealed class OwnerReads(
                     $"Partition {partition} lost its owner while the command's record was read."))
                 : new Reply(lookup.Request, PartitionErrors.NoOwner(partition, null));
         }
+        catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted)
+        {
+            return (Request)lookup.Request is OutcomeRequest asked ? asked.ReplyWith(null) : new Reply(lookup.Request, e);
+        }
         catch (Exception e)
         {
             // The command is recorded. An error that is not transient would tell its sender that nothing was written.
@@ -96,6 +110,36 @@ internal sealed class OwnerReads(
                 : new Reply(lookup.Request, new DaybookException(ErrorCode.Unavailable, why, e));
         }
     }
+
+    /// <summary>The record of a command; null if the partition has forgotten it.</summary>
+    /// <param name="id">The command.</param>
+    /// <param name="at">Its durable record, if the window has it.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async ValueTask<FoundCommand?> FindAsync(CommandId id, Location? at, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (at is { } record)
+            {
+                var (outcome, header) = await new RecordReader(journal.Reader).ReadCommandAsync(partition, record, cancellationToken)
+                    .ConfigureAwait(false);
+                return new FoundCommand(outcome, header);
+            }
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            // A run has kept it.
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted)
+        {
+            return null;
+        }
+        return await runs.FindAsync(partition, id, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="IValueTransform.OpenAsync"/>
+    public ValueTask<Outcome> OpenAsync(Outcome recorded, CancellationToken cancellationToken) =>
+        services.Models.Now.Codec.Transform.OpenAsync(recorded, cancellationToken);
 
     /// <summary>The window may name a truncated record: just after a truncation, or if it was enlarged since. A run has it then.</summary>
     private async Task<FoundCommand> ReadAsync(RecordLookup lookup)

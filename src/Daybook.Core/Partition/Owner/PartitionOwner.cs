@@ -61,7 +61,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _watch = new HandlerWatch();
         _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)
         {
-            Naming = services.Models.Naming ?? BookNaming.Exact,
+            Naming = services.Models.Naming ?? BookNaming.Exact, Tenants = services.Models.Tenants,
         });
         _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler)
         {
@@ -134,6 +134,13 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         var taken = Task.WhenAll(_recoveryPoints.TakeLastAsync(), Summaries.LeaveAsync());
         Post(new Tick()); // it is begun at the end of a turn
         await Task.WhenAny(taken, _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token)).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="RecoveryPointWriter.Demand"/>
+    public void DemandRecoveryPoint()
+    {
+        _recoveryPoints.Demand();
+        Post(new Tick());
     }
 
     /// <summary>Takes the next recovery point early if that saves the next opening enough. Otherwise it stores the dirty heads, whose
