@@ -160,7 +160,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     public Task AttachedAsync() => own.AttachedAsync();
 
     /// <summary>Waits until all sinks are open, so that <see cref="Registered"/> is complete.</summary>
-    public Task OpenedAsync(PartitionId partition, CancellationToken cancellationToken) =>
+    public Task AllOpenedAsync(PartitionId partition, CancellationToken cancellationToken) =>
         Task.WhenAll(_sets.Select(set => set.OpenedAsync(partition, cancellationToken).AsTask()));
 
     /// <summary>Waits until every projection has applied everything before an offset, and keeps it through a power loss.</summary>

@@ -26,7 +26,7 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
     {
         var last = new Position(Partition, await ResolveAllAsync(owner, cancellationToken).ConfigureAwait(false));
         var projections = (BookProjections)owner.Projections;
-        await projections.OpenedAsync(Partition, cancellationToken).ConfigureAwait(false);
+        await projections.AllOpenedAsync(Partition, cancellationToken).ConfigureAwait(false);
         var consumers = last.Offset.Value < 0 ? [] : projections.Registered;
         var behind = await Task.WhenAll(consumers.Select(id => WaitAsync(projections, id, last, cancellationToken))).ConfigureAwait(false);
         var pending = string.Join(' ', behind.OfType<string>());
