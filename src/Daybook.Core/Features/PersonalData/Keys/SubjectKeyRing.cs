@@ -123,7 +123,7 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
     /// <summary>Marks a tenant as deleted in the store (<see cref="TenantSubjects"/>).</summary>
     public async ValueTask NoteDeletedAsync(TenantScope scope, DateTimeOffset at, CancellationToken cancellationToken)
     {
-        var mark = await store.EraseAsync(TenantSubjects.MarkOf(scope), at, cancellationToken).ConfigureAwait(false);
+        var mark = await Store.EraseAsync(TenantSubjects.MarkOf(scope), at, cancellationToken).ConfigureAwait(false);
         await (_guard?.NoteAsync([mark]) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
