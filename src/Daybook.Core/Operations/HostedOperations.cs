@@ -83,8 +83,9 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
     {
         var redactions = (await _book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Redactions;
         request = tenant is null ? request : request with { Stream = TenantScope.Named(tenant).Qualify(request.Stream) };
-        return await (isDryRun ? redactions.PreviewAsync(request, cancellationToken)
-            : redactions.StartAsync(request, () => RecordAsync(new(request.User!, "redact"), cancellationToken), cancellationToken))
+        if (isDryRun)
+            return await redactions.PreviewAsync(request, cancellationToken).ConfigureAwait(false);
+        return await redactions.StartAsync(request, () => RecordAsync(new(request.User!, "redact"), cancellationToken), cancellationToken)
             .ConfigureAwait(false);
     }
 

@@ -2,7 +2,6 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Features;
 

@@ -18,6 +18,7 @@ builder.AddDaybook(book =>
     else
         book.UsePostgres(builder.Configuration, "Daybook").OnReplicas();
 
+    // Choose Daybook:Partitions before the first start: as many as the owner may ever have cores. With 1 or 2 cores, 2 is faster than 8.
     book.Configure(options => settings.Bind(options)).AddHandlersFrom<Item>().AddReaction<Notifications>();
 
     // For support and BI tools: select * from daybook.projection_events, or from projection_events in data/read-models.db
