@@ -123,7 +123,7 @@ public sealed class RoundTripPropertyTests : IDisposable
         await using var book = await Register(At(_folder[name], partitions)).OpenAsync();
         await foreach (var each in book.Streams.ReadTransactionsAsync())
             seen.Add($"transaction {each.IsComplete} {string.Join(' ', each.Events.Select(e => Text(e.Recorded)).Order())}");
-        foreach (var tenant in Tenants)
+        foreach (var tenant in GeneratedBook.Tenants)
             seen.AddRange((await ReadAsync(ScopeOf(book, tenant), withPartitions)).Select(line => $"{line} for {tenant}"));
         return seen;
     }

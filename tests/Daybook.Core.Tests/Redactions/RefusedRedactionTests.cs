@@ -104,7 +104,7 @@ public sealed class RefusedRedactionTests
     {
         public static Handle Create(HandleTaken e) => new(e.Name);
 
-        public Handle Apply(HandleTaken e) => new(e.Name);
+        public Handle Apply(HandleTaken e) => this with { Name = e.Name };
     }
 
     public sealed record Secret(string? Email, string Card)

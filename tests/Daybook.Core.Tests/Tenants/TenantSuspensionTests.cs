@@ -107,7 +107,8 @@ public sealed class TenantSuspensionTests
         Func<string, ValueTask>[] calls =
             [n => admin.SuspendTenantAsync(n), n => admin.ResumeTenantAsync(n), n => admin.DeleteTenantAsync(n)];
 
-        foreach (var (call, name) in calls.SelectMany(call => new[] { "North", "nort", "", "north/" }.Select(name => (call, name))))
+        string[] names = ["North", "nort", "", "north/"];
+        foreach (var (call, name) in calls.SelectMany(call => names.Select(name => (call, name))))
             await ClubBook.FailsAsync(ErrorCode.InvalidArgument, RunAsync(call, name));
         using (club.Book.EnterTenant("north"))
             await ClubBook.FailsAsync(ErrorCode.InvalidArgument, RunAsync(calls[2], "north"));
@@ -122,7 +123,7 @@ public sealed class TenantSuspensionTests
     {
         var keys = new MemorySubjectKeyStore();
         await using var processes = await TwoProcesses.StartAsync(typeof(ClubHandlers), typeof(ClubHandlers), b => b.UseSubjectKeys(keys));
-        var members = new[] { 0, 1 }.Select(partition => Enumerable.Range(0, 99).Select(i => $"m{i}")
+        var members = Enumerable.Range(0, 2).Select(partition => Enumerable.Range(0, 99).Select(i => $"m{i}")
             .First(key => processes[0].Client.Partitions.Map.Of(new StreamId($"member/@tenant:north/{key}")).Value == partition))
             .ToList();
         foreach (var member in members)
@@ -136,7 +137,7 @@ public sealed class TenantSuspensionTests
         await Task.WhenAll(Rewards().Select(sent => ClubBook.FailsAsync(ErrorCode.TenantDeleted, sent)));
         Assert.Empty(await processes[0].Streams.StreamsAsync("member").ToListAsync());
 
-        IEnumerable<Task<Outcome>> Rewards() => new[] { 0, 1 }.SelectMany(process => members.Select(member =>
+        IEnumerable<Task<Outcome>> Rewards() => Enumerable.Range(0, 2).SelectMany(process => members.Select(member =>
             processes[process].ForTenant("north").SendAsync(new Reward(member, 1), new CommandId(Guid.NewGuid())).AsTask()));
     }
 }

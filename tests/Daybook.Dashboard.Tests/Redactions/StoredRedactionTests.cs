@@ -81,7 +81,7 @@ public sealed class StoredRedactionTests : IDisposable
     }
 
     /// <summary>Enough records for a recovery point, after which older ledgers may leave their store.</summary>
-    private static Task FillAsync(Book book) => Task.WhenAll(Enumerable.Range(0, 300).Select(i =>
+    private static Task<Outcome[]> FillAsync(Book book) => Task.WhenAll(Enumerable.Range(0, 300).Select(i =>
         book.SendAsync(new ChargeCard($"p{i}", $"m{i}", "other", 1), new CommandId(Guid.NewGuid())).AsTask()));
 
     private static async Task<SortedSet<string>> SearchTablesAsync(string database)

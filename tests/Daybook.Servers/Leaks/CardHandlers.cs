@@ -24,7 +24,7 @@ public sealed record Merchant(string Note)
 {
     public static Merchant Create(CardCharged e) => new($"last paid with {e.Card}");
 
-    public Merchant Apply(CardCharged e) => Create(e);
+    public Merchant Apply(CardCharged e) => this with { Note = Create(e).Note };
 }
 
 public sealed record ChargeCard(string Payer, string Merchant, string Card, int Amount);
