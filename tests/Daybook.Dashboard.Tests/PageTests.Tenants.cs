@@ -28,6 +28,8 @@ public sealed partial class PageTests
         await page.GotoAsync(new Uri(shop.Address, "?tenant=north#/streams/stock%2Fink").ToString());
         await Expect(page.Locator("h1")).ToHaveTextAsync("ink");
         await Expect(page.Locator(".state")).ToContainTextAsync("\"pieces\": 7");
+        await page.GotoAsync(new Uri(shop.Address, "?tenant=north#/as-of/stock%2Fink/2999-01-01/UTC").ToString());
+        await Expect(page.Locator(".groups .state")).ToContainTextAsync("\"pieces\": 7");
 
         await FollowAsync(page, "Commands");
         await Expect(page.Locator(".recent tbody tr")).ToHaveCountAsync(3);
@@ -51,6 +53,7 @@ public sealed partial class PageTests
         string[] node = ["--book", shop.Address.GetLeftPart(UriPartial.Authority), "--token", "ada"];
 
         Assert.Contains("\"pieces\": 7", await NorthAsync(0, "aggregates show stock/ink"), StringComparison.Ordinal);
+        Assert.Contains("\"pieces\": 7", await NorthAsync(0, "aggregates as-of 2999-01-01 stock/ink"), StringComparison.Ordinal);
         Assert.Contains("stock/@tenant:north/ink", await NorthAsync(0, "streams list"), StringComparison.Ordinal);
         Assert.Contains("member/@tenant:north/ann", await NorthAsync(0, "events find"), StringComparison.Ordinal);
         Assert.Contains("stock/@tenant:north/ink", await NorthAsync(1, "dead-letters list"), StringComparison.Ordinal);

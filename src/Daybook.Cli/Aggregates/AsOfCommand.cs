@@ -10,7 +10,7 @@ internal static class AsOfCommand
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable)
     {
-        var (place, application) = (new ViewedPlace(variable), AggregateCommands.ApplicationOption());
+        var (place, tenant, application) = (new ViewedPlace(variable), new TenantOption(), AggregateCommands.ApplicationOption());
         var time = new Argument<string>("time") { Description = "A time such as 2026-03-31T17:00:00Z, or a date for the end of that day." };
         var keys = new Argument<string[]>("aggregates") { Description = "The category and key of each, such as order/42.",
             Arity = ArgumentArity.OneOrMore };
@@ -20,11 +20,12 @@ internal static class AsOfCommand
         {
             time, keys, zone, application,
         };
+        tenant.AddTo(command);
         place.AddTo(command);
         command.SetAction(async (words, token) =>
         {
             var at = AsOfTime.Parse(words.GetRequiredValue(time), words.GetValue(zone));
-            var streams = Array.ConvertAll(words.GetRequiredValue(keys), key => new StreamId(key));
+            var streams = Array.ConvertAll(words.GetRequiredValue(keys), key => tenant.Stream(words, key));
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var states = await book.StatesAsOfAsync(streams, at, words.GetValue(application), ApplicationContext.LoadApplication,
                 warning => words.InvocationConfiguration.Error.WriteLine($"daybook: {warning}"), token).ConfigureAwait(false);

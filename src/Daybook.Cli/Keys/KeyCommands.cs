@@ -25,8 +25,8 @@ internal static class KeyCommands
             var (source, place) = (words.GetRequiredValue(from), words.GetValue(schema));
             if (!IsDatabase(source) && !File.Exists(source))
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"File '{Path.GetFullPath(source)}' does not exist. The keys of an embedded book are in 'subject-keys.db' in its " +
-                    "folder, once it has some.");
+                    $"File '{Path.GetFullPath(source)}' {(Directory.Exists(source) ? "is a folder" : "does not exist")}. The keys of an " +
+                    "embedded book are in 'subject-keys.db' in its folder, once it has some.");
             var console = words.InvocationConfiguration;
             await KeysFile.CopyAsync(Open(source, place, isReadOnly: true), Open(words.GetRequiredValue(to), place, isReadOnly: false),
                 tenant.Filter(words), console.Output, console.Error, token).ConfigureAwait(false);

@@ -13,7 +13,7 @@ internal static class OutcomeText
         "conflict" => $"Conflict: stream '{outcome.Stream}' had version {outcome.Version}, not the expected one.",
         "inDoubt" => $"In doubt: {outcome.Reason}",
         _ => $"Unknown: command {outcome.Command} was not found. It was never decided, or it is older than the command retention. " +
-            "If it was sent in a tenant's scope, pass --scope.",
+            "For a command in a tenant's scope, pass --tenant. For the idempotency key of an authenticated user, pass --user.",
     };
 
     /// <summary>Why a command was rejected or in conflict.</summary>

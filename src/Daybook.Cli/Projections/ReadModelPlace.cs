@@ -35,7 +35,7 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
     {
         if (IsNode(words))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                "A node cannot run this command. Specify the read model database with --postgres, and omit --book.");
+                "This command does not work on a node or a folder. Specify the read model database with --postgres, and omit --book.");
         var options = _node.Find(words) is BookAddress.InPostgres book && words.GetValue(_database.Connection) is null
             ? _database.At(book.Database, words)
             : _database.Find(words) ?? throw new DaybookException(ErrorCode.InvalidArgument,

@@ -1,4 +1,5 @@
 import { el, fetchJson, number, text } from './dom.js';
+import { plainName, storedName } from './tenant.js';
 
 const localZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
@@ -9,7 +10,7 @@ const field = (name, input) => el('label', null, name, input);
 
 const result = ({ stream, version, present, state }) => el('section', { 'aria-label': stream },
   el('div.head', null,
-    el('h2', null, el('a', { href: `#/streams/${encodeURIComponent(stream)}${version ? `/${version}` : ''}` }, stream)),
+    el('h2', null, el('a', { href: `#/streams/${encodeURIComponent(stream)}${version ? `/${version}` : ''}` }, plainName(stream))),
     el('p', null, version ? `version ${number(version)} of ${number(present)}` : 'did not exist yet')),
   state && el('pre.state', { tabindex: 0, 'aria-label': `State of ${stream}` }, state));
 
@@ -41,7 +42,8 @@ export function asOf(main, [names = '', when = '', zoneName = localZone]) {
     results.replaceChildren();
     text(note, 'Reading…');
     try {
-      const report = await fetchJson(`api/as-of?${new URLSearchParams(query)}`);
+      const stored = query.streams.split('\n').map(storedName).join('\n');
+      const report = await fetchJson(`api/as-of?${new URLSearchParams({ ...query, streams: stored })}`);
       if (now !== turn) return;
       text(note, `As of ${report.time.replace('T', ' ').replace('+00:00', '')} UTC`);
       results.replaceChildren(...report.aggregates.map(result));

@@ -31,8 +31,8 @@ public sealed class GoldenBytesTests
             while (cursor.MoveNext())
                 found.Add(cursor.Kind);
         }
-        var later = Enum.GetValues<RecordKind>()
-            .Where(kind => kind is RecordKind.Resized or RecordKind.RecoveryPackedCommands or >= RecordKind.RunItems); // pinned elsewhere
+        var later = Enum.GetValues<RecordKind>().Where(kind => // pinned elsewhere
+            kind is RecordKind.Resized or RecordKind.Removed or RecordKind.RecoveryPackedCommands or >= RecordKind.RunItems);
         Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. later]), found.Order());
     }
 
