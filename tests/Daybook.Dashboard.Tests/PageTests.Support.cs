@@ -17,7 +17,7 @@ public sealed partial class PageTests
         var page = await browser.OpenAsync(new Uri(shop.Address, "#/commands/reserve%2F1"), width: 400);
         await Expect(page.Locator(".lead")).ToContainTextAsync("enter the user and the tenant");
         await page.GetByLabel("User").FillAsync("amy");
-        await page.GetByLabel("Tenant").FillAsync("north");
+        await page.Locator("main").GetByLabel("Tenant").FillAsync("north");
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator(".about dd")).ToContainTextAsync([":", "Reserve", "stock/@tenant:north/ink", "amy", "north", "cart/7"]);
         Assert.Empty(await page.EvaluateAsync<string[]>(SticksOut));
@@ -53,7 +53,7 @@ public sealed partial class PageTests
         await page.GetByLabel("Stream", new() { Exact = true }).FillAsync("stock/<b>ink");
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator(".lead")).ToHaveTextAsync("No rejections within the command retention.");
-        await page.GetByLabel("Tenant").FillAsync("north");
+        await page.Locator("main").GetByLabel("Tenant").FillAsync("north");
         await page.GetByRole(AriaRole.Button, new() { Name = "Find" }).ClickAsync();
         await Expect(page.Locator(".lead")).ToHaveTextAsync("The latest 100 rejections.");
         await page.GetByRole(AriaRole.Button, new() { Name = "Show older" }).ClickAsync();

@@ -49,8 +49,11 @@ public sealed class ToolTests
 
         await shop.CloseAsync();
 
-        for (var i = 0; i < questions.Length; i++)
-            Assert.Equal(await ToolAsync([.. questions[i], "--book", shop.Folder]), open[i]);
+        for (var i = 0; i < questions.Length; i++) // only a node has the handlers that name the type of an accepted command
+        {
+            Assert.Equal(await ToolAsync([.. questions[i], "--book", shop.Folder]),
+                open[i].Replace("\"type\": \"Order\"", "\"type\": null", StringComparison.Ordinal));
+        }
         Assert.Equal((await RowsAsync("status", "--json", "--book", shop.Folder)).Select(row => row.GetProperty("first").GetInt64()),
             status.Select(row => row.GetProperty("first").GetInt64()));
         Assert.All(status, row =>

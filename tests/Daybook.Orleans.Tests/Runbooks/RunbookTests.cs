@@ -80,9 +80,23 @@ public sealed class RunbookTests(ITestOutputHelper output) : ClusterTest(output)
         Assert.Equal("Ann", (await shop.Book.ReadAsync<Customer>("ann")).State!.Name);
         Assert.Null((await shop.Book.ReadAsync<Customer>("bob")).State!.Name);
         await runbook.RunAsync(8);
-        await shop.Get<IProjections>().WaitForAsync("reaction:greet", await shop.SendAsync(new Register("cy", "Cy")));
+        var registered = await shop.SendAsync(new Register("cy", "Cy"));
+        await Wait.UntilAsync(HasGreetedAsync, "the owner has noticed that side effects are on");
         await runbook.RunAsync(9);
         runbook.ExpectAllRun();
+
+        async Task<bool> HasGreetedAsync()
+        {
+            try
+            {
+                await shop.Get<IProjections>().WaitForAsync("reaction:greet", registered);
+                return true;
+            }
+            catch (DaybookException e) when (e.Message.StartsWith("Side effects are off", StringComparison.Ordinal))
+            {
+                return false;
+            }
+        }
     }
 
     /// <summary>The first release, with two customers and one payment.</summary>

@@ -6,7 +6,7 @@ namespace Daybook.Core.Log;
 
 /// <summary>Identifies a record of a partition's own stream among its copies.</summary>
 /// <param name="Name">The same for all copies.</param>
-/// <param name="IsNotice">True for a notice to the application, such as an erasure. Every partition records it under its own command id,
+/// <param name="IsNotice">True for a notice to the application. Every partition records it under its own command id,
 /// so it is known by its content. The other records are about timers, and known by their command.</param>
 /// <param name="IsCopy">Whether it has the header <see cref="CustomHeaders.Copy"/>.</param>
 internal readonly record struct OwnRecord(string Name, bool IsNotice, bool IsCopy)

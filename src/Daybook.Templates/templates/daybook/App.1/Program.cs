@@ -1,4 +1,5 @@
 using App._1;
+using Daybook;
 using Daybook.AspNetCore;
 using Daybook.Dashboard;
 using Daybook.Embedded;
