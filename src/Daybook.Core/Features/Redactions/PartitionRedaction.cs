@@ -13,6 +13,7 @@ namespace Daybook.Core.Features;
 internal sealed class PartitionRedaction(RedactionPlan plan, Guid plannedIn, RemovalContext context) : Removal
 {
     private readonly RecordRedaction _records = new(plan);
+    private readonly StreamCommands _commands = new(plan.Streams, context.Host.Partitions);
     private readonly Dictionary<string, SnapshotRedaction> _folds = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Stream, long Version), StoredSnapshot> _snapshots = []; // of the entry that is being edited
 
@@ -30,6 +31,7 @@ internal sealed class PartitionRedaction(RedactionPlan plan, Guid plannedIn, Rem
     {
         _snapshots.Clear();
         _records.Aborted.Clear();
+        _records.Related.Clear();
         var (snapshots, prepared) = Survey(entry);
         foreach (var (stream, version, stored) in snapshots)
         {
@@ -43,6 +45,11 @@ internal sealed class PartitionRedaction(RedactionPlan plan, Guid plannedIn, Rem
         {
             if (await IsOtherAsync(stream, version, command, cancellationToken).ConfigureAwait(false))
                 _records.Aborted.Add(transaction);
+        }
+        foreach (var command in DecisionsIn(entry))
+        {
+            if (await _commands.ContainsAsync(command, cancellationToken).ConfigureAwait(false))
+                _records.Related.Add(command);
         }
     }
 
@@ -96,6 +103,17 @@ internal sealed class PartitionRedaction(RedactionPlan plan, Guid plannedIn, Rem
         {
             return false;
         }
+    }
+
+    private List<CommandId> DecisionsIn(JournalEntry entry)
+    {
+        var commands = new List<CommandId>();
+        for (var cursor = entry.Records; cursor.MoveNext();)
+        {
+            if (cursor.Read() is var record && _records.MayBeRelated(record))
+                commands.Add(record.Command.Id);
+        }
+        return commands;
     }
 
     /// <summary>The snapshots of the streams in an entry, and their prepared events that have an old value.</summary>

@@ -14,6 +14,13 @@ internal sealed class RecordRedaction(RedactionPlan plan)
     /// </summary>
     public HashSet<TransactionId> Aborted { get; } = [];
 
+    /// <summary>Commands that were decided here, and have events in one of the plan's streams in another partition.</summary>
+    public HashSet<CommandId> Related { get; } = [];
+
+    /// <summary>Whether a record decides a transaction whose result has an old value, and does not show that it is affected.</summary>
+    public bool MayBeRelated(in JournalRecord record) => record.Step == TransactionStep.Decided && record.Command.Result() is { } result
+        && !MayRepeatValue(record) && plan.Old.Mask(result.Data.Span, alsoShort: false) is not null;
+
     /// <summary>Whether a name in UTF-8 is that of one of the plan's streams.</summary>
     public bool Has(ReadOnlySpan<byte> stream)
     {
@@ -119,7 +126,7 @@ internal sealed class RecordRedaction(RedactionPlan plan)
             if (Has(groups.Next().Stream))
                 return true;
         }
-        return record.Groups.Left == 0 || plan.HasCommand(record.Command.Id.Value);
+        return record.Groups.Left == 0 || plan.HasCommand(record.Command.Id.Value) || Related.Contains(record.Command.Id);
     }
 
     private bool IsOfTenant(in JournalRecord record) => record.Groups.Left > 0 || plan.HasCommand(record.Command.Id.Value)

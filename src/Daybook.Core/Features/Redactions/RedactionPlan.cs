@@ -18,7 +18,7 @@ internal sealed record RedactionPlan(
 {
     public const string Kind = "redaction";
 
-    /// <summary>The partitions that have the streams, or the outcomes of the events' commands. In a copy of the book, whose partitions
+    /// <summary>The partitions that have the streams, or the outcomes of their commands. In a copy of the book, whose partitions
     /// may differ, all are searched.</summary>
     public IReadOnlyList<int> Partitions { get; init; } = [];
 

@@ -42,7 +42,7 @@ internal sealed class RedactionPlanner(
             time.GetUtcNow())
         {
             Tenant = model.Codec.Reserved.ScopeOf(request.Stream).Tenant,
-            Partitions = await PartitionsAsync(surveys.Keys, copies.Select(copy => copy.Event), cancellationToken).ConfigureAwait(false),
+            Partitions = await PartitionsAsync(surveys, cancellationToken).ConfigureAwait(false),
         };
         if (!plan.ToOrder().Fits())
             throw new DaybookException(ErrorCode.TooLarge, "The redaction has too many events or fields. Split it into several.");
@@ -115,11 +115,13 @@ internal sealed class RedactionPlanner(
         return surveys;
     }
 
-    private async ValueTask<int[]> PartitionsAsync(
-        IEnumerable<string> streams, IEnumerable<RecordedEvent> events, CancellationToken cancellationToken)
+    /// <summary>Any command with events in the streams may repeat a value in its result, which its coordinator stores.</summary>
+    private async ValueTask<int[]> PartitionsAsync(OrderedDictionary<string, StreamSurvey> surveys, CancellationToken cancellationToken)
     {
-        var found = new SortedSet<int>(streams.Select(stream => partitions.Map.Of(new StreamId(stream)).Value));
-        foreach (var position in events.Select(recorded => recorded.Position).Distinct())
+        if (surveys.Values.Any(survey => survey.Positions is null))
+            return [.. partitions.Map.All.Select(partition => partition.Value)];
+        var found = new SortedSet<int>(surveys.Keys.Select(stream => partitions.Map.Of(new StreamId(stream)).Value));
+        foreach (var position in surveys.Values.SelectMany(survey => survey.Positions!).TakeWhile(_ => found.Count < partitions.Map.Count))
             found.Add((await partitions.QueryAsync(new OutcomePartitionQuery(position), cancellationToken).ConfigureAwait(false)).Value);
         return [.. found];
     }

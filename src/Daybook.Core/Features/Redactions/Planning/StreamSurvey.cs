@@ -8,13 +8,16 @@ namespace Daybook.Core.Features;
 /// <param name="old">Their old values.</param>
 internal sealed class StreamSurvey(IReadOnlyList<FieldChoice> chosen, OldValues old)
 {
-    private const int MostRepeats = 1000;
+    private const int MostRepeats = 1000, MostPositions = 1000;
 
     private readonly List<RecordedEvent> _alike = [];
     private readonly List<RecordedEvent> _repeats = []; // the events that have a long old value
 
     /// <summary>How many timers have an old value in their commands.</summary>
     public int Timers { get; private set; }
+
+    /// <summary>The positions of the stream's events; null if there are too many to look each up.</summary>
+    public HashSet<Position>? Positions { get; private set; } = [];
 
     public async ValueTask ReadAsync(IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken)
     {
@@ -74,5 +77,7 @@ internal sealed class StreamSurvey(IReadOnlyList<FieldChoice> chosen, OldValues 
             Timers += old.Mask(recorded.Data.Span, isOfCommand, below: "body") is null ? 0 : 1;
         if (_repeats.Count < MostRepeats && (old.Mask(recorded.Data.Span, alsoShort: false) is not null || HasInMetadata(recorded)))
             _repeats.Add(recorded);
+        if (Positions?.Add(recorded.Position) == true && Positions.Count > MostPositions)
+            Positions = null;
     }
 }
