@@ -1,3 +1,4 @@
+using System.Globalization;
 using Daybook.Core.Tests.Engine;
 using Daybook.Servers.Leaks;
 using static Daybook.Core.Tests.Redactions.CardBook;
@@ -25,6 +26,19 @@ public sealed class RepeatedValueTests
         Assert.Empty(await cards.SearchAsync());
     }
 
+    [Fact]
+    public async Task Text_that_a_result_repeats_as_a_number_is_replaced()
+    {
+        await using var cards = await OpenAsync();
+        var id = Books.NewId();
+        await cards.Book.SendAsync(new DialCard("ann"), id);
+
+        await cards.Book.Admin.RedactAsync(Request);
+
+        Assert.Equal(new CardDigits(0), Assert.IsType<Outcome.Accepted>(await cards.Book.OutcomeOfAsync(id)).Result);
+        Assert.Empty(await cards.SearchAsync());
+    }
+
     private static async Task<CardBook> OpenAsync()
     {
         var cards = await new CardBook { Configure = book => book.AddHandlers(typeof(Handlers)) }.OpenAsync();
@@ -34,9 +48,16 @@ public sealed class RepeatedValueTests
 
     public sealed record BorrowCard(string Borrower, string Lender);
 
+    public sealed record DialCard(string Payer);
+
+    public sealed record CardDigits(long Number);
+
     public static class Handlers
     {
         public static Decision<CardSlip> Handle(BorrowCard c, Payer borrower, Payer lender) =>
             Decision.On(c.Borrower).Emit(new CardShown()).On(c.Lender).Emit(new CardShown()).Return(new CardSlip(lender.Card));
+
+        public static Decision<CardDigits> Handle(DialCard c, Payer payer) =>
+            Decision.Emit(new CardShown()).Return(new CardDigits(long.Parse(payer.Card, CultureInfo.InvariantCulture)));
     }
 }

@@ -76,6 +76,10 @@ internal sealed record OldValues(Guid Salt, IReadOnlyList<OldValue> Values)
             && value.Length == token.Text.Length && IndexOf(value, token.Text, 0) == 0);
         if (whole is not null)
             return whole.Replacement;
+        if (token.Token == JsonTokenType.Number) // a card number may be a string in the event and a number elsewhere
+            return Values.Any(value => value.IsLong && value.Length == token.Text.Length && IndexOf(value, token.Text, 0) == 0)
+                ? "0"
+                : null;
         return token.Token is JsonTokenType.String or JsonTokenType.PropertyName && Mask(token.Text) is var masked && masked != token.Text
             ? JsonValues.Quote(masked)
             : null;
