@@ -88,8 +88,8 @@ internal sealed class TenantDesk : ITenantDesk
             : new TenantRecord(TenantRecord.NewestFormat, _book.Book.Time.GetUtcNow()) { Tenant = tenant, Deletes = deletes };
         try
         {
-            record = await _book.Records.WriteAsync(record with { Step = record.Step ?? TenantPlan.First, Error = null }, cancellationToken)
-                .ConfigureAwait(false);
+            record = record with { Step = record.Step ?? TenantRecord.FirstStep, Error = null };
+            record = await _book.Records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
         }
         finally
         {

@@ -7,8 +7,6 @@ namespace Daybook.Core.Features;
 /// <summary>The steps of a suspension and of a deletion, in their order. Records store their names.</summary>
 internal sealed class TenantPlan(OffboardingBook book, JournalRemoval journals, TenantRecord record)
 {
-    public const string First = "commands";
-
     private const string Reactions = "reactions", Journals = "journals", Keys = "keys", ReadModels = "read models";
 
     /// <summary>The first round finds all transactions decided, the second has their events handled, and the third shows that this caused

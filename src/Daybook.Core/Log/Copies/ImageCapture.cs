@@ -78,6 +78,7 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         var (moment, cut) = await BookCut.TakeAsync(ends, before, cancellationToken).ConfigureAwait(false);
         await CarryAsync(CopyKind.AfterCut).ConfigureAwait(false);
         await AddNewReactionsAsync(records, cancellationToken).ConfigureAwait(false);
+        await new TenantRecords(book.Coordinator).AddNewDeletionsAsync(records, cancellationToken).ConfigureAwait(false);
         if (await FormerPositions.ReadAsync(book.Coordinator, cancellationToken).ConfigureAwait(false) is { } former)
             records[BookKeys.Former] = JsonElement.Parse(former.ToBytes());
         foreach (var (partition, journal) in cut.Journals)

@@ -11,6 +11,8 @@ internal sealed record TenantRecord(int Format, DateTimeOffset Since)
 {
     public const int NewestFormat = 1;
 
+    public const string FirstStep = "commands";
+
     /// <summary>The step in progress; null once all are done.</summary>
     public string? Step { get; init; }
 

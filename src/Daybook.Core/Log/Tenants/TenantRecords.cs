@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Daybook.Coordination;
 using Daybook.Core.Model;
 
@@ -52,6 +53,19 @@ internal sealed class TenantRecords(ICoordinator coordinator)
     {
         if (await coordinator.ReadAsync(KeyOf(tenant, deletes: false), cancellationToken).ConfigureAwait(false) is { } record)
             await coordinator.DeleteAsync(record.Key, record.Version, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Adds the deletions that began while a backup was taken, at their first step. The backup may have their orders, or ledgers
+    /// that they have rewritten, and a restored book must not leave such a tenant open.</summary>
+    public async ValueTask AddNewDeletionsAsync(Dictionary<string, JsonElement> backup, CancellationToken cancellationToken)
+    {
+        foreach (var (tenant, deletes) in await ListAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (deletes && !backup.ContainsKey(KeyOf(tenant, deletes))
+                && await ReadAsync(tenant, deletes, cancellationToken).ConfigureAwait(false) is { } record)
+                backup[KeyOf(tenant, deletes)] =
+                    JsonElement.Parse((record with { Step = TenantRecord.FirstStep, Percent = 0, Error = null }).ToBytes());
+        }
     }
 
     /// <summary>The status of one tenant, or of all in the order of their names.</summary>
