@@ -74,7 +74,7 @@ public sealed class PageTests(Browser shared)
 
     private static async Task ExpectWorkingExamplesAsync(IPage page)
     {
-        await Expect(page.Locator("input:not([placeholder])")).ToHaveCountAsync(0);
+        await Expect(page.Locator("input:not([placeholder], [type=date])")).ToHaveCountAsync(0);
         await Expect(page.Locator("#transfer [name=to]")).ToHaveAttributeAsync("placeholder", "e.g. bob");
         foreach (var form in (string[])["deposit", "withdraw", "transfer", "open"])
         {

@@ -9,8 +9,7 @@ public sealed class TenantRecordsTests
     [Fact]
     public async Task Deletion_that_began_during_a_backup_starts_again_in_the_restored_book()
     {
-        await using var coordinator = new MemoryCoordinator();
-        var records = new TenantRecords(coordinator);
+        var records = new TenantRecords(new MemoryCoordinator());
         var closed = new TenantRecord(TenantRecord.NewestFormat, DateTimeOffset.UnixEpoch);
         await records.WriteAsync(closed with { Tenant = "earlier", Deletes = true }, default);
         var backup = new Dictionary<string, JsonElement> { ["tenants/earlier.deleted"] = JsonElement.Parse(closed.ToBytes()) };
