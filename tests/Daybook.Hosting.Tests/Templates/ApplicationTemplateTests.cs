@@ -101,8 +101,10 @@ public sealed class ApplicationTemplateTests
         await using var process = ServerProcess.Start("dotnet", [program, "--urls", $"{address}", .. settings], solution["Acme.Stock"]);
         using var client = new ApiClient(address);
         await Wait.UntilAsync(() => Health.IsGoodAsync(address), "the application was healthy");
-        var started = process.OutputTail;
+        var started = new List<string>();
+        while (await process.NextLineAsync() is { } line && !line.Contains("Application started", StringComparison.Ordinal))
+            started.Add(line);
         await use(client);
-        return started;
+        return string.Join('\n', started);
     }
 }
