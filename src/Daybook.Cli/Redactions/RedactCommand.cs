@@ -30,10 +30,7 @@ internal sealed class RedactCommand(NodePlace node)
         HelpName = "NAME", Description = "The tenant of the stream, which then has its plain key.",
     };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show what would change, and change nothing." };
-    private readonly Option<bool> _yes = new("--yes") { Description = "Do not ask for confirmation." };
-
-    /// <summary>Replaces the terminal, for tests.</summary>
-    internal static AsyncLocal<Func<string?>> Answer { get; } = new();
+    private readonly Confirmation _confirmation = new();
 
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable) => new RedactCommand(new NodePlace(variable)).Create();
@@ -43,7 +40,7 @@ internal sealed class RedactCommand(NodePlace node)
         var command = new Command("redact",
             "Replace fields of stored events, and remove their old values from the book for good. Exits with 1 if that is stuck.")
         {
-            _stream, _versions, _fields, _reason, _tenant, _dryRun, _yes,
+            _stream, _versions, _fields, _reason, _tenant, _dryRun, _confirmation.Option,
         };
         foreach (var option in node.Options)
             command.Options.Add(option);
@@ -66,7 +63,8 @@ internal sealed class RedactCommand(NodePlace node)
         }
         if (report is not null)
         {
-            await ConfirmAsync(words).ConfigureAwait(false);
+            await _confirmation.RequireAsync(words, "The redaction", "This cannot be undone. Type 'redact' to confirm:", "redact")
+                .ConfigureAwait(false);
             await book.RedactAsync(request, tenant, isDryRun: false, cancellationToken).ConfigureAwait(false);
         }
         return await FollowAsync(book, output, cancellationToken).ConfigureAwait(false);
@@ -74,21 +72,6 @@ internal sealed class RedactCommand(NodePlace node)
 
     private static RedactedField FieldOf(string text) =>
         text.Split('=', 2) is [var path, var replacement] ? new(path, replacement) : new(text);
-
-    private async Task ConfirmAsync(ParseResult words)
-    {
-        if (words.GetValue(_yes))
-            return;
-        if ((Answer.Value ?? (Console.IsInputRedirected ? null : Console.ReadLine)) is { } read)
-        {
-            await words.InvocationConfiguration.Error.WriteLineAsync("This cannot be undone. Type 'redact' to confirm:")
-                .ConfigureAwait(false);
-            if (read()?.Trim() == "redact")
-                return;
-        }
-        throw new DaybookException(ErrorCode.InvalidArgument,
-            "The redaction was not confirmed, so nothing was changed. It cannot be undone. Add --yes to confirm it.");
-    }
 
     /// <summary>Prints the progress until the work is done or stuck. The book continues if the tool is interrupted.</summary>
     private static async Task<int> FollowAsync(BookOperations book, TextWriter output, CancellationToken cancellationToken)

@@ -44,26 +44,12 @@ internal static class TenantCommands
 
     private static Command Delete(NodePlace node)
     {
-        var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
+        var confirmation = new Confirmation();
         var delete = new Command("delete", "Delete all data of a tenant, and close its name for good. Exits with 1 if a step is stuck.");
-        delete.Options.Add(yes);
-        return Changing(delete, node, (words, tenant) => ConfirmAsync(words, words.GetValue(yes), tenant));
-    }
-
-    private static async Task ConfirmAsync(ParseResult words, bool isConfirmed, string tenant)
-    {
-        if (isConfirmed)
-            return;
-        if (!Console.IsInputRedirected)
-        {
-            await words.InvocationConfiguration.Error.WriteLineAsync(
-                $"This permanently deletes all events, documents, timers, dead letters and keys of '{tenant}'. Type its name to confirm:")
-                .ConfigureAwait(false);
-            if (Console.ReadLine()?.Trim() == tenant)
-                return;
-        }
-        throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The deletion of tenant '{tenant}' was not confirmed, so nothing was changed. It cannot be undone. Add --yes to confirm it.");
+        delete.Options.Add(confirmation.Option);
+        return Changing(delete, node, (words, tenant) => confirmation.RequireAsync(words, $"The deletion of tenant '{tenant}'",
+            $"This permanently deletes all events, documents, timers, dead letters and keys of '{tenant}'. Type its name to confirm:",
+            tenant));
     }
 
     private static Command Changing(Command command, NodePlace node, Func<ParseResult, string, Task>? confirm = null)

@@ -1,7 +1,7 @@
 using System.CommandLine.Parsing;
 using System.Net;
 using System.Text;
-using Daybook.Cli.Redactions;
+using Daybook.Cli.Nodes;
 using Daybook.Cli.Tests;
 using Daybook.Dashboard.Tests.Documentation;
 using Daybook.Servers.Debian;
@@ -27,7 +27,7 @@ public sealed class RedactActionTests(SharedBrowser shared) : IClassFixture<Shar
         foreach (var line in lines)
         {
             var words = CommandLineParser.SplitCommandLine(line).Skip(1).Select(word => word == "$NODE" ? $"{shop.Address}" : word);
-            RedactCommand.Answer.Value = () => "redact";
+            Confirmation.Answer.Value = () => "redact";
             var (code, output) = await InProcessTool.ToolAsync([.. words, "--token", "ada"]);
             Assert.True(code == 0, $"{line} ended with {code}: {output}");
         }
@@ -41,7 +41,7 @@ public sealed class RedactActionTests(SharedBrowser shared) : IClassFixture<Shar
     public async Task Tool_changes_nothing_without_confirmation_a_right_or_the_right_name()
     {
         await using var shop = await StartAsync();
-        RedactCommand.Answer.Value = () => "no";
+        Confirmation.Answer.Value = () => "no";
 
         Assert.Contains("was not confirmed", await FailAsync("order/42", "note", "ada"), StringComparison.Ordinal);
         Assert.Contains("does not allow this", await FailAsync("order/42", "note", "bob", "--yes"), StringComparison.Ordinal);
