@@ -27,6 +27,10 @@ public abstract class Scheduler
     /// here makes few large calls when the process is busy, and does not wait when it is idle.</summary>
     internal virtual void QueueWhenIdle(IThreadPoolWorkItem work) => Queue(work);
 
+    /// <summary>The clock for a wait that must end even if a test has stopped the book's clock. Only a simulation, which has its own
+    /// scheduler, also advances that clock.</summary>
+    internal TimeProvider RunningClock(TimeProvider time) => ReferenceEquals(this, ThreadPool) ? TimeProvider.System : time;
+
     /// <summary>Makes a source of random numbers. They come from here, since a run repeats only if both its order and its numbers
     /// do.</summary>
     public virtual Random NewRandom() => new();

@@ -18,8 +18,8 @@ internal sealed record OffboardingBook(
 
     public ClosedTenants Closed => Book.Models.Tenants;
 
-    /// <inheritdoc cref="RemovalClient.ClockOf"/>
-    public TimeProvider Pauses => RemovalClient.ClockOf(Book.Scheduler, Book.Time);
+    /// <summary>The clock for waits.</summary>
+    public TimeProvider Pauses => Book.Scheduler.RunningClock(Book.Time);
 
     public Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken) =>
         Book.Scheduler.DelayAsync(pause, Pauses, cancellationToken);

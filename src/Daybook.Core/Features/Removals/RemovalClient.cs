@@ -12,10 +12,6 @@ internal sealed class RemovalClient(IPartitionClient partitions, Scheduler sched
 {
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
 
-    /// <summary>The stopped clock of a test must not hold a removal up. Only a simulation also schedules that clock.</summary>
-    public static TimeProvider ClockOf(Scheduler scheduler, TimeProvider time) =>
-        ReferenceEquals(scheduler, Scheduler.ThreadPool) ? TimeProvider.System : time;
-
     /// <summary>Stores an order. From then on it is carried out, whatever becomes of the caller.</summary>
     /// <returns>False if an unfinished order with other content has its id.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book is below level 0.3.0.</exception>
@@ -44,7 +40,7 @@ internal sealed class RemovalClient(IPartitionClient partitions, Scheduler sched
             {
                 // The next look may find an owner.
             }
-            await scheduler.DelayAsync(s_pauses.After(looks), ClockOf(scheduler, time), cancellationToken).ConfigureAwait(false);
+            await scheduler.DelayAsync(s_pauses.After(looks), scheduler.RunningClock(time), cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -19,7 +19,7 @@ internal sealed record RemovalHost(
     Func<IProjectionSink>? Sink)
 {
     /// <summary>The clock for waits.</summary>
-    public TimeProvider Time => RemovalClient.ClockOf(Services.Scheduler, Services.Time);
+    public TimeProvider Time => Services.Scheduler.RunningClock(Services.Time);
 
     public Scheduler Scheduler => Services.Scheduler;
 }

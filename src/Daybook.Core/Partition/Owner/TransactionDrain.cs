@@ -30,8 +30,8 @@ internal sealed class TransactionDrain(PartitionServices services)
     {
         var drained = _drained = new Promise<bool>(services.Scheduler);
         owner.Post(new Tick());
-        // The stopped clock of a test must not keep its book from closing. Only a simulation also schedules that clock.
-        var time = ReferenceEquals(services.Scheduler, Scheduler.ThreadPool) ? TimeProvider.System : services.Time;
+        // The stopped clock of a test must not keep its book from closing.
+        var time = services.Scheduler.RunningClock(services.Time);
         await Task.WhenAny(drained.Task, services.Scheduler.DelayAsync(s_longest, time, owner.Ended)).ConfigureAwait(false);
     }
 }

@@ -23,8 +23,8 @@ internal sealed class WriteRounds
 
     internal WriteRounds(TimeSpan interval, Scheduler scheduler, TimeProvider time)
     {
-        // A test that stops the book's clock must still see its read models change. Only a simulation has its own scheduler.
-        _time = ReferenceEquals(scheduler, Scheduler.ThreadPool) ? TimeProvider.System : time;
+        // A test that stops the book's clock must still see its read models change.
+        _time = scheduler.RunningClock(time);
         (_longest, _scheduler, _changed, _closing) = (interval / 2, scheduler, new Signal(scheduler), new Signal(scheduler));
         Reads = new Beat(interval, scheduler, _time, WakeAll);
         Flushes = new Beat(s_flushInterval, scheduler, _time, WakeAll);
