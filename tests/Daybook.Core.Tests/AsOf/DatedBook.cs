@@ -49,7 +49,7 @@ internal sealed class DatedBook(LevelBook records) : TimeProvider, IAsyncDisposa
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         records.Time.CreateTimer(callback, state, dueTime, period);
 
-    /// <summary>Opens the book again, and waits until its index is at rest.</summary>
+    /// <summary>Opens the book again, and waits until its background work no longer reads the store.</summary>
     /// <param name="isCrash">Whether the last changes miss the index, so that the next owner replays them.</param>
     /// <param name="handlers">Other handlers than those of wallets.</param>
     public async Task OpenAsync(bool isCrash = false, Type? handlers = null)
@@ -63,8 +63,8 @@ internal sealed class DatedBook(LevelBook records) : TimeProvider, IAsyncDisposa
             .Configure(options => (options.FinalizeUpgradeAfter, options.HandlerTimeout) = (null, TimeSpan.FromHours(1)));
         builder.Setup.UseSeams(_ => new() { Limits = Limits });
         Book = await builder.OpenAsync(time: this);
-        for (var partition = 0; partition < 2; partition++)
-            await Book.OwnerOf(new PartitionId(partition)).Heads.IdleAsync();
+        foreach (var owner in Book.Partitions.Select(status => Book.OwnerOf(status.Partition)))
+            await Task.WhenAll(owner.Heads.IdleAsync(), owner.Index.IdleAsync(), owner.Summaries.IdleAsync());
     }
 
     public async Task AcceptAsync<T>(T command)
