@@ -38,10 +38,15 @@ internal sealed class EagerStore(TieredLedgerStore tiers) : ILedgerStore
 
     private async Task MoveAsync(LedgerId ledger, CancellationToken cancellationToken)
     {
-        if (!await tiers.Offload.IsKeptAsync(ledger, cancellationToken))
-            return;
-        if (await tiers.Offload.CopyAsync(ledger, cancellationToken))
-            await tiers.Offload.DropAsync(ledger, cancellationToken);
+        try
+        {
+            if (await tiers.Offload.CopyAsync(ledger, cancellationToken))
+                await tiers.Offload.DropAsync(ledger, cancellationToken);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
+        {
+            // It has left already, or a concurrent call has just moved it.
+        }
     }
 }
 
