@@ -1,3 +1,6 @@
+using Daybook.Core.Log;
+using Daybook.Core.Tests.Engine;
+using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Servers.Leaks;
 using Daybook.Subjects;
@@ -22,6 +25,9 @@ internal sealed class ClubBook
     public Book Book { get; private set; } = null!;
 
     public MemorySubjectKeyStore Keys { get; } = new();
+
+    /// <summary>Whether the store refuses the ledgers that replace others.</summary>
+    public bool RefusesRewrites { get; set; }
 
     public TenantBook North => Book.ForTenant("north");
 
@@ -79,10 +85,18 @@ internal sealed class ClubBook
 
     private DaybookBuilder NewBuilder()
     {
-        var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
-            .UseSubjectKeys(Keys).AddHandlers(typeof(ClubHandlers)).AddTimers().AddProjection<Standings, Standing>()
-            .Configure(options => options.Partitions = 4);
+        var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(new Refusing(this)))
+            .UseCoordinator(_ => new(_coordinator)).UseSubjectKeys(Keys).AddHandlers(typeof(ClubHandlers)).AddTimers()
+            .AddProjection<Standings, Standing>().Configure(options => options.Partitions = 4);
         _configure?.Invoke(builder);
         return builder;
+    }
+
+    private sealed class Refusing(ClubBook club) : ForwardingLedgers(club._ledgers)
+    {
+        public override ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+            club.RefusesRewrites && LedgerOrigin.TryRead(metadata.Span) is { Purpose: LedgerPurpose.Rewritten }
+                ? throw new DaybookException(ErrorCode.StoreFailed, "The disk is full.")
+                : base.CreateAsync(metadata, cancellationToken);
     }
 }

@@ -130,6 +130,29 @@ public sealed class TenantDeletionTests
     }, book => book.AddProjection<Failing, Squad>());
 
     [Fact]
+    public void Deletion_behind_a_stuck_redaction_reports_its_error_and_continues_after_it() => ClubBook.Run(async club =>
+    {
+        EventData[] events = [new("note", """{"card":"4111111111111111"}"""u8.ToArray())];
+        var notes = Enumerable.Range(0, 20).Select(number => new StreamId($"note/{number}")).DistinctBy(new PartitionMap(4).Of).ToList();
+        foreach (var note in notes)
+            await club.Book.Streams.AppendAsync(note, ExpectedVersion.Any, events, club.NewId());
+        await club.AcceptAsync(club.North, s_ann);
+        club.RefusesRewrites = true;
+        var redacting = Task.WhenAll(notes.Select(note => club.Book.Admin.RedactAsync(new(note, [1], [new("card")], "PCI")).AsTask()));
+        await club.PassAsync(5);
+
+        var deleting = club.Book.Admin.DeleteTenantAsync("north").AsTask();
+        await club.PassAsync(60);
+
+        Assert.Matches("waits for the redaction .* The disk is full", (await club.Book.Admin.GetTenantAsync("north")).Error);
+        await ClubBook.FailsAsync(ErrorCode.Unavailable, deleting);
+        club.RefusesRewrites = false;
+        await redacting;
+        await club.PassAsync(60);
+        Assert.Equal(TenantState.Deleted, (await club.Book.Admin.GetTenantAsync("north")).State);
+    }, book => book.Ignore("note"));
+
+    [Fact]
     public void Notice_from_another_book_deletes_no_documents() => ClubBook.Run(async club =>
     {
         await club.AcceptAsync(club.North, s_ann);

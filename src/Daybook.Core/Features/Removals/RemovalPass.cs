@@ -53,12 +53,15 @@ internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, P
     {
         if (_runs.GetValueOrDefault(partition) is { } other && other.Order != order)
         {
+            // One at a time, so that they do not restart the partition in turns.
             if (other.Progress.Step < RemovalStep.Purge && string.CompareOrdinal(other.Order.Id, order.Id) < 0)
-                return progress; // one at a time, so that they do not restart the partition in turns
+                return await WaitAsync(store, order, partition, progress, other, cancellationToken).ConfigureAwait(false);
             Drop(partition);
         }
         var error = await TryAsync(order, partition, RunAsync, cancellationToken).ConfigureAwait(false);
-        progress = _runs.GetValueOrDefault(partition)?.Progress ?? progress;
+        var run = _runs.GetValueOrDefault(partition);
+        run?.NoteAttempt(error);
+        progress = run?.Progress ?? progress;
         if (progress.Step >= RemovalStep.Purge)
             Drop(partition);
         else if (error is not null && error != progress.Error && host.Local.Router.Owns(partition))
@@ -67,6 +70,16 @@ internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, P
 
         ValueTask RunAsync(CancellationToken token) =>
             (_runs.GetValueOrDefault(partition) ?? (_runs[partition] = newRun(order, partition))).RunAsync(progress, token);
+    }
+
+    /// <summary>An order that waits for one that is stuck reports its error.</summary>
+    private static async ValueTask<RemovalProgress> WaitAsync(RemovalStore store, RemovalOrder order, PartitionId partition,
+        RemovalProgress progress, RemovalRun ahead, CancellationToken cancellationToken)
+    {
+        var error = ahead.WhyStuck is { } why ? $"It waits for the {ahead.Order.Kind} '{ahead.Order.Id}', which is stuck: {why}" : null;
+        if (error != progress.Error)
+            await store.SaveAsync(order, partition, progress with { Error = error }, cancellationToken).ConfigureAwait(false);
+        return progress;
     }
 
     /// <returns>Why the work failed; null if it succeeded.</returns>

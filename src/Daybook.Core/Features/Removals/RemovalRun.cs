@@ -16,17 +16,24 @@ namespace Daybook.Core.Features;
 /// <param name="store">Keeps the progress.</param>
 internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalContext context, RemovalStore store) : IDisposable
 {
+    /// <summary>So many attempts take a few seconds.</summary>
+    private const int FailuresUntilStuck = 8;
+
     private static readonly TimeSpan s_mergePause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_stretch = TimeSpan.FromMilliseconds(50);
 
     private readonly BackgroundPace _pace = new(context.Host.Scheduler, context.Host.Time);
     private Epoch? _lastTrusting; // the last owner here that may have loaded stale states
     private long _rested;
+    private int _failures;
 
     public RemovalOrder Order => order;
 
     /// <summary>What was stored last.</summary>
     public RemovalProgress Progress { get; private set; } = new(order.Token);
+
+    /// <summary>The last error, if several attempts in a row have failed.</summary>
+    public string? WhyStuck { get; private set; }
 
     /// <inheritdoc cref="RemovalWorker.AfterRewrite"/>
     public required Func<PartitionOwner, CancellationToken, ValueTask> AfterRewrite { get; init; }
@@ -45,6 +52,13 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
         if (owner.Journal.Epoch <= (_lastTrusting ??= owner.Journal.Epoch))
             owner = await context.RestartAsync(cancellationToken).ConfigureAwait(false);
         await AsOwnerAsync(owner, EditDerivedAsync, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <param name="error">Why it failed; null if it succeeded.</param>
+    public void NoteAttempt(string? error)
+    {
+        _failures = error is null ? 0 : _failures + 1;
+        WhyStuck = _failures >= FailuresUntilStuck ? error : null;
     }
 
     /// <summary>Has the stored states trusted again.</summary>
