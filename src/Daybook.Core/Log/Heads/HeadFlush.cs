@@ -65,7 +65,8 @@ internal sealed class HeadFlush
             await writer.PaceAsync(cancellationToken).ConfigureAwait(false);
         }
         var noted = sorted.Order.Where(index => !Heads[index].Head.Snapshot.IsNone)
-            .Select(index => (Heads[index].Name, _changes.MilestonesOf(Heads[index].Change)));
+            .Select(index => (Heads[index].Name, Noted: _changes.MilestonesOf(Heads[index].Change)))
+            .Where(stream => stream.Noted is not []);
         foreach (var some in noted.Chunk(older.Current.NamesPerLookup))
             await WriteAsync(writer, some, older, cancellationToken).ConfigureAwait(false);
     }
@@ -77,7 +78,7 @@ internal sealed class HeadFlush
         string[] partial = [.. streams.Where(stream => stream.Noted.Exists(each => each.IsPartial)).Select(stream => stream.Name)];
         var heads = partial is [] ? [] : await older.FindAsync(partial, cancellationToken).ConfigureAwait(false);
         var key = new byte[HeadKeys.MostBytes];
-        foreach (var (name, noted) in streams.Where(stream => stream.Noted.Count > 0))
+        foreach (var (name, noted) in streams)
         {
             foreach (var milestone in Milestone.Complete(noted, Array.IndexOf(partial, name) is var i and >= 0 ? heads[i] : default))
                 writer.Add(HeadKeys.OfMilestone(name, milestone.Latest, milestone.Version, key), milestone);

@@ -26,12 +26,17 @@ internal sealed record Milestone(long Latest, long Version, Location Last, Locat
     /// <summary>Completes partial milestones with the head that the runs have, and sorts all as their keys are.</summary>
     /// <param name="noted">Newest first. Of two for one version, the newer stays.</param>
     /// <param name="older">The head; only needed if a milestone is partial.</param>
-    public static List<Milestone> Complete(IEnumerable<Milestone> noted, StoredHead older) =>
-    [
-        .. noted.Where(each => !each.IsPartial || older.Times.Undated == 0)
-            .Select(each => each.IsPartial ? each with { Latest = Math.Max(each.Latest, older.Times.Latest), IsPartial = false } : each)
-            .Where(each => each.Latest > 0).DistinctBy(each => each.Version).OrderBy(each => (each.Latest, each.Version)),
-    ];
+    public static List<Milestone> Complete(List<Milestone> noted, StoredHead older)
+    {
+        if (noted is [{ IsPartial: false, Latest: > 0 }]) // as for most streams in a flush
+            return noted;
+        return
+        [
+            .. noted.Where(each => !each.IsPartial || older.Times.Undated == 0)
+                .Select(each => each.IsPartial ? each with { Latest = Math.Max(each.Latest, older.Times.Latest), IsPartial = false } : each)
+                .Where(each => each.Latest > 0).DistinctBy(each => each.Version).OrderBy(each => (each.Latest, each.Version)),
+        ];
+    }
 
     public void Write(RecordEncoder encoder)
     {
