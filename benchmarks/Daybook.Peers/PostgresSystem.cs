@@ -37,7 +37,7 @@ internal static class PostgresSystem
         var third = await Replica.StartProcessAsync(settings, isFirst: false);
         await BenchmarkBook.OpenAccountsAsync(local.Book, arguments.Accounts, arguments.Groups);
         return new RunningSystem(TransferScenario.Operation(local.Book, arguments), server, second, third, local);
-    }) { IsAbort = e => e is InDoubtException or DaybookException { Code: ErrorCode.Overloaded } };
+    }) { IsAbort = e => e is InDoubtException or DaybookException { Code: ErrorCode.Overloaded or ErrorCode.Unavailable } };
 
     /// <summary>The statement of the scenario <c>postgres-transfer</c>.</summary>
     public static SystemUnderTest SqlTransfer { get; } = new("postgres-transfer", "disk", async (arguments, _) =>

@@ -47,7 +47,7 @@ internal sealed class SiloScenario(string name, Func<IDaybook, BenchmarkArgument
         report.Add("plain_ops_per_s", plain.PerSecond).Add("plain_cpu_us_per_op", cpu * 1e6 / plain.Operations);
     }
 
-    /// <summary>Sends again what the client's own limit refuses.</summary>
+    /// <summary>Sends again what the client's own limit refuses, and what is shed.</summary>
     private static async ValueTask InsistAsync(Func<int, ValueTask> send, int client)
     {
         while (true)
@@ -57,7 +57,7 @@ internal sealed class SiloScenario(string name, Func<IDaybook, BenchmarkArgument
                 await send(client);
                 return;
             }
-            catch (DaybookException e) when (e.Code == ErrorCode.Overloaded)
+            catch (DaybookException e) when (e.Code is ErrorCode.Overloaded or ErrorCode.Unavailable)
             {
                 await Task.Delay(10);
             }

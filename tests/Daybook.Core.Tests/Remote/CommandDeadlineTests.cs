@@ -36,7 +36,8 @@ public sealed class CommandDeadlineTests : IPartitionNetwork
         await ((Task)Task.WhenAll(calls)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         Assert.InRange(_scheduler.Time.GetElapsedTime(start), s_timeout * 0.89, s_timeout);
-        Assert.All(calls, call => Assert.Equal(ErrorCode.Overloaded, Assert.IsType<DaybookException>(call.Exception?.InnerException).Code));
+        Assert.All(calls,
+            call => Assert.Equal(ErrorCode.Unavailable, Assert.IsType<DaybookException>(call.Exception?.InnerException).Code));
         _isCut = false;
         await _scheduler.DelayAsync(s_timeout, _scheduler.Time);
         Assert.Equal((50, 50), (await _books[0].AmountOf(s_here), await _books[1].AmountOf(s_there)));

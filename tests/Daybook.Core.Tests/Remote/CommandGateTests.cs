@@ -18,6 +18,7 @@ public sealed class CommandGateTests : IDisposable
     private readonly SimulatedScheduler _scheduler = new(1) { WorkTime = TimeSpan.Zero };
     private readonly LogLines _log = new();
     private readonly List<string> _sent = [];
+    private readonly List<ErrorCode> _failures = [];
     private readonly CommandGate _gate;
     private DateTimeOffset _busyUntil;
 
@@ -46,7 +47,16 @@ public sealed class CommandGateTests : IDisposable
         Assert.Equal(_sent.Count, all.Count(call => call.IsServed));
         Assert.InRange(_sent.Count, 1_500, 2_000); // 15 s of load
         Assert.All(all[^1000..], call => Assert.InRange(call.Waited, TimeSpan.Zero, s_timeout * (call.IsServed ? 0.6 : 0.12)));
-        Assert.Contains("fail as Overloaded", Assert.Single(_log.Lines), StringComparison.Ordinal);
+        Assert.Equal([ErrorCode.Overloaded], _failures.Distinct());
+        Assert.Contains("were shed", Assert.Single(_log.Lines), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Commands_for_a_partition_that_does_not_respond_fail_as_unavailable() => _scheduler.Run(async () =>
+    {
+        await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => SendAsync(Stuck)));
+
+        Assert.Equal([ErrorCode.Unavailable], _failures.Distinct());
     });
 
     [Fact]
@@ -136,8 +146,9 @@ public sealed class CommandGateTests : IDisposable
             await _gate.SendAsync(request, (command, slot) => ServeAsync(key, command, slot));
             return (true, _scheduler.Time.GetElapsedTime(start));
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.Overloaded)
+        catch (DaybookException e) when (e.IsTransient)
         {
+            _failures.Add(e.Code);
             return (false, _scheduler.Time.GetElapsedTime(start));
         }
     }

@@ -55,10 +55,14 @@ internal static class PartitionErrors
     public static DaybookException IndexLags(PartitionId partition) => new(ErrorCode.Overloaded,
         $"The command index of partition {partition} has fallen behind, so it cannot record more command ids. {SendAgain}");
 
-    /// <summary>For a command that is shed before it is decided.</summary>
-    public static DaybookException WaitedTooLong(PartitionId partition) => new(ErrorCode.Overloaded,
-        $"The command has waited too long for partition {partition} (option RequestTimeout): the cluster has more load than it can " +
-        "take, or a partition that the command needs is unavailable. This attempt wrote nothing; send again with the same id.");
+    /// <summary>For a command that has used up its time before it is decided. Clients treat it like any other timeout.</summary>
+    public static DaybookException WaitedTooLong(PartitionId partition) => new(ErrorCode.Unavailable,
+        $"The command has waited too long for partition {partition} (option RequestTimeout): a partition that it needs is unavailable, " +
+        "or the cluster has more load than it can take. This attempt wrote nothing; send again with the same id.");
+
+    /// <summary>For a command that its sender sheds under lasting overload.</summary>
+    public static DaybookException Backlogged(PartitionId partition) => new(ErrorCode.Overloaded,
+        $"Partition {partition} gets more commands than it can decide. This attempt wrote nothing; send again later with the same id.");
 
     /// <summary>For a caller in the owner's process whose command is decided, and has no outcome at the end of the timeout.</summary>
     public static InDoubtException NotDurableInTime(PartitionId partition) => new(ErrorCode.Unavailable,

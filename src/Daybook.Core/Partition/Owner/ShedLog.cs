@@ -15,16 +15,17 @@ internal sealed partial class ShedLog(ILogger logger, TimeProvider time)
 
     private readonly ConditionLog _condition = new(time);
 
+    /// <param name="partition">What the command has waited for.</param>
+    /// <param name="isOverloaded">Whether it is known to respond, and to have too much load.</param>
     /// <returns>The error for the caller.</returns>
-    public DaybookException Shed(PartitionId partition)
+    public DaybookException Shed(PartitionId partition, bool isOverloaded = false)
     {
         s_shed.Add(1, KeyValuePair.Create("daybook.partition", (object?)partition.Value));
         if (_condition.Observe(out var episode))
             LogShed(logger, partition, episode.Count);
-        return PartitionErrors.WaitedTooLong(partition);
+        return isOverloaded ? PartitionErrors.Backlogged(partition) : PartitionErrors.WaitedTooLong(partition);
     }
 
-    [LoggerMessage(1375, LogLevel.Warning,
-        "Commands wait too long for partition {Partition}, and fail as Overloaded; {Count} were shed so far")]
+    [LoggerMessage(1375, LogLevel.Warning, "Commands wait too long for partition {Partition}; {Count} were shed so far")]
     private static partial void LogShed(ILogger logger, PartitionId partition, long count);
 }

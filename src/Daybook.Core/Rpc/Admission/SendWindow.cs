@@ -159,7 +159,7 @@ internal sealed class SendWindow : IThreadPoolWorkItem
         while ((isClosed ? _queue.TakeOldest() : _queue.TakeExpired(now)) is { } expired)
         {
             Interlocked.Decrement(ref _waiting);
-            (replies ??= []).Add(new Reply(expired, isClosed ? BookClosing.Error() : _log.Shed(_partition)));
+            (replies ??= []).Add(new Reply(expired, isClosed ? BookClosing.Error() : _log.Shed(_partition, _queue.IsOverloaded)));
         }
         if (replies is not null)
             AnswerRun.Start(_scheduler, [.. replies]);

@@ -36,15 +36,17 @@ internal sealed class WaitingCommands(TimeSpan timeout)
     private readonly LinkedList<WaitingCommand> _queue = [];
     private Instant _lastResponse;
     private Instant? _respondingSince;
-    private bool _isOverloaded;
     private bool _isTimingOut;
 
     public int Count => _queue.Count;
 
+    /// <summary>Whether commands expire although the partition keeps responding.</summary>
+    public bool IsOverloaded { get; private set; }
+
     public void Add(WaitingCommand waiting)
     {
         if (_queue.Count == 0)
-            (_respondingSince, _isOverloaded, _isTimingOut) = (null, false, false);
+            (_respondingSince, IsOverloaded, _isTimingOut) = (null, false, false);
         waiting.Node = _queue.AddLast(waiting);
     }
 
@@ -80,7 +82,7 @@ internal sealed class WaitingCommands(TimeSpan timeout)
     public WaitingCommand? TakeExpired(Instant now)
     {
         if (_queue.First is not { } oldest
-            || now.Since(oldest.Value.Command.StartedAt) < timeout * (_isOverloaded ? OverloadedShare : CommandDeadlines.UndecidedShare))
+            || now.Since(oldest.Value.Command.StartedAt) < timeout * (IsOverloaded ? OverloadedShare : CommandDeadlines.UndecidedShare))
             return null;
         Expired(now);
         _queue.Remove(oldest);
@@ -106,7 +108,7 @@ internal sealed class WaitingCommands(TimeSpan timeout)
         return null;
     }
 
-    private void Expired(Instant now) => _isOverloaded |= IsResponding(now) && now.Since(_respondingSince!.Value) >= timeout / 2;
+    private void Expired(Instant now) => IsOverloaded |= IsResponding(now) && now.Since(_respondingSince!.Value) >= timeout / 2;
 
     private bool IsResponding(Instant now) => _respondingSince is not null && now.Since(_lastResponse) < timeout / 2;
 }

@@ -1,3 +1,4 @@
+using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Rpc;
@@ -63,10 +64,13 @@ internal struct Attempts(TimeSpan limit, bool isEndless, TimeProvider time)
         (_doubt, _failed) = (error as InDoubtException ?? _doubt, _failed + 1);
         var before = Left;
         Left = isEndless ? _limit : _limit - time.GetElapsedTime(_start) - Pause;
-        var needed = error.Code == ErrorCode.Overloaded ? before - Left : TimeSpan.Zero; // the next attempt would wait as long
+        var needed = WasShed(error, before - Left) ? before - Left : TimeSpan.Zero; // the next attempt would wait as long
         if (Left <= needed || !IsRetryable(error)) // what the last attempt did not write, an earlier one may have
             throw _doubt ?? error;
     }
+
+    private readonly bool WasShed(DaybookException error, TimeSpan took) => error.Code == ErrorCode.Overloaded
+        || (error is { Code: ErrorCode.Unavailable } and not InDoubtException && took >= _limit * CommandDeadlines.UndecidedShare);
 
     private static bool IsRetryable(DaybookException failure) => failure is InDoubtException || failure.IsTransient;
 }
