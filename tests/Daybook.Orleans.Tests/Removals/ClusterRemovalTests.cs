@@ -2,7 +2,6 @@ using System.Text;
 using Daybook.Coordination;
 using Daybook.Ledgers;
 using Daybook.Orleans.Silo;
-using Daybook.Orleans.Tests.Partitions;
 using Daybook.Orleans.Tests.Replicas;
 using Daybook.Servers.Leaks;
 using Xunit.Abstractions;
@@ -89,6 +88,6 @@ public sealed class ClusterRemovalTests(ITestOutputHelper output) : ClusterTest(
         return paid;
     }
 
-    private static async Task SendAsync(IDaybook book, object command) =>
+    private static async Task SendAsync(TenantBook book, object command) =>
         Assert.IsType<Outcome.Accepted>(await book.SendAsync(command, new CommandId(Guid.NewGuid())));
 }
