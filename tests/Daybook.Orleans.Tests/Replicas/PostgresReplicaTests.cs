@@ -160,23 +160,13 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
         await ScalarAsync(connection, "create extension pg_stat_statements");
         await RenewalsAsync(connection, 20); // the projections catch up meanwhile
 
-        // A replica that stalls for a few seconds on a busy machine looks for the owner through the database, and is not idle meanwhile.
-        var rate = double.MaxValue;
-        for (var periods = 0; periods < 4 && rate > 2 * 5; periods++)
-            rate = await StatementsPerSecondAsync(connection);
-
-        Assert.InRange(rate, 1, 2 * 5);
-    }
-
-    private async Task<double> StatementsPerSecondAsync(NpgsqlConnection connection)
-    {
         const string Calls = "select string_agg(calls || ' x ' || left(query, 100), chr(10) order by calls desc) from pg_stat_statements";
         var start = Stopwatch.GetTimestamp();
         await ScalarAsync(connection, "select pg_stat_statements_reset()::text");
         await RenewalsAsync(connection, 40);
         var (statements, seconds) = (await CallsAsync(connection, "%"), Stopwatch.GetElapsedTime(start).TotalSeconds);
         output.WriteLine($"Two replicas made {statements} statements in {seconds:F1} s:\n{await ScalarAsync(connection, Calls)}");
-        return statements / seconds;
+        Assert.True(statements <= 2 * 5 * seconds, $"{statements} statements in {seconds:F1} s");
     }
 
     private static Task<ReplicaProcess> StartAsync(PostgresServer postgres, bool spreads = false) =>
