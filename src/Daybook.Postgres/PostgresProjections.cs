@@ -124,8 +124,8 @@ public sealed class PostgresProjections
     }
 
     ValueTask<IReadOnlyList<VersionCheckpoint>> IVersionedSink.ReadVersionsAsync(
-        IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken) =>
-        StoredVersions.ReadAsync(Database, projections, cancellationToken);
+        IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken) =>
+        StoredVersions.ReadAsync(Database, projections, isBackground, cancellationToken);
 
     /// <summary>The view of the current build of a projection that is not raw, qualified and quoted, for use in your own
     /// statements.</summary>

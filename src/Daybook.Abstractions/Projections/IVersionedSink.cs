@@ -4,9 +4,12 @@ namespace Daybook.Projections;
 internal interface IVersionedSink
 {
     /// <summary>Reads, at one moment, the checkpoints of all versions that have the names of these projections.</summary>
+    /// <param name="projections">The projections.</param>
+    /// <param name="isBackground">Whether no reader waits for it. It then shares the connections of the projections.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException">The sink cannot be read.</exception>
     ValueTask<IReadOnlyList<VersionCheckpoint>> ReadVersionsAsync(
-        IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken);
+        IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken);
 }
 
 /// <summary>A read model that can be queried in ways of its own, so that a wrapper would not see every read.</summary>

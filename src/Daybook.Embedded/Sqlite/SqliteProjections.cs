@@ -110,7 +110,7 @@ public sealed class SqliteProjections
     }
 
     async ValueTask<IReadOnlyList<VersionCheckpoint>> IVersionedSink.ReadVersionsAsync(
-        IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken) => IsMissing
+        IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken) => IsMissing
         ? []
         : await ReadAsync(session => projections.SelectMany(each => SqliteVersions.Read(session, each.Name)), cancellationToken)
             .ConfigureAwait(false);

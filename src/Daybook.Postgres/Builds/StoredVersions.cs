@@ -10,13 +10,14 @@ internal static class StoredVersions
 {
     /// <inheritdoc cref="IVersionedSink.ReadVersionsAsync"/>
     internal static async ValueTask<IReadOnlyList<VersionCheckpoint>> ReadAsync(
-        PostgresDatabase database, IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken)
+        PostgresDatabase database, IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken)
     {
         using var guard = new GuardedToken(cancellationToken);
         var (schema, builds) = (database.Schema, projections.Select(projection => new BuildKey(projection)).ToList());
+        var use = isBackground ? ConnectionUse.Writer : ConnectionUse.Query;
         try
         {
-            await using var connection = await database.OpenAsync(guard.Token, ConnectionUse.Query).ConfigureAwait(false);
+            await using var connection = await database.OpenAsync(guard.Token, use).ConfigureAwait(false);
             return await connection.QueryAsync(
                 Statement(schema), Of, guard.Token,
                 projections.Select(each => each.Name).ToArray(), projections.Select(each => each.Version).ToArray(),

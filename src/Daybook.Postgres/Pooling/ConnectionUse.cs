@@ -9,7 +9,7 @@ internal enum ConnectionUse
     /// <summary>The keys of personal data.</summary>
     Keys,
 
-    /// <summary>Transactions of projections and reactions.</summary>
+    /// <summary>Transactions of projections and reactions, and the search for versions that nobody runs.</summary>
     Writer,
 
     /// <summary>The application's queries of read models, and operator commands.</summary>

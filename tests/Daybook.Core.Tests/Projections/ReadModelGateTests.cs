@@ -64,7 +64,7 @@ public sealed class ReadModelGateTests
         public JournalOffset Stored { get; set; } = new(5);
 
         public ValueTask<IReadOnlyList<VersionCheckpoint>> ReadVersionsAsync(
-            IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken) =>
+            IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken) =>
             new([Running(s_read, Stored) with { State = State }, Running(new ProjectionId("lines", 2), new JournalOffset(10))]);
 
         public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)

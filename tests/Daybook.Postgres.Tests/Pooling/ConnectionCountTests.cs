@@ -1,3 +1,4 @@
+using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Raw;
 using Daybook.Postgres.Tests.Books;
 using Daybook.Postgres.Tests.Store;
@@ -15,6 +16,9 @@ namespace Daybook.Postgres.Tests.Pooling;
 [Integration]
 public sealed class ConnectionCountTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
+    private const string StandbyWatches =
+        "select pid from pg_stat_activity where application_name = 'standby' and wait_event = 'PgSleep'";
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task Owner_has_at_most_20_connections_and_a_standby_4()
     {
@@ -29,9 +33,26 @@ public sealed class ConnectionCountTests(SharedPostgres postgres) : IClassFixtur
             async () => await Sql.QueryAsync(site.Admin, "select count(*) from daybook_store.sessions") == "2", "both had a session");
         await done.CancelAsync();
 
-        var (ofOwner, ofStandby) = await counting;
+        var (ofOwner, ofStandby, standbyWasSlow) = await counting;
         Assert.InRange(ofOwner, 8, 20);
-        Assert.InRange(ofStandby, 1, 4);
+        Assert.InRange(ofStandby, 1, standbyWasSlow ? 5 : 4); // the watch over a slow statement has a connection of its own
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Search_for_vacant_versions_shares_the_limit_of_the_projections()
+    {
+        await using var site = await Site.StartAsync(await postgres.StartedAsync());
+        var sink = site.Parts.Own(new PostgresProjections(new PostgresProjectionOptions { ConnectionString = site.Healthy }));
+        var writers = new List<NpgsqlConnection>();
+        while (writers.Count < sink.Database.Pool.Budget.MostOf(ConnectionUse.Writer))
+            writers.Add(site.Parts.Own(await sink.Database.OpenAsync(default)));
+
+        var search = ((IVersionedSink)sink).ReadVersionsAsync([new("echoes", 1)], isBackground: true, default).AsTask();
+        Assert.Empty(await ((IVersionedSink)sink).ReadVersionsAsync([new("echoes", 1)], isBackground: false, default));
+        Assert.False(search.IsCompleted);
+
+        await writers[0].CloseAsync();
+        Assert.Empty(await search);
     }
 
     [SkippableTheory(typeof(MissingToolException)), Soak, InlineData(false, 4), InlineData(false, 40), InlineData(true, 10)]
@@ -92,19 +113,20 @@ public sealed class ConnectionCountTests(SharedPostgres postgres) : IClassFixtur
     private static Task CountedAsync(Book book, int count) =>
         Wait.UntilAsync(async () => (await book.ReadModel<Heard>().GetAsync("all"))?.Count == count, $"the read model had {count}");
 
-    private static async Task<(int Owner, int Standby)> PeaksAsync(Site site, CancellationToken done)
+    private static async Task<(int Owner, int Standby, bool StandbyWasSlow)> PeaksAsync(Site site, CancellationToken done)
     {
         await using var connection = await Sql.ConnectAsync(site.Admin);
-        var (owner, standby) = (0, 0);
+        var (owner, standby, wasSlow) = (0, 0, false);
         do
         {
             var names = (await connection.QueryAsync("select application_name from pg_stat_activity")).Split(' ');
             owner = Math.Max(owner, names.Count(name => name == "owner"));
             standby = Math.Max(standby, names.Count(name => name == "standby"));
+            wasSlow |= await connection.QueryAsync(StandbyWatches) != "";
             await Task.Delay(20, CancellationToken.None);
         }
         while (!done.IsCancellationRequested);
-        return (owner, standby);
+        return (owner, standby, wasSlow);
     }
 
     internal sealed record Echo(int Count);

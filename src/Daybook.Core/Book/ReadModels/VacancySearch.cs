@@ -28,7 +28,8 @@ internal sealed class VacancySearch(OpenProjections opened, IReadOnlyList<Projec
             return new([], [], IsUnsettled: false);
         foreach (var partition in isThorough ? away : [away[_turn = (_turn + 1) % away.Count]])
             await ManifestOf(partition).RefreshAsync(cancellationToken).ConfigureAwait(false);
-        var stored = (await ((IVersionedSink)opened.Sink).ReadVersionsAsync(projections, cancellationToken).ConfigureAwait(false))
+        var sink = (IVersionedSink)opened.Sink;
+        var stored = (await sink.ReadVersionsAsync(projections, isBackground: true, cancellationToken).ConfigureAwait(false))
             .ToLookup(checkpoint => checkpoint.Projection.Name);
         var surveys = projections.ToDictionary(each => each.Name, each => new VersionSurvey(each, stored[each.Name]));
         var unclaimed = (from name in surveys.Keys

@@ -25,7 +25,8 @@ internal sealed class VersionSampler(IVersionedSink sink, ProjectionId projectio
         _isBusy = true;
         try
         {
-            var survey = new VersionSurvey(projection, await sink.ReadVersionsAsync([projection], cancellationToken).ConfigureAwait(false));
+            var stored = await sink.ReadVersionsAsync([projection], isBackground: false, cancellationToken).ConfigureAwait(false);
+            var survey = new VersionSurvey(projection, stored);
             _last = new Sample(survey, number, began);
             return survey;
         }
