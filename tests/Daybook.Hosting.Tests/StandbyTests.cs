@@ -101,6 +101,33 @@ public sealed class StandbyTests : IDisposable
     }
 
     [Fact]
+    public async Task Command_waits_for_a_book_that_takes_20_seconds_to_open()
+    {
+        var (time, reachable) = (new ManualTime(), new TaskCompletionSource());
+        var starting = TestHost.StartAsync(book => book.UseMemory().UseLedgers(OpenAsync), time);
+        await Wait.UntilAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromSeconds(1));
+                return starting.IsCompleted;
+            },
+            "the host had started");
+        await using var host = await starting;
+
+        var sending = host.Book.SendAsync(new Put("a", 1), new CommandId(Guid.NewGuid()));
+        time.Advance(TimeSpan.FromSeconds(20));
+        reachable.SetResult();
+
+        Assert.IsType<Outcome.Accepted>(await sending);
+
+        async ValueTask<ILedgerStore> OpenAsync(CancellationToken cancellationToken)
+        {
+            await reachable.Task.WaitAsync(cancellationToken);
+            return new MemoryLedgerStore();
+        }
+    }
+
+    [Fact]
     public async Task Command_that_is_under_way_when_the_host_stops_is_answered_and_a_later_one_is_refused_as_closed()
     {
         // The clock stands still, so the time that a closing book allows a running handler does not end.

@@ -6,14 +6,14 @@ namespace Daybook;
 
 /// <summary>
 /// A book that starts and stops with its host. Starting waits briefly for it, so that permanent errors fail the start; a slower book
-/// continues to open in the background. Calls wait a few seconds for that, unless the process is a standby.
+/// continues to open in the background. Calls wait up to half a minute for that, unless the process is a standby.
 /// </summary>
 internal sealed partial class LocalBookHost(
     DaybookBuilder builder, IServiceProvider services, TimeProvider time, ILoggerFactory logging, ILogger logger)
     : BookHost, IBookStatus, IPersonalData, IAsyncDisposable
 {
     private static readonly TimeSpan s_startTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_openTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_warmUpDelay = TimeSpan.FromSeconds(1);
     private static int s_isWarm;
