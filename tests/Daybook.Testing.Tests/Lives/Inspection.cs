@@ -40,7 +40,7 @@ internal sealed class Inspection(Life life)
         if (inspection._differences.Count == 0)
             await inspection.CompareDocumentsAsync();
         if (life.Expected.Redacted.Count > 0)
-            inspection.Expect(Redactions.Leak, "of redacted cards", "", await Redactions.SearchAsync(life, life.Expected.Redacted.Keys));
+            inspection.Expect(Redactions.Leak, "of redacted cards", "", await SearchRedactedAsync(life));
         if (inspection._differences.Count > 0)
             throw new DifferenceException(inspection._differences);
     }
@@ -73,6 +73,18 @@ internal sealed class Inspection(Life life)
     public void ExpectDocument<TDocument>(string projection, string key, object? expected, Func<TDocument?, object?> value)
         where TDocument : class => _documents.Add((projection, async () =>
             Expect("read model", $"{projection} of {key}", expected, value(await ReadModel<TDocument>().GetAsync(key)))));
+
+    /// <summary>A sink that goes back has its old rows again. The book must notice that by itself, and redact them once more.</summary>
+    private static async Task<string> SearchRedactedAsync(Life life)
+    {
+        var places = await Redactions.SearchAsync(life, life.Expected.Redacted.Keys);
+        for (var i = 0; i < s_pauses.Length && life.Deployment.Sink.WasRewound && places == Redactions.InTimerTable; i++)
+        {
+            await life.Deployment.PauseAsync(s_pauses[i]);
+            places = await Redactions.SearchAsync(life, life.Expected.Redacted.Keys);
+        }
+        return places;
+    }
 
     private static async Task<Inspection> CompareAsync(Life life)
     {

@@ -9,7 +9,7 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>Redacts the card of a charge while the shop is busy, and while its process crashes or the book is moved.</summary>
 internal sealed class Redactions(Life life)
 {
-    public const string Leak = "leak";
+    public const string Leak = "leak", InTimerTable = "timer table";
 
     private static readonly string?[] s_replacements = [null, "", "removed at the request of the card's holder"];
 
@@ -24,7 +24,7 @@ internal sealed class Redactions(Life life)
         if (await new OffloadedLedgers(deployment.Site.Records).ReadRootAsync(default) is var (root, _))
             await search.InObjectsAsync(deployment.Under, root);
         foreach (var (_, rows) in deployment.Sink.Now.Documents.Where(each => each.Key.Name == TimerTable.Name))
-            search.In("timer table", JsonSerializer.SerializeToUtf8Bytes(rows.Values));
+            search.In(InTimerTable, JsonSerializer.SerializeToUtf8Bytes(rows.Values));
         await deployment.Scheduler.YieldAsync();
         return string.Join(", ", search.Places);
     }

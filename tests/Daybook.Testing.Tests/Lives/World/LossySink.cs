@@ -15,6 +15,9 @@ internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwa
     /// <summary>For a seeded fault: the projection whose checkpoints survive a rewind, so that nobody can notice the loss.</summary>
     public string? HidesLossOf { get; set; }
 
+    /// <summary>Whether it has ever gone back.</summary>
+    public bool WasRewound { get; private set; }
+
     public Contents Now => _commits[^1];
 
     public ValueTask<IProjectionSink> OpenAsync() =>
@@ -33,6 +36,7 @@ internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwa
     public void Rewind(double share)
     {
         var (kept, hidden) = (1 + (int)(share * (_commits.Count - 1)), Now.Checkpoints.Where(each => each.Key.Id.Name == HidesLossOf));
+        WasRewound = true;
         _commits.RemoveRange(kept, _commits.Count - kept);
         _commits[^1] = Now with { Checkpoints = Now.Checkpoints.SetItems(hidden) };
     }
