@@ -182,7 +182,7 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
         await Wait.UntilAsync(
             async () =>
             {
-                await RushAsync(book, s_padding);
+                await Task.WhenAll(Enumerable.Range(0, 64).Select(KeepPayingAsync));
                 await book.CaughtUpAsync();
                 return (late = await book.QueryAsync($"select partition || '@' || name from {marks} where kind = 'late' limit 1")) != "";
             },
@@ -190,5 +190,12 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
         await RushAsync(book, "");
         Assert.True(Position.TryParse(late, out var position));
         return position;
+
+        // A ledger that is full in a pause between payments would end there, with no transaction open.
+        async Task KeepPayingAsync(int client)
+        {
+            for (var i = 0; i < 8; i++)
+                await book.SendAsync(new Pay($"{client}", $"{(client * 7) + 101 + i}", 1, s_padding));
+        }
     }
 }
