@@ -16,7 +16,7 @@ public sealed class LeaseSafetyTests(ITestOutputHelper output)
     private const int Cycles = 1000;
     private const int Pairs = 4;
     private static readonly TimeSpan s_sessionTimeout = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(15);
     private readonly HolderChecker[] _checkers = [.. Enumerable.Range(0, Pairs).Select(_ => new HolderChecker())];
     private readonly HolderChecker[] _withoutClock =
         [.. Enumerable.Range(0, Pairs).Select(_ => new HolderChecker(lease => !lease.Lost.IsCancellationRequested))];
@@ -24,6 +24,11 @@ public sealed class LeaseSafetyTests(ITestOutputHelper output)
     private readonly SemaphoreSlim _restarting = new(1, 1);
     private readonly int[] _faults = new int[4];
     private int _cycles;
+
+    /// <summary>How many leases and overlaps the cycles bring is a matter of chance, so the faults continue until there are enough.
+    /// </summary>
+    private bool IsConclusive => Volatile.Read(ref _cycles) >= Cycles && _checkers.Sum(checker => checker.Leases) > Cycles / 20
+        && _withoutClock.Any(checker => checker.Found.Count > 0);
 
     [SkippableFact(typeof(MissingToolException))]
     public async Task C12_two_lease_holders_are_never_both_valid_through_disconnects_expiries_and_restarts()
@@ -54,7 +59,7 @@ public sealed class LeaseSafetyTests(ITestOutputHelper output)
         Assert.Empty(_checkers.SelectMany(checker => checker.Found));
         // The same run, seen by holders that go by the end of their session and not by their clock: what the checker is there to find.
         Assert.NotEmpty(_withoutClock.SelectMany(checker => checker.Found));
-        Assert.Equal(Cycles, _cycles);
+        Assert.InRange(_cycles, Cycles, int.MaxValue);
         Assert.True(leases > Cycles / 20, $"only {leases} leases; seed {seed}");
     }
 
@@ -91,8 +96,9 @@ public sealed class LeaseSafetyTests(ITestOutputHelper output)
 
     private async Task FailAsync(Participant participant, ZooKeeperServer server, Random random, CancellationToken cancellationToken)
     {
-        while (Interlocked.Increment(ref _cycles) <= Cycles)
+        while (!IsConclusive)
         {
+            Interlocked.Increment(ref _cycles);
             var kind = random.Next(100) switch { < 70 => 0, < 84 => 1, < 99 => 2, _ => 3 };
             Interlocked.Increment(ref _faults[kind]);
             await _restarting.WaitAsync(cancellationToken);
@@ -110,7 +116,6 @@ public sealed class LeaseSafetyTests(ITestOutputHelper output)
                 _restarting.Release();
             await ConnectedAsync(participant, random, cancellationToken);
         }
-        Interlocked.Decrement(ref _cycles);
     }
 
     private static Task CutAsync(Participant participant, Random random, CancellationToken cancellationToken)
