@@ -47,17 +47,18 @@ internal sealed class SiloScenario(string name, Func<IDaybook, BenchmarkArgument
         report.Add("plain_ops_per_s", plain.PerSecond).Add("plain_cpu_us_per_op", cpu * 1e6 / plain.Operations);
     }
 
-    /// <summary>Sends again what the client's own limit refuses, and what is shed.</summary>
+    /// <summary>Sends again what the client's own limit refuses, and what is shed. Fails if the cluster stays unavailable.</summary>
     private static async ValueTask InsistAsync(Func<int, ValueTask> send, int client)
     {
-        while (true)
+        for (var began = Stopwatch.GetTimestamp(); ;)
         {
             try
             {
                 await send(client);
                 return;
             }
-            catch (DaybookException e) when (e.Code is ErrorCode.Overloaded or ErrorCode.Unavailable)
+            catch (DaybookException e) when (e.Code is ErrorCode.Overloaded or ErrorCode.Unavailable
+                && Stopwatch.GetElapsedTime(began) < TimeSpan.FromMinutes(5))
             {
                 await Task.Delay(10);
             }
