@@ -52,6 +52,11 @@ public sealed class RebuildCrashTests
             await Node.DoAsync(server.ConnectionString, "back sums");
             await Node.DoAsync(server.ConnectionString, "drop sums --build 2");
         }
+        catch (Exception error)
+        {
+            throw new InvalidOperationException(
+                $"The projector {(projector.HasExited ? "has exited" : "is running")}. Its output:\n{projector.OutputTail}", error);
+        }
         finally
         {
             await projector.DisposeAsync();
