@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
 using Microsoft.AspNetCore.Builder;
@@ -24,7 +23,7 @@ internal sealed class AggregateEndpoints(AggregateInfo aggregate, GatewayJson js
             var (pattern, policies) = ($"aggregates/{aggregate.Category}/{{**key}}", options.PoliciesOf(aggregate.StateType));
             group.MapGet(pattern, handler).WithMetadata(policies)
                 .Produces(StatusCodes.Status200OK, aggregate.StateType).Produces(StatusCodes.Status304NotModified)
-                .ProducesProblems(400, 404, 410, 412, 503);
+                .ProducesProblems(400, 404, 410, 412, 503).DescribesAsOf();
             // a generated client would expect the state as the body
             group.MapMethods(pattern, [HttpMethods.Head], handler).WithMetadata(policies).ExcludeFromDescription();
         }
@@ -42,13 +41,11 @@ internal sealed class AggregateEndpoints(AggregateInfo aggregate, GatewayJson js
     private Delegate Handler<TState>()
         where TState : class => ReadAsync<TState>;
 
-    private async Task<IResult> ReadAsync<TState>(
-        HttpContext context, string? key, string? version, [Description(AsOfParameters.TimeHelp)] string? asOf,
-        [Description(AsOfParameters.ZoneHelp)] string? timeZone, CancellationToken cancellationToken)
+    private async Task<IResult> ReadAsync<TState>(HttpContext context, string? key, string? version, CancellationToken cancellationToken)
         where TState : class
     {
         var text = string.IsNullOrEmpty(key) ? context.Request.Query[nameof(key)].ToString() : RouteKey.Of(context.Request, nameof(key));
-        var read = AsOfParameters.Read(asOf, timeZone, version) is { } time
+        var read = AsOfParameters.Read(context.Request, version) is { } time
             ? await FindAsOfAsync<TState>(ServedBook.Of(context), text, time, cancellationToken).ConfigureAwait(false)
             : await FindAsync<TState>(ServedBook.Of(context), text, VersionOf(version), cancellationToken).ConfigureAwait(false);
         return new AggregateResult<TState>(read, json: json.Responses)

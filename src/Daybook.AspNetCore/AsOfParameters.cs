@@ -5,13 +5,11 @@ namespace Daybook.AspNetCore;
 /// <summary>The query parameters that ask for aggregates as they were at a time.</summary>
 internal static class AsOfParameters
 {
-    public const string TimeHelp = "Read the state as of this ISO 8601 time. A date, such as 2026-03-31, means the end of that day.";
-    public const string ZoneHelp = "The time zone of 'asOf' if it has no offset, such as Europe/Berlin. Default: UTC.";
-
     /// <returns>Null if the request is not for a time.</returns>
     /// <exception cref="HttpProblemException">400: the time is not valid, or comes with a version.</exception>
-    public static DateTimeOffset? Read(string? asOf, string? timeZone, string? version = null)
+    public static DateTimeOffset? Read(HttpRequest request, string? version = null)
     {
+        var (asOf, timeZone) = ((string?)request.Query["asOf"], (string?)request.Query["timeZone"]);
         if (asOf is null)
             return null;
         try

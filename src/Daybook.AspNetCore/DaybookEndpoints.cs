@@ -130,7 +130,7 @@ public static class DaybookEndpoints
     {
         ArgumentNullException.ThrowIfNull(group);
         return group.MapGet(pattern, new ReadTogetherEndpoint().ReadAsync)
-            .Produces<AggregateState[]>().ProducesProblems(400, 404, 410, 503);
+            .Produces<AggregateState[]>().ProducesProblems(400, 404, 410, 503).DescribesAsOf();
     }
 
     /// <summary>

@@ -41,6 +41,10 @@ public sealed class DaybookHttpOptions
     /// <c>sub</c> claim or the name. No header or body can set it, and anonymous requests record none. Default false.</summary>
     public bool RecordUser { get; set; }
 
+    /// <summary>Whether the OpenAPI document lists the parameters <c>asOf</c> and <c>timeZone</c>, which adds two arguments to the reads of
+    /// a generated client. The gateway accepts them either way. Default false.</summary>
+    public bool DescribeAsOf { get; set; }
+
     /// <summary>
     /// Serves each request in its tenant's scope (<see cref="TenantExtensions.ForTenant"/>): commands, aggregates, events, idempotency
     /// keys and entity tags, and the book's services wherever the request uses them. A request without a valid tenant gets 403.

@@ -21,6 +21,8 @@ internal static class Descriptions
 
     private static readonly ParameterInfo s_routeValue = ((Delegate)RouteValue).Method.GetParameters()[0];
 
+    private static readonly ParameterInfo[] s_asOf = ((Delegate)AsOf).Method.GetParameters();
+
     /// <summary>The body and the headers of a command.</summary>
     public static object[] OfCommand<TBody>()
         where TBody : notnull =>
@@ -37,6 +39,17 @@ internal static class Descriptions
         {
             foreach (var parameter in ((RouteEndpointBuilder)built).RoutePattern.Parameters)
                 built.Metadata.Add(new Described(s_routeValue, parameter.Name));
+        });
+        return endpoint;
+    }
+
+    /// <summary>States the parameters of a read as of a time, if the options of the endpoint's group ask for that.</summary>
+    public static RouteHandlerBuilder DescribesAsOf(this RouteHandlerBuilder endpoint)
+    {
+        endpoint.Add(built =>
+        {
+            foreach (var parameter in built.Metadata.OfType<DaybookHttpOptions>().LastOrDefault() is { DescribeAsOf: true } ? s_asOf : [])
+                built.Metadata.Add(new Described(parameter, parameter.Name!));
         });
         return endpoint;
     }
@@ -70,6 +83,11 @@ internal static class Descriptions
             Description("A GUID or other string. Use the same value for every retry of a command.")] string key,
         [FromHeader(Name = "If-Match"), Description("The ETag or version that the aggregate must have, such as \"3\".")] string? version)
         where TBody : notnull => throw new NotSupportedException($"{body}{key}{version}");
+
+    private static void AsOf(
+        [Description("Read the state as of this ISO 8601 time. A date, such as 2026-03-31, means the end of that day.")] string? asOf,
+        [Description("The time zone of 'asOf' if it has no offset, such as Europe/Berlin. Default: UTC.")] string? timeZone) =>
+        throw new NotSupportedException($"{asOf}{timeZone}");
 
     private static void RouteValue([Required] string value) => throw new NotSupportedException(value);
 

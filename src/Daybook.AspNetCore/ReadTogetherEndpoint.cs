@@ -20,7 +20,6 @@ internal sealed class ReadTogetherEndpoint
 
     public async Task<IResult> ReadAsync(
         HttpContext context, [FromQuery, Description("An aggregate as CATEGORY/KEY, such as account/alice.")] string[] id,
-        [Description(AsOfParameters.TimeHelp)] string? asOf, [Description(AsOfParameters.ZoneHelp)] string? timeZone,
         CancellationToken cancellationToken)
     {
         var served = _served ??= new Served(context); // the options are those of the endpoint's group
@@ -32,7 +31,7 @@ internal sealed class ReadTogetherEndpoint
             return TypedResults.Empty;
 
         (Type, object)[] keys = [.. named.SelectMany(each => each.Spellings.Select(key => (each.State, key)))];
-        var all = AsOfParameters.Read(asOf, timeZone) is { } time
+        var all = AsOfParameters.Read(context.Request) is { } time
             ? await ServedBook.Of(context).ReadTogetherAsOfAsync(keys, time, cancellationToken).ConfigureAwait(false)
             : await ServedBook.Of(context).ReadTogetherAsync(keys, cancellationToken).ConfigureAwait(false);
         var (states, next) = (new List<AggregateState>(), 0);

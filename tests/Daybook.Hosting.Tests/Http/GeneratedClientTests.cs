@@ -18,10 +18,9 @@ public sealed class GeneratedClientTests : IAsyncLifetime
     private const string Program = """
         var client = new Generated.Client(new System.Net.Http.HttpClient()) { BaseUrl = args[0] };
         var put = await client.PutAsync("put", null, new() { Jar = "north/17", Amount = 3 });
-        Console.WriteLine($"{put.Outcome} {put.Version}, {(await client.JarAsync("north/17", null, null, null)).Amount} in the jar");
-        Console.WriteLine($"{(await client.JarAsync("north/17", null, asOf: "2999-12-31", timeZone: "UTC")).Amount} as of a date");
+        Console.WriteLine($"{put.Outcome} {put.Version}, {(await client.JarAsync("north/17", null)).Amount} in the jar");
         var shipped = await client.ShipAsync("ship", null, new() { Parcel = "p", Shipping_speed = Generated.Speed.NextDay });
-        Console.WriteLine($"{shipped.Result.Shipping_speed}, note '{(await client.ParcelAsync("p", null, null, null)).Note}'");
+        Console.WriteLine($"{shipped.Result.Shipping_speed}, note '{(await client.ParcelAsync("p", null)).Note}'");
 
         """;
 
@@ -68,6 +67,6 @@ public sealed class GeneratedClientTests : IAsyncLifetime
         var client = new CSharpClientGenerator(document, settings).GenerateFile();
         using var program = new PageProgram($"#nullable disable\n{Program}{client}");
         var run = await Tool.RunAsync("dotnet", [.. program.CommandLine, $"{_gateway.Client.Http.BaseAddress}"]);
-        Assert.Equal("accepted 1, 3 in the jar\n3 as of a date\nNextDay, note ''\n", run.Succeeded());
+        Assert.Equal("accepted 1, 3 in the jar\nNextDay, note ''\n", run.Succeeded());
     }
 }

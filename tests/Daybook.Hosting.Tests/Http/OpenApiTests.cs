@@ -26,6 +26,30 @@ public sealed class OpenApiTests
                 .Order());
     }
 
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, " asOf timeZone")]
+    public async Task Reads_list_the_parameters_for_a_time_only_on_request(bool describes, string added)
+    {
+        await using var gateway = await Gateway.StartAsync(
+            options => options.DescribeAsOf = describes,
+            all =>
+            {
+                all.MapOpenApi();
+                all.MapReadTogether();
+            },
+            services => services.AddOpenApi());
+        var paths = (await gateway.Client.GetAsync("/daybook/openapi/v1.json")).Body.GetProperty("paths");
+
+        Assert.Equal($"version{added}", QueryOf("/daybook/aggregates/jar/{key}"));
+        Assert.Equal($"id{added}", QueryOf("/daybook/aggregates"));
+
+        string QueryOf(string path) => string.Join(' ',
+            from parameter in paths.GetProperty(path).GetProperty("get").GetProperty("parameters").EnumerateArray()
+            where parameter.GetProperty("in").GetString() == "query"
+            select parameter.GetProperty("name").GetString());
+    }
+
     [Fact]
     public async Task Types_of_one_name_have_their_own_schemas()
     {
