@@ -149,12 +149,50 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
     [SkippableFact(typeof(MissingToolException))]
     public async Task Idle_book_makes_at_most_five_statements_a_second_for_each_replica()
     {
-        await using var postgres = await PostgresServer.StartAsync(
-            new() { Settings = new Dictionary<string, string> { ["shared_preload_libraries"] = "pg_stat_statements" } });
+        await using var postgres = await StartCountingAsync();
         await using var owner = await StartAsync(postgres);
-        await using var other = await StartAsync(postgres);
+        await using var other = await StartConnectedAsync(postgres);
+        await other.RestAsync();
+
+        await AssertIdleAsync(postgres, mostPerSecond: 2 * 5);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Idle_replica_that_forwards_through_the_database_adds_at_most_15_statements_a_second()
+    {
+        using DeadEnd first = new(), second = new();
+        await using var postgres = await StartCountingAsync();
+        await using var owner = await ReplicaProcess.StartAsync(postgres.ConnectionString, $"at:{first.Port}");
+        await using var other = await ReplicaProcess.StartAsync(postgres.ConnectionString, $"at:{second.Port}");
         await other.WorkAsync();
         await other.RestAsync();
+
+        Assert.True(ForwardsThroughDatabase(other), other.Process.OutputTail);
+        await AssertIdleAsync(postgres, mostPerSecond: (2 * 5) + 15);
+    }
+
+    private static Task<PostgresServer> StartCountingAsync() => PostgresServer.StartAsync(
+        new() { Settings = new Dictionary<string, string> { ["shared_preload_libraries"] = "pg_stat_statements" } });
+
+    private static bool ForwardsThroughDatabase(ReplicaProcess replica) =>
+        replica.Process.OutputTail.Contains("[1443]", StringComparison.Ordinal);
+
+    /// <summary>On a starved machine a replica may give up connecting. It is then restarted, as the manual advises.</summary>
+    private static async Task<ReplicaProcess> StartConnectedAsync(PostgresServer postgres)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var replica = await StartAsync(postgres);
+            await replica.WorkAsync();
+            if (attempt == 3 || !ForwardsThroughDatabase(replica))
+                return replica;
+            await using (replica)
+                await StopAsync(replica);
+        }
+    }
+
+    private async Task AssertIdleAsync(PostgresServer postgres, int mostPerSecond)
+    {
         await using var connection = new NpgsqlConnection(postgres.ConnectionString);
         await connection.OpenAsync();
         await ScalarAsync(connection, "create extension pg_stat_statements");
@@ -166,7 +204,7 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
         await RenewalsAsync(connection, 40);
         var (statements, seconds) = (await CallsAsync(connection, "%"), Stopwatch.GetElapsedTime(start).TotalSeconds);
         output.WriteLine($"Two replicas made {statements} statements in {seconds:F1} s:\n{await ScalarAsync(connection, Calls)}");
-        Assert.True(statements <= 2 * 5 * seconds, $"{statements} statements in {seconds:F1} s");
+        Assert.True(statements <= mostPerSecond * seconds, $"{statements} statements in {seconds:F1} s");
     }
 
     private static Task<ReplicaProcess> StartAsync(PostgresServer postgres, bool spreads = false) =>
