@@ -16,7 +16,7 @@ internal static class Sql
     internal static async Task ExecuteAsync(string connectionString, string sql)
     {
         await using var connection = await ConnectAsync(connectionString);
-        await using var command = new NpgsqlCommand(sql, connection);
+        await using var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 600 }; // some fill a million rows
         await command.ExecuteNonQueryAsync();
     }
 
