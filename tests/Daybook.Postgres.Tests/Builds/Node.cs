@@ -41,23 +41,24 @@ internal sealed class Node : IAsyncDisposable
         return node;
     }
 
-    /// <summary>Gives a command that must succeed.</summary>
+    /// <summary>Gives a command that must succeed. It has the real clock, since a hurried one gives up on a slow node after 3 s.</summary>
     /// <returns>What it wrote.</returns>
     internal static async Task<string> DoAsync(string database, string command)
     {
-        var (code, output, error) = await TryAsync(database, command);
+        var (code, output, error) = await TryAsync(database, command, time: TimeProvider.System);
         Assert.True(code == 0, $"projections {command} ended with {code}: {error}{output}");
         return output;
     }
 
     /// <summary>Gives a command.</summary>
-    internal static async Task<(int Code, string Output, string Error)> TryAsync(string database, string command, string schema = "daybook")
+    internal static async Task<(int Code, string Output, string Error)> TryAsync(
+        string database, string command, string schema = "daybook", TimeProvider? time = null)
     {
         var (output, error) = (new StringWriter(), new StringWriter());
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         string[] words = ["projections", .. command.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--postgres", database, "--schema",
             schema];
-        var code = await DaybookTool.RunAsync(words, _ => null, output, error, new HurriedTime(), limit.Token);
+        var code = await DaybookTool.RunAsync(words, _ => null, output, error, time ?? new HurriedTime(), limit.Token);
         return (code, output.ToString(), error.ToString());
     }
 

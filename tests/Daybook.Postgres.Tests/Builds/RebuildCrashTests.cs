@@ -46,6 +46,7 @@ public sealed class RebuildCrashTests
             }
             Assert.True(round > 4, $"there were {round} rounds, of which a few hit the rebuild");
 
+            await Projector.AdvancesAsync(server.ConnectionString, 1); // it may still be starting
             Assert.Contains("matches its events", await Node.DoAsync(server.ConnectionString, "verify sums"), StringComparison.Ordinal);
             Assert.Contains("matches its events", await Node.DoAsync(server.ConnectionString, "verify sums --build 1"),
                 StringComparison.Ordinal);
