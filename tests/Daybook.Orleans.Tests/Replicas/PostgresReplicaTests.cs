@@ -167,15 +167,12 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
         await other.WorkAsync();
         await other.RestAsync();
 
-        Assert.True(ForwardsThroughDatabase(other), other.Process.OutputTail);
+        Assert.True(other.ForwardsThroughDatabase);
         await AssertIdleAsync(postgres, mostPerSecond: (2 * 5) + 15);
     }
 
     private static Task<PostgresServer> StartCountingAsync() => PostgresServer.StartAsync(
         new() { Settings = new Dictionary<string, string> { ["shared_preload_libraries"] = "pg_stat_statements" } });
-
-    private static bool ForwardsThroughDatabase(ReplicaProcess replica) =>
-        replica.Process.OutputTail.Contains("[1443]", StringComparison.Ordinal);
 
     /// <summary>On a starved machine a replica may give up connecting. It is then restarted, as the manual advises.</summary>
     private static async Task<ReplicaProcess> StartConnectedAsync(PostgresServer postgres)
@@ -184,7 +181,7 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
         {
             var replica = await StartAsync(postgres);
             await replica.WorkAsync();
-            if (attempt == 3 || !ForwardsThroughDatabase(replica))
+            if (attempt == 3 || !replica.ForwardsThroughDatabase)
                 return replica;
             await using (replica)
                 await StopAsync(replica);

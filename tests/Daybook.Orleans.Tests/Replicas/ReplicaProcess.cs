@@ -11,6 +11,9 @@ internal sealed class ReplicaProcess(ServerProcess process) : IAsyncDisposable
 
     public ServerProcess Process => process;
 
+    /// <summary>Whether it had warned, by its last response, that no connection leads to the owner.</summary>
+    public bool ForwardsThroughDatabase { get; private set; }
+
     public static Task<ReplicaProcess> StartAsync(string postgres, bool spreads) => StartAsync(postgres, spreads ? "spread" : "one");
 
     /// <inheritdoc cref="Replica.RunAsync"/>
@@ -75,7 +78,13 @@ internal sealed class ReplicaProcess(ServerProcess process) : IAsyncDisposable
         using var limit = new CancellationTokenSource(s_patience);
         try
         {
-            return await process.ReadLineAsync(start, limit.Token);
+            while (true)
+            {
+                var line = await process.ReadLineAsync("", limit.Token);
+                if (line.StartsWith(start, StringComparison.Ordinal))
+                    return line;
+                ForwardsThroughDatabase |= line.Contains("[1443]", StringComparison.Ordinal);
+            }
         }
         catch (OperationCanceledException e)
         {
