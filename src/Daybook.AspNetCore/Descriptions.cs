@@ -48,7 +48,9 @@ internal static class Descriptions
     {
         endpoint.Add(built =>
         {
-            foreach (var parameter in built.Metadata.OfType<DaybookHttpOptions>().LastOrDefault() is { DescribeAsOf: true } ? s_asOf : [])
+            if (OptionsOf(built) is not { DescribeAsOf: true })
+                return;
+            foreach (var parameter in s_asOf)
                 built.Metadata.Add(new Described(parameter, parameter.Name!));
         });
         return endpoint;
@@ -60,7 +62,7 @@ internal static class Descriptions
     {
         endpoint.Add(built =>
         {
-            var book = built.Metadata.OfType<DaybookHttpOptions>().LastOrDefault()?.Book;
+            var book = OptionsOf(built)?.Book;
             var result = built.ApplicationServices.GetKeyedService<BookCatalog>(book)?.ResultOf(command);
             var body = result is null ? typeof(AcceptedCommand) : typeof(AcceptedCommand<>).MakeGenericType(result);
             built.Metadata.Add(new ProducesResponseTypeMetadata(status, body, ["application/json"]));
@@ -75,6 +77,8 @@ internal static class Descriptions
             endpoint.ProducesProblem(status);
         return endpoint;
     }
+
+    private static DaybookHttpOptions? OptionsOf(EndpointBuilder built) => built.Metadata.OfType<DaybookHttpOptions>().LastOrDefault();
 
     /// <summary>Is never called: it has the parameters that are shown.</summary>
     private static void Command<TBody>(
