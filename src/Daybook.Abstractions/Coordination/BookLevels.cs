@@ -12,8 +12,11 @@ internal static class BookLevels
     /// <summary>Adds journal format 10, the level records, and the patches of documents in PostgreSQL.</summary>
     public static Version V03 { get; } = new(0, 3, 0);
 
+    /// <summary>Adds the stored forms that <c>docs/upgrading.md</c> lists for this level.</summary>
+    public static Version V04 { get; } = new(0, 4, 0);
+
     /// <summary>The level of a new book, and the highest that this release can open.</summary>
-    public static Version Newest => V03;
+    public static Version Newest => V04;
 
     /// <summary>Call it before a feature stores or sends anything that an older release cannot read.</summary>
     /// <param name="level">The current level of the book or journal.</param>
