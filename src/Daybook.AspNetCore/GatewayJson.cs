@@ -37,6 +37,7 @@ internal sealed class GatewayJson
             AllowDuplicateProperties = false,
             AllowOutOfOrderMetadataProperties = true,
         };
+        Strict.Converters.Add(new BodyTimes());
         Responses = Deepened(application);
         Responses.TypeInfoResolver = resolver.WithAddedModifier(WriteRequiredMembers);
         Lenient = [Responses, .. book is null ? [] : new[] { book }];

@@ -35,12 +35,12 @@ public sealed class HttpCommandContext
         : throw new InvalidOperationException($"The route has no value '{name}'. Add {{{name}}} to its pattern. Read an optional value " +
             "from HttpContext.Request.RouteValues.");
 
-    /// <summary>A route value, parsed with the invariant culture.</summary>
+    /// <summary>A route value, parsed with the invariant culture. A time without an offset is UTC.</summary>
     /// <param name="name">The name of the route parameter.</param>
     /// <exception cref="HttpProblemException">400: the value cannot be parsed.</exception>
     /// <exception cref="InvalidOperationException">The route has no such value.</exception>
     public T Route<T>(string name)
-        where T : IParsable<T> => T.TryParse(Route(name), CultureInfo.InvariantCulture, out var value)
+        where T : IParsable<T> => TypedText.TryParse<T>(Route(name), out var value)
         ? value
         : throw new HttpProblemException(StatusCodes.Status400BadRequest, "Bad route value",
             $"'{name}' in the path must be a valid {typeof(T).Name}; it was '{Route(name)}'.", name);

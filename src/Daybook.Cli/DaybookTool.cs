@@ -23,6 +23,7 @@ using Daybook.Cli.Streams;
 using Daybook.Cli.Tenants;
 using Daybook.Cli.Transactions;
 using Daybook.Cli.Upgrades;
+using Daybook.Cli.Views;
 using Daybook.Files;
 
 namespace Daybook.Cli;
@@ -57,6 +58,7 @@ internal static class DaybookTool
                 .ConfigureAwait(false);
             return Failed;
         }
+        await LineWriter.WriteLinesAsync(error, TimeOption.WarningsOf(words)).ConfigureAwait(false);
         try
         {
             var writers = new InvocationConfiguration { Output = output, Error = error, EnableDefaultExceptionHandler = false };

@@ -9,7 +9,7 @@ namespace Daybook.Embedded;
 public static class FolderCopy
 {
     /// <summary>
-    /// Turns a copied folder into a separate book, for example for staging. It gets a new id and the newest level, and keeps the read
+    /// Turns a copied folder into a separate book, for example for staging. It gets a new id and at least level 0.3.0, and keeps the read
     /// models in the folder. It reads the ledgers that the original has offloaded, but never deletes them. Its reactions, outlets and
     /// timers stay off until <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called.
     /// </summary>
@@ -17,7 +17,11 @@ public static class FolderCopy
     /// <param name="cancellationToken">Stops it; call it again.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>: the book is running.
     /// <see cref="ErrorCode.InvalidArgument"/>: the folder has no book. After any other error, call it again.</exception>
-    public static async Task SeparateAsync(string folder, CancellationToken cancellationToken = default)
+    public static Task SeparateAsync(string folder, CancellationToken cancellationToken = default) =>
+        SeparateAsync(folder, static _ => Task.CompletedTask, cancellationToken);
+
+    /// <summary>The same, with a look at the copy's records before they change.</summary>
+    internal static async Task SeparateAsync(string folder, Func<ICoordinator, Task> look, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);
         var records = Path.Combine(folder, "coordination");
@@ -25,6 +29,7 @@ public static class FolderCopy
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Folder '{folder}' holds no book. Specify a copy of the folder that was passed to UseEmbedded.");
         await using var coordinator = await LocalCoordinator.OpenAsync(records, cancellationToken: cancellationToken).ConfigureAwait(false);
+        await look(coordinator).ConfigureAwait(false);
         await BookSeparation.RunAsync(coordinator, ChangeIdAsync, cancellationToken).ConfigureAwait(false);
 
         // The book's record changes last, so that a retry still knows the former id.

@@ -1,4 +1,7 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Embedded;
+using Daybook.Embedded.Coordination;
 using Daybook.Servers;
 using static Daybook.Cli.Tests.InProcessTool;
 
@@ -29,6 +32,29 @@ public sealed class CopyCommandsTests : IDisposable
         await SucceedsAsync("are now on", "side-effects", "on", "--book", Book);
         await SucceedsAsync("were already on", "side-effects", "on", "--book", Book);
         await SucceedsAsync("are on.", "side-effects", "status", "--book", Book);
+    }
+
+    [Theory]
+    [InlineData("0.2.0", "0.3.0", true)]
+    [InlineData("0.2.0", "0.3.0", false)]
+    [InlineData("0.3.0", "0.3.0", true)]
+    [InlineData("0.3.0", "0.3.0", false)]
+    [InlineData("0.4.0", "0.4.0", true)]
+    public async Task Turning_side_effects_off_raises_the_level_only_if_needed_and_says_so(string before, string after, bool isRestored)
+    {
+        var original = isRestored ? _folder["original"] : Book;
+        await using (var records = await LocalCoordinator.OpenAsync(Path.Combine(original, "coordination")))
+            await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(Version.Parse(before))));
+        await AppendAsync(original);
+        await SucceedsAsync("is complete", "backup", "--book", original, "--to", _folder["backups"]);
+
+        var (_, output) = await (isRestored
+            ? ToolAsync("restore", "--from", _folder["backups"], "--book", Book, "--side-effects-off")
+            : ToolAsync("copy", "separate", "--book", Book));
+
+        Assert.Equal(before != after, output.Contains($"level was raised from {before} to {after}", StringComparison.Ordinal));
+        await SucceedsAsync($"is at level {after}", "upgrade", "status", "--book", Book);
+        Assert.Equal(1, (await ToolAsync("side-effects", "status", "--book", Book)).Code);
     }
 
     [Fact]

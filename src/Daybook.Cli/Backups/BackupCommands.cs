@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using Daybook.Cli.Books;
+using Daybook.Cli.Copies;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Reports;
+using Daybook.Cli.Views;
 using Daybook.Scheduling;
 using Daybook.Tiering;
 using Daybook.Tiering.Backups;
@@ -61,7 +63,7 @@ internal static class BackupCommands
             "--clone") { Description = "Read the backup's ledgers in place. The clone needs the backup location as its under-store." };
         var off = new Option<bool>("--side-effects-off")
         {
-            Description = "Keep reactions, outlets and timers off until 'daybook side-effects on'.",
+            Description = "Keep reactions, outlets and timers off until 'daybook side-effects on'. Raises level 0.2.0 to 0.3.0.",
         };
         var command = new Command("restore", "Create a new book from a backup.") { from, to, name, at, clone, off };
         cluster.AddTo(command);
@@ -72,11 +74,14 @@ internal static class BackupCommands
                 Backup = words.GetValue(name), SharesLedgers = words.GetValue(clone), SideEffectsOff = words.GetValue(off),
             };
             var (place, address) = (Passwords.Hide(words.GetRequiredValue(to)), cluster.Find(words, words.GetRequiredValue(to)));
-            var under = UnderPlace.Existing(words.GetRequiredValue(from));
+            if (TimeOption.WarningFor(words.GetValue(at)) is { } warning)
+                await words.InvocationConfiguration.Error.WriteLineAsync(warning).ConfigureAwait(false);
+            var (under, raised) = (UnderPlace.Existing(words.GetRequiredValue(from)), "");
             var end = await ProgressBar.RunAsync(words, "entries", () => ToRestoreAsync(under, options.Backup, token), meter =>
                 BackupRestore.IntoAsync(address.Choose(), under, options,
-                    ledgers => new MeteredLedgers(ledgers, meter), token).AsTask()).ConfigureAwait(false);
-            await words.InvocationConfiguration.Output.WriteLineAsync($"Restored a book into '{place}'. It ends at position {end}.")
+                    ledgers => new MeteredLedgers(ledgers, meter), token, level => raised = LevelNotice.Of(level)).AsTask())
+                .ConfigureAwait(false);
+            await words.InvocationConfiguration.Output.WriteLineAsync($"Restored a book into '{place}'. It ends at position {end}.{raised}")
                 .ConfigureAwait(false);
         });
         return command;
@@ -178,11 +183,12 @@ internal static class BackupCommands
             name is null || backup.Name == name)
             .Manifest?.Copies().Sum(copy => copy.Copy.Entries) ?? 0;
 
-    private static RestoreOptions At(string? text)
+    /// <summary>Reads the value of <c>--at</c>.</summary>
+    internal static RestoreOptions At(string? text)
     {
         if (text is null)
             return new RestoreOptions();
-        if (DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
+        if (TimeText.ReadLoosely(text) is { } time)
             return new RestoreOptions { Time = time };
         try
         {

@@ -24,10 +24,7 @@ internal static class RepartitionCommand
         var partitions = new Option<int?>("--partitions") { HelpName = "NUMBER",
             Description = "The partition count of the new book. Default: the current count." };
         var placement = BookLayout.PlacementOption("the current rule");
-        var unmatched = new Option<bool>("--allow-unmatched")
-        {
-            Description = "Accept a placement rule with a category, tenant or separator that no stream has yet.",
-        };
+        var unmatched = BookLayout.UnmatchedOption();
         var database = new ReadModelOptions(variable);
         var command = new Command("repartition",
             "Replace a book with a copy that has a different partition count or placement rule. If it is interrupted, run it again.")

@@ -35,6 +35,12 @@ internal sealed record BookLayout(int Partitions, PlacementRule Placement)
         },
     };
 
+    /// <summary>Creates the option <c>--allow-unmatched</c>.</summary>
+    public static Option<bool> UnmatchedOption() => new("--allow-unmatched")
+    {
+        Description = "Accept a placement rule with a category, tenant or separator that no stream has yet.",
+    };
+
     /// <summary>Checks <c>--placement</c> against the layout of an existing book.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has another rule.</exception>
     public void ExpectPlacement(PlacementRule? given)

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
+using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Postgres.Store;
 using Daybook.Tiering;
@@ -21,16 +23,20 @@ internal static class CopyCommands
             "Turn a copy of a book into a separate book, with a new id and with reactions, outlets and timers off.") { book };
         command.SetAction(async (words, token) =>
         {
+            var raised = "";
             await (AddressSchemes.Parse(words.GetRequiredValue(book)) switch
             {
-                BookAddress.InFolder copy => FolderCopy.SeparateAsync(copy.Folder, token),
-                BookAddress.InPostgres copy => PostgresCopy.SeparateAsync(copy.Database.Options, token),
+                BookAddress.InFolder copy => FolderCopy.SeparateAsync(copy.Folder, NoteLevelAsync, token),
+                BookAddress.InPostgres copy => PostgresCopy.SeparateAsync(copy.Database.Options, NoteLevelAsync, token),
                 _ => throw new DaybookException(ErrorCode.InvalidArgument,
                     "Only a folder or a PostgreSQL database can be separated in place. For another book, back it up, and run 'daybook " +
                     "restore --side-effects-off'."),
             }).ConfigureAwait(false);
             await words.InvocationConfiguration.Output
-                .WriteLineAsync($"The copy is now a separate book with a new id. {SideEffectCommands.AreOff}").ConfigureAwait(false);
+                .WriteLineAsync($"The copy is now a separate book with a new id. {SideEffectCommands.AreOff}{raised}").ConfigureAwait(false);
+
+            async Task NoteLevelAsync(ICoordinator records) =>
+                raised = LevelNotice.Of(await StoredBook.ReadLevelAsync(records, token).ConfigureAwait(false));
         });
         return command;
     }

@@ -26,7 +26,12 @@ internal sealed class ExportFile(LineFile lines) : IDisposable
     private const int MaxPartitions = 4096;
 
     /// <summary>Neither the reader nor the serializer recurses into the values that they skip.</summary>
-    private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web) { MaxDepth = LineFile.MaxLineBytes };
+    private const int MaxDepth = LineFile.MaxLineBytes;
+
+    /// <summary>What was seen of the times so far.</summary>
+    public ImportedTimes Times { get; } = new();
+
+    private JsonSerializerOptions Json => field ??= new(JsonSerializerDefaults.Web) { MaxDepth = MaxDepth, Converters = { Times } };
 
     /// <summary>Reads the events of some lines, or of all. Blank lines and unknown members are ignored.</summary>
     /// <exception cref="DaybookException">A line is not an event, or is too large.</exception>
@@ -69,7 +74,7 @@ internal sealed class ExportFile(LineFile lines) : IDisposable
     private static Range? FindData(ReadOnlySpan<byte> line, ref string? member)
     {
         Range? data = null;
-        var json = new Utf8JsonReader(line, new JsonReaderOptions { MaxDepth = s_json.MaxDepth });
+        var json = new Utf8JsonReader(line, new JsonReaderOptions { MaxDepth = MaxDepth });
         if (!json.Read() || json.TokenType != JsonTokenType.StartObject)
             throw new JsonException();
         for (; json.Read() && json.TokenType == JsonTokenType.PropertyName; member = null)
@@ -90,10 +95,10 @@ internal sealed class ExportFile(LineFile lines) : IDisposable
     private static DaybookException TooLarge(string what, int limit) =>
         new(ErrorCode.TooLarge, $"{what} has more than {limit >> 20} MiB, which the import does not take. Remove or shorten the event.");
 
-    private static ExportLine Parse(LineRange range, ReadOnlySpan<byte> line, Range? data)
+    private ExportLine Parse(LineRange range, ReadOnlySpan<byte> line, Range? data)
     {
         var members = data is { } body ? (byte[])[.. line[..body.Start], (byte)'0', .. line[body.End..]] : line;
-        var json = JsonSerializer.Deserialize<EventJson>(members, s_json)!;
+        var json = JsonSerializer.Deserialize<EventJson>(members, Json)!;
         if (ProblemOf(json) is { } problem)
             throw new DaybookException(ErrorCode.InvalidArgument, problem);
         var text = line[data ?? ..0];

@@ -3,6 +3,7 @@ using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Reports;
+using Daybook.Core.Log;
 using Npgsql;
 
 namespace Daybook.Cli.Importing;
@@ -29,20 +30,20 @@ internal static class ImportCommand
             Description = $"The book: a folder or {PostgresAddress.Form}. No process may have it open." };
         var partitions = new Option<int>("--partitions") { HelpName = "N", Description = "The partition count of a new book.",
             DefaultValueFactory = _ => new DaybookOptions().Partitions };
-        var placement = BookLayout.PlacementOption("spread");
+        var (placement, unmatched) = (BookLayout.PlacementOption("spread"), BookLayout.UnmatchedOption());
         var report = new Option<string?>("--report") { HelpName = "FILE",
             Description = "A file for the event counts and checksums of each stream, in Marten and in the book." };
         var marten = new Command("marten", "Copy a Marten event store into a closed book. Run it again to resume or to copy new events. " +
             "Exits with 1 if the two differ, or if it created the mapping file.")
         {
-            from, schema, map, data, partitions, placement, report,
+            from, schema, map, data, partitions, placement, unmatched, report,
         };
         marten.SetAction((words, _) => RunAsync(
             new MartenSource(PostgresAddress.Parse(words.GetRequiredValue(from)), words.GetRequiredValue(schema)),
             words.GetRequiredValue(map),
             new BookTarget(AddressOf(words.GetRequiredValue(data)),
                 new BookLayout(words.GetValue(partitions), words.GetValue(placement) ?? PlacementRule.Spread),
-                words.GetValue(placement), words.GetValue(report)),
+                words.GetValue(placement), words.GetValue(unmatched), words.GetValue(report)),
             words));
         return new Command("import", "Copy events into a book.") { JsonLinesCommand.Create(), marten };
     }
@@ -90,7 +91,11 @@ internal static class ImportCommand
         MartenStore store, ImportMap map, BookTarget to, TemporaryMap<CopiedStream> streams, ParseResult words)
     {
         var output = words.InvocationConfiguration.Output;
-        (await TargetBook.ReadLayoutAsync(to.Address).ConfigureAwait(false))?.ExpectPlacement(to.GivenPlacement);
+        if (await TargetBook.ReadLayoutAsync(to.Address).ConfigureAwait(false) is { } existing)
+            existing.ExpectPlacement(to.GivenPlacement);
+        else if (!to.AllowsUnmatched)
+            await StoredBook.CheckPlacementAsync(PlacementRule.Spread, to.Layout.Placement, store.ReadStreamsAsync().Select(map.NameOf))
+                .ConfigureAwait(false);
         await using var book = await TargetBook.OpenAsync(to.Address, to.Layout).ConfigureAwait(false);
         using var there = new TemporaryMap<StreamTally>();
         await CountAsync(book, there, words).ConfigureAwait(false);
@@ -140,5 +145,6 @@ internal static class ImportCommand
 
     private sealed record MartenSource(PostgresAddress Database, string Schema);
 
-    private sealed record BookTarget(BookAddress.Stored Address, BookLayout Layout, PlacementRule? GivenPlacement, string? Report);
+    private sealed record BookTarget(
+        BookAddress.Stored Address, BookLayout Layout, PlacementRule? GivenPlacement, bool AllowsUnmatched, string? Report);
 }

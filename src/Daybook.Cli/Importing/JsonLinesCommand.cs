@@ -33,6 +33,7 @@ internal sealed class JsonLinesCommand
         HelpName = "N", Description = "The partition count of a new book. Default: that of the exported book.",
     };
     private readonly Option<PlacementRule?> _placement = BookLayout.PlacementOption("that of the exported book");
+    private readonly Option<bool> _unmatched = BookLayout.UnmatchedOption();
     private readonly Option<bool> _partial = new("--allow-partial")
     {
         Description = "Import transactions of which the file has only some events. Readers will take them for whole ones.",
@@ -45,7 +46,7 @@ internal sealed class JsonLinesCommand
         var import = new JsonLinesCommand();
         var command = new Command("jsonl", "Import an export into a closed book. Run it again to resume.")
         {
-            import._from, import._to, import._partitions, import._placement, import._partial,
+            import._from, import._to, import._partitions, import._placement, import._unmatched, import._partial,
         };
         import._keys.AddTo(command);
         import._cluster.AddTo(command);
@@ -61,8 +62,13 @@ internal sealed class JsonLinesCommand
         using var contents = new ExportContents(file);
         await ProgressLines.RunAsync(errors, "events checked", count: null,
             meter => contents.ReadAsync(words.GetValue(_partial), meter, cancellationToken)).ConfigureAwait(false);
+        if (file.Times.FirstWithoutOffset is { } bare)
+            await errors.WriteLineAsync($"Warning: Times without an offset, such as '{bare}', are read as UTC.").ConfigureAwait(false);
         var existing = await TargetBook.ReadLayoutAsync(address).ConfigureAwait(false);
         existing?.ExpectPlacement(words.GetValue(_placement));
+        if (existing is null && words.GetValue(_placement) is { } rule && !words.GetValue(_unmatched))
+            await StoredBook.CheckPlacementAsync(contents.Layout.Placement, rule,
+                file.Read(null, cancellationToken).Select(line => line.Event.Stream).ToAsyncEnumerable()).ConfigureAwait(false);
         var layout = existing ?? new BookLayout(
             words.GetValue(_partitions) ?? contents.Layout.Partitions, words.GetValue(_placement) ?? contents.Layout.Placement);
         await using var book = await OpenAsync(address, layout, contents, cancellationToken).ConfigureAwait(false);

@@ -95,6 +95,15 @@ internal sealed class MartenStore : IAsyncDisposable
             yield return Event(rows);
     }
 
+    /// <summary>Reads the streams that have events to copy, in no order.</summary>
+    public async IAsyncEnumerable<MartenStream> ReadStreamsAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await using var command = new NpgsqlCommand(_tables.SelectStreams(IsCopied), _connection) { CommandTimeout = 0 };
+        await using var rows = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
+            yield return Stream(rows, 0);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _connection.DisposeAsync().ConfigureAwait(false);
@@ -105,8 +114,7 @@ internal sealed class MartenStore : IAsyncDisposable
     private static MartenEvent Event(NpgsqlDataReader row)
     {
         var (sequence, id) = (row.GetInt64(0), row.GetGuid(1));
-        var stream = new MartenStream(row.GetString(2) is var tenant && tenant == DefaultTenant ? null : tenant, row.GetString(3),
-            row.GetString(4));
+        var stream = Stream(row, 2);
         var (version, type, isBinary) = (row.GetInt64(5), row.GetString(6), row.GetBoolean(7));
         if (isBinary)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -116,6 +124,9 @@ internal sealed class MartenStore : IAsyncDisposable
             CausationId = Text(row, 10), CorrelationId = Text(row, 11), User = Text(row, 12), Headers = Text(row, 13),
         };
     }
+
+    private static MartenStream Stream(NpgsqlDataReader row, int first) => new(
+        row.GetString(first) is var tenant && tenant == DefaultTenant ? null : tenant, row.GetString(first + 1), row.GetString(first + 2));
 
     private static string? Text(NpgsqlDataReader row, int column) =>
         row.IsDBNull(column) || row.GetString(column) is not { Length: > 0 } text ? null : text;

@@ -84,6 +84,11 @@ internal sealed class MartenTables
         from {Events} e left join {Streams} s on {_sameStream} where {where} order by e.seq_id, e.tenant_id
         """;
 
+    /// <summary>The tenant, id and aggregate of the streams that have such events.</summary>
+    public string SelectStreams(string where) =>
+        $"select distinct e.tenant_id, e.stream_id::text, coalesce(s.type, '') from {Events} e left join {Streams} s on {_sameStream} " +
+        $"where {where}";
+
     private string Text(string column) => _columns.Contains(column) ? $"e.{column}::text" : "null::text";
 
     /// <summary>The first column of what a command selects.</summary>

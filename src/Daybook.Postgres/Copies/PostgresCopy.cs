@@ -9,7 +9,7 @@ public static class PostgresCopy
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// Turns a copied database into a separate book, for example for staging. It gets a new id and the newest level, and keeps the read
+    /// Turns a copied database into a separate book, for example for staging. It gets a new id and at least level 0.3.0, and keeps the read
     /// models in the database. It reads the ledgers that the original has offloaded, but never deletes them. Its reactions, outlets and
     /// timers stay off until <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. A copy that is stopped as after a failover resumes.
     /// </summary>
@@ -18,12 +18,17 @@ public static class PostgresCopy
     /// <param name="cancellationToken">Stops it; call it again.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>: the book is running.
     /// <see cref="ErrorCode.InvalidArgument"/>: there is no book. After any other error, call it again.</exception>
-    public static async Task SeparateAsync(PostgresOptions options, CancellationToken cancellationToken = default)
+    public static Task SeparateAsync(PostgresOptions options, CancellationToken cancellationToken = default) =>
+        SeparateAsync(options, static _ => Task.CompletedTask, cancellationToken);
+
+    /// <summary>The same, with a look at the copy's records before they change.</summary>
+    internal static async Task SeparateAsync(PostgresOptions options, Func<ICoordinator, Task> look, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
         var unguarded = options with { MustExist = true, SkipsServerChecks = true }; // a stopped book accepts no other writes
         await ExpectClosedAsync(unguarded, cancellationToken).ConfigureAwait(false);
         await using var coordinator = await PostgresCoordinator.OpenAsync(unguarded, cancellationToken).ConfigureAwait(false);
+        await look(coordinator).ConfigureAwait(false);
         await BookSeparation.RunAsync(
             coordinator, _ => PostgresFailover.StartNewHistoryAsync(options, cancellationToken), cancellationToken).ConfigureAwait(false);
     }

@@ -14,20 +14,25 @@ internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinat
 {
     private Func<ILedgerStore, ILedgerStore> Observe { get; init; } = static source => source;
 
+    private Action<Version>? TurnedSideEffectsOff { get; init; }
+
     /// <summary>Finds the backup, and only then opens the builder's stores and restores into them.</summary>
     /// <param name="builder">The new book.</param>
     /// <param name="under">Where the backup is.</param>
     /// <param name="options">Which backup, and how much of it.</param>
     /// <param name="observe">Wraps the ledgers of the backup, for example to show progress.</param>
     /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="turnedSideEffectsOff">Receives the level that the book had before its side effects were turned off.</param>
     public static async ValueTask<BookPosition> IntoAsync(DaybookBuilder builder, IUnderStore under, RestoreOptions options,
-        Func<ILedgerStore, ILedgerStore> observe, CancellationToken cancellationToken)
+        Func<ILedgerStore, ILedgerStore> observe, CancellationToken cancellationToken, Action<Version>? turnedSideEffectsOff = null)
     {
         var (_, backup) = await BackupChoice.FindAsync(new BackupObjects(under), options, cancellationToken).ConfigureAwait(false);
         var stores = await builder.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = stores.ConfigureAwait(false);
-        return await new BackupRestore(stores.Ledgers, stores.Coordinator, under, builder.Scheduler) { Observe = observe }
-            .RunAsync(backup, options, cancellationToken).ConfigureAwait(false);
+        return await new BackupRestore(stores.Ledgers, stores.Coordinator, under, builder.Scheduler)
+        {
+            Observe = observe, TurnedSideEffectsOff = turnedSideEffectsOff,
+        }.RunAsync(backup, options, cancellationToken).ConfigureAwait(false);
     }
 
     /// <returns>The position at which the new book ends.</returns>
@@ -41,6 +46,7 @@ internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinat
             Position = options.Position,
             Time = options.Time,
             TurnsSideEffectsOff = options.SideEffectsOff,
+            TurnedSideEffectsOff = TurnedSideEffectsOff,
             Share = options.SharesLedgers
                 ? (ledger, metadata) => (copies[ledger] with { Metadata = metadata, IsShared = true }).ToBytes()
                 : null,

@@ -22,8 +22,8 @@ public sealed record RestoreOptions
     public bool SharesLedgers { get; init; }
 
     /// <summary>
-    /// Whether the new book's reactions, outlets and timers stay off until <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. The
-    /// book then has the newest level, so earlier releases cannot open it. Default false.
+    /// Whether the new book's reactions, outlets and timers stay off until <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. A
+    /// book at level 0.2.0 is raised to 0.3.0 for that; any other keeps its level. Default false.
     /// </summary>
     public bool SideEffectsOff { get; init; }
 

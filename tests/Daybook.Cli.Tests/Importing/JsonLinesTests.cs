@@ -21,7 +21,9 @@ public sealed class JsonLinesTests : IDisposable
     [Theory]
     [InlineData("\"é\"}", "", "Invalid JSON in \"data\"")]
     [InlineData("{", "[", "Invalid JSON. Each line must be one event")]
-    [InlineData("2026-01-02", "soon", "Invalid JSON in \"time\"")]
+    [InlineData("2026-01-02", "soon", "\"time\" is 'soonT03:04:05Z', which is not a valid time. Use text in the form")]
+    [InlineData("\"2026-01-02T03:04:05Z\"", "1767323045", "\"time\" is '1767323045', which is not a valid time")]
+    [InlineData("\"2026-01-02T03:04:05Z\"", "null", "\"time\" is missing")]
     [InlineData("\"stream\"", "\"other\"", "\"stream\" is missing")]
     [InlineData("\"type\"", "\"other\"", "\"type\" is missing")]
     [InlineData("\"version\"", "\"other\"", "\"version\" is missing")]
@@ -54,6 +56,22 @@ public sealed class JsonLinesTests : IDisposable
     {
         await ExpectAsync(2, $"Line 3 of '{_folder["file"]}': {problem}", Utf8(First, "", Replace(s_second, part, replacement)));
         Assert.False(Directory.Exists(_folder["book"]));
+    }
+
+    [Theory]
+    [InlineData("prefix : of b", "in the category 'b'; the book has 'a'")]
+    [InlineData("prefix : of a", "contains the separator ':'")]
+    [InlineData("tenant except north", "of the tenant 'north'")]
+    public async Task Placement_rule_that_matches_no_stream_needs_a_flag(string rule, string problem)
+    {
+        await File.WriteAllBytesAsync(_folder["file"], Utf8(First));
+        string[] words = ["import", "jsonl", "--from", _folder["file"], "--book", _folder["book"], "--placement", rule];
+
+        var (code, output) = await ToolAsync(words);
+
+        Assert.Equal((2, false), (code, Directory.Exists(_folder["book"])));
+        Assert.Contains(problem, output, StringComparison.Ordinal);
+        Assert.Equal(0, (await ToolAsync([.. words, "--allow-unmatched"])).Code);
     }
 
     [Fact]

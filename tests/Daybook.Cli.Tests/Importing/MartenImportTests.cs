@@ -255,6 +255,24 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
     private static string[] WarningsIn(string output) =>
         [.. output.Split(Environment.NewLine).Where(line => line.StartsWith("Warning: ", StringComparison.Ordinal))];
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Placement_rule_must_match_the_mapped_streams()
+    {
+        await using var marten = await StoreAsync("placed", _ => { });
+        await using (var session = marten.LightweightSession())
+        {
+            session.Events.StartStream<MartenWallet>(Guid.NewGuid(), new WalletOpened("amy", s_day));
+            await session.SaveChangesAsync();
+        }
+        await NameAsync("wallet_opened", "wallet_changed", "marten_wallet", "wallet/17:{id}");
+
+        var (code, _, error) = await ImportAsync("placed", "--placement", "prefix : of walet");
+
+        Assert.Equal((2, false), (code, Directory.Exists(_folder["book"])));
+        Assert.Contains("'walet'; the book has 'wallet'", error, StringComparison.Ordinal);
+        Assert.Equal(0, (await ImportAsync("placed", "--placement", "prefix : of wallet")).Code);
+    }
+
     private async Task FailsAsync(string schema, string message)
     {
         var (code, output, error) = await ImportAsync(schema);

@@ -24,6 +24,9 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
     /// <summary>Whether the new book's reactions, outlets and timers wait for an operator.</summary>
     public bool TurnsSideEffectsOff { get; init; }
 
+    /// <summary>Receives the level that the book had before its side effects were turned off.</summary>
+    public Action<Version>? TurnedSideEffectsOff { get; init; }
+
     /// <summary>For a clone, which reads whole ledgers where they are: makes the offload record of a ledger with new metadata.</summary>
     public Func<LedgerId, byte[], byte[]>? Share { get; init; }
 
@@ -62,8 +65,9 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
     /// <summary>The backup of an early release has no record of its naming, which its ledgers then show.</summary>
     private async ValueTask TurnSideEffectsOffAsync(CancellationToken cancellationToken)
     {
-        var (naming, _) = await NamingRecord.FindAsync(source, to.Coordinator, cancellationToken).ConfigureAwait(false);
-        await SideEffectRecord.TurnOffAsync(to.Coordinator, naming, cancellationToken).ConfigureAwait(false);
+        var (naming, stored) = await NamingRecord.FindAsync(source, to.Coordinator, cancellationToken).ConfigureAwait(false);
+        await SideEffectRecord.TurnOffAsync(to.Coordinator, naming, stored.Level, cancellationToken).ConfigureAwait(false);
+        TurnedSideEffectsOff?.Invoke(stored.Level);
     }
 
     /// <summary>The coordination records of the image, with consumers and dead letters as they were at the cut.</summary>

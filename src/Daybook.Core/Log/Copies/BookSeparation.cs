@@ -9,8 +9,8 @@ namespace Daybook.Coordination;
 public static class BookSeparation
 {
     /// <summary>
-    /// Turns the book's side effects off, raises it to the newest level, gives up its prefixes in the under-store and its replicas, and has
-    /// its id changed. No process may run the book. After a failure it does not open until this is called again.
+    /// Turns the book's side effects off, raises it to level 0.3.0 if it is below, gives up its prefixes in the under-store and its
+    /// replicas, and has its id changed. No process may run the book. After a failure it does not open until this is called again.
     /// </summary>
     /// <param name="coordinator">The records of the copy.</param>
     /// <param name="changeId">Gives the book a new id, in its records and read models. Gets one to use, the same on a retry.</param>
@@ -21,8 +21,8 @@ public static class BookSeparation
     {
         ArgumentNullException.ThrowIfNull(coordinator);
         ArgumentNullException.ThrowIfNull(changeId);
-        var naming = NamingRecord.Parse((await ReadNamingAsync(coordinator, cancellationToken).ConfigureAwait(false)).Value.Span).Naming;
-        await SideEffectRecord.TurnOffAsync(coordinator, naming, cancellationToken).ConfigureAwait(false);
+        var (naming, stored) = NamingRecord.Parse((await ReadNamingAsync(coordinator, cancellationToken).ConfigureAwait(false)).Value.Span);
+        await SideEffectRecord.TurnOffAsync(coordinator, naming, stored.Level, cancellationToken).ConfigureAwait(false);
         var proposed = Scheduler.ThreadPool.NewId().ToString("D");
         var id = await BookIdentity.ReadOrCreateAsync(coordinator, BookKeys.Separating, proposed, cancellationToken).ConfigureAwait(false);
 

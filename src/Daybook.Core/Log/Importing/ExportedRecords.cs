@@ -65,7 +65,7 @@ internal sealed class ExportedRecords
         await AddAsync(coordinator, added, replaces ? 0 : own.Count, cancellationToken).ConfigureAwait(false);
         var naming = await WriteNamingAsync(coordinator, isEmpty, cancellationToken).ConfigureAwait(false);
         if (isOff)
-            await SideEffectRecord.TurnOffAsync(coordinator, naming, cancellationToken).ConfigureAwait(false);
+            await SideEffectRecord.TurnOffAsync(coordinator, naming, book.Level, cancellationToken).ConfigureAwait(false);
         return !isEmpty && !isPrefix && added.Count > 0;
     }
 

@@ -16,6 +16,10 @@ internal sealed partial record StoredBook
         return [.. map.All.Select(map.OwnStreamOf)];
     }
 
+    /// <inheritdoc cref="PlacementCheck.RunAsync(IAsyncEnumerable{StreamId})"/>
+    public static ValueTask CheckPlacementAsync(PlacementRule before, PlacementRule rule, IAsyncEnumerable<StreamId> streams) =>
+        new PlacementCheck(before, rule).RunAsync(streams);
+
     /// <summary>Whether a reaction or outlet has recorded progress.</summary>
     public async ValueTask<bool> HasReactionsAsync(CancellationToken cancellationToken) =>
         (await Progress.ListAsync(cancellationToken).ConfigureAwait(false)).Count > 0;

@@ -33,10 +33,20 @@ internal sealed class PlacementCheck(PlacementRule before, PlacementRule rule)
             if (IsMatched)
                 return;
         }
-        throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The placement rule '{rule}' does not match the book's streams. {string.Join(' ', Problems())} Nothing was changed. Correct " +
-            "the rule. If such streams are still to come, pass --allow-unmatched to the tool, or allowUnmatched: true to UsePlacement.");
+        throw Unmatched();
     }
+
+    /// <summary>The same for the streams that a new book will get.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a part of the rule matches no stream.</exception>
+    public async ValueTask RunAsync(IAsyncEnumerable<StreamId> streams)
+    {
+        if (!IsMatched && !await streams.AnyAsync(stream => Completes(stream.Value)).ConfigureAwait(false))
+            throw Unmatched();
+    }
+
+    private DaybookException Unmatched() => new(ErrorCode.InvalidArgument,
+        $"The placement rule '{rule}' does not match the book's streams. {string.Join(' ', Problems())} Nothing was changed. Correct " +
+        "the rule. If such streams are still to come, pass --allow-unmatched to the tool, or allowUnmatched: true to UsePlacement.");
 
     private static string Quoted(IEnumerable<string> names) => string.Join(", ", names.Select(name => $"'{name}'"));
 

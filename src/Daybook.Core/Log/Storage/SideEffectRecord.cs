@@ -11,11 +11,13 @@ internal static class SideEffectRecord
     public static async ValueTask<bool> IsOffAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
         await ReadAsync(coordinator, cancellationToken).ConfigureAwait(false) is not null;
 
-    /// <summary>Raises the book's level first, because an earlier release would ignore the record. Can be repeated.</summary>
-    public static async ValueTask TurnOffAsync(ICoordinator coordinator, BookNaming naming, CancellationToken cancellationToken)
+    /// <summary>First raises a book below <see cref="BookLevels.SideEffectsOff"/> to that level, because an earlier release would ignore
+    /// the record. Can be repeated.</summary>
+    public static async ValueTask TurnOffAsync(
+        ICoordinator coordinator, BookNaming naming, Version level, CancellationToken cancellationToken)
     {
         var record = await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false);
-        var raised = NamingRecord.ToBytes(naming, new StoredLevel(BookLevels.Newest));
+        var raised = NamingRecord.ToBytes(naming, new StoredLevel(level > BookLevels.SideEffectsOff ? level : BookLevels.SideEffectsOff));
         await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, raised, record?.Version, cancellationToken).ConfigureAwait(false);
         await BookIdentity.ReadOrCreateAsync(coordinator, BookKeys.SideEffectsOff, """{"format":1}""", cancellationToken)
             .ConfigureAwait(false);

@@ -151,6 +151,10 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     public async ValueTask<PartitionMap> ReadMapAsync(CancellationToken cancellationToken) =>
         (await PartitionsRecord.ReadAsync(Coordinator, cancellationToken).ConfigureAwait(false))?.ToMap() ?? throw Missing();
 
+    /// <inheritdoc cref="StoredLevel.ReadAsync"/>
+    public static async ValueTask<Version> ReadLevelAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
+        (await StoredLevel.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false)).Level;
+
     /// <inheritdoc cref="SideEffectRecord.IsOffAsync"/>
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) =>
         SideEffectRecord.IsOffAsync(Coordinator, cancellationToken);

@@ -79,8 +79,7 @@ internal sealed record TimelineEvent(string Stream, long Version, string Type, s
             // The application's serializer chooses the case of the names.
             var texts = JsonElement.Parse(logged.Timer).EnumerateObject().Where(member => member.Value.ValueKind == JsonValueKind.String)
                 .ToLookup(member => member.Name, member => member.Value.GetString(), StringComparer.OrdinalIgnoreCase);
-            var hasTime = DateTimeOffset.TryParse(texts["at"].FirstOrDefault(), CultureInfo.InvariantCulture, out var due);
-            return plain with { Timer = texts["name"].FirstOrDefault(), Due = hasTime ? due : null };
+            return plain with { Timer = texts["name"].FirstOrDefault(), Due = TimeText.ReadLoosely(texts["at"].FirstOrDefault()) };
         }
         catch (JsonException)
         {

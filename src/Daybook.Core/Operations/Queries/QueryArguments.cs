@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Daybook.Core.Operations;
 
 /// <summary>The arguments of a query as text, from a route, a query string or a command line.</summary>
@@ -29,7 +27,7 @@ internal sealed class QueryArguments(Func<string, string?> find, Func<string, Ex
 
     private static T Parse<T>(string name, string text)
         where T : IParsable<T> =>
-        T.TryParse(text, CultureInfo.InvariantCulture, out var value) ? value : throw Invalid($"'{text}' is not a valid '{name}'.");
+        TypedText.TryParse<T>(text, out var value) ? value : throw Invalid($"'{text}' is not a valid '{name}'.");
 
     private static DaybookException Invalid(string message) => new(ErrorCode.InvalidArgument, message);
 }
