@@ -49,6 +49,13 @@ internal static class SampleCatalog
         ["grains"] = (folder, _) => new GrainsSample(folder),
         ["tenants"] = (folder, _) => new TenantsSample(folder),
 #endif
+#if !BEFORE_0_3_0
+        ["removals"] = (folder, _) => new Removals.RemovalsSample(folder),
+        ["removals-all-postgres"] = (folder, postgres) =>
+            new Removals.RemovalsSample(folder) { Postgres = postgres, IsAllInPostgres = true },
+        ["stream-index"] = (folder, _) => new Indexes.StreamIndexSample(folder),
+        ["inherited-marks"] = (folder, _) => new Marks.InheritedMarksSample(folder),
+#endif
     };
 
     public static IEnumerable<string> Names => s_all.Keys;

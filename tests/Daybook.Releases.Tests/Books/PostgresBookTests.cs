@@ -14,6 +14,16 @@ public sealed class PostgresBookTests(SharedPostgres postgres)
 
     public static TheoryData<string, string> Features => Fixture.Of("features-all-postgres");
 
+    public static TheoryData<string, string> Removals => Fixture.Of("removals-all-postgres");
+
+    [SkippableTheory(typeof(MissingToolException))]
+    [MemberData(nameof(Removals))]
+    public async Task Book_with_a_redaction_and_closed_tenants_is_whole(string release, string name)
+    {
+        using var fixture = await RestoreAsync(release, name);
+        await SampleAssert.IsWholeAsync(fixture.Sample);
+    }
+
     [SkippableTheory(typeof(MissingToolException))]
     [MemberData(nameof(Accounts))]
     public async Task Book_is_whole_and_its_read_models_and_reaction_continue(string release, string name)
