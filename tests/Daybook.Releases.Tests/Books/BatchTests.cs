@@ -11,6 +11,8 @@ public sealed class BatchTests
 {
     private const int FrameBytes = 32;
     private const byte BatchFormat = 8;
+    private const byte FeaturesFormat = 10;
+    private const byte BatchFeature = ;
     private const byte PreparedKind = 4;
     private const byte ResolvedKind = 6;
 
@@ -18,7 +20,7 @@ public sealed class BatchTests
 
     [Theory]
     [MemberData(nameof(Books))]
-    public async Task Archive_prepares_and_resolves_transactions_in_entries_of_format_8(string release, string name)
+    public async Task Archive_prepares_and_resolves_transactions_in_batches(string release, string name)
     {
         using var fixture = new Fixture(release, name);
         await using var store = await EmbeddedLedgerStore.OpenAsync(Path.Combine(fixture.Sample.BookFolder, "ledgers"), Sample.SmallStore);
@@ -29,7 +31,7 @@ public sealed class BatchTests
             if (ledger.LastAddConfirmed.Value >= 0)
             {
                 batched.AddRange(await ledger.ReadAsync(new EntryId(0), ledger.LastAddConfirmed)
-                    .Where(entry => entry.Data.Span[1] == BatchFormat).Select(entry => KindsIn(entry.Data.Span)).ToListAsync());
+                    .Where(entry => HasBatches(entry.Data.Span)).Select(entry => KindsIn(entry.Data.Span)).ToListAsync());
             }
         }
 
@@ -53,6 +55,9 @@ public sealed class BatchTests
         Assert.Equal(Enumerable.Range(1, amounts.Count + 2), await versions.ToListAsync());
         Assert.Equal(BatchesSample.Deposited + amounts.Sum(), (await reopened.ReadAsync<Account>(BatchesSample.Hot)).State!.Balance);
     }
+
+    private static bool HasBatches(ReadOnlySpan<byte> entry) =>
+        entry[1] == BatchFormat || (entry[1] == FeaturesFormat && (entry[2] & BatchFeature) != 0);
 
     /// <summary>The kind of each record, which follows its length; see docs/journal-format.md.</summary>
     private static List<byte> KindsIn(ReadOnlySpan<byte> entry)

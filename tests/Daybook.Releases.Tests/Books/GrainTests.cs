@@ -23,7 +23,8 @@ public sealed class GrainTests : IDisposable
         string[] continued;
         await using (var silo = await sample.StartSiloAsync(_ports.Take()))
         {
-            Assert.Equal(6, await silo.Cart(GrainsSample.Snapshotted).AppliedAsync()); // its snapshot does not name its fold
+            var applied = release == "0.2.0" ? 6 : 1; // a snapshot of 0.2.0 does not name its fold
+            Assert.Equal(applied, await silo.Cart(GrainsSample.Snapshotted).AppliedAsync());
             SampleAssert.Same(sample.RecordedGrains, await GrainsSample.DescribeGrainsAsync(silo));
             await ContinueAsync(silo);
             continued = await GrainsSample.DescribeGrainsAsync(silo);

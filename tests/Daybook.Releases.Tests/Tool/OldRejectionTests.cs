@@ -2,16 +2,13 @@ using Daybook.Releases.Tests.Support;
 
 namespace Daybook.Releases.Tests.Tool;
 
-/// <summary>Earlier releases recorded the stream of a conflict, but not the aggregates of a rejection.</summary>
+/// <summary>Releases before 0.3.0 recorded the stream of a conflict, but not the aggregates of a rejection.</summary>
 public sealed class OldRejectionTests
 {
-    public static TheoryData<string, string> Books => Fixture.Of("accounts");
-
-    [Theory]
-    [MemberData(nameof(Books))]
-    public async Task Old_rejection_says_what_it_lacks_and_an_old_conflict_is_listed(string release, string name)
+    [Theory, InlineData("0.1.0-preview"), InlineData("0.1.0"), InlineData("0.2.0")]
+    public async Task Old_rejection_says_what_it_lacks_and_an_old_conflict_is_listed(string release)
     {
-        using var fixture = new Fixture(release, name);
+        using var fixture = new Fixture(release, "accounts");
         string[] book = ["--book", fixture.Sample.BookFolder];
 
         var outcome = await InProcessTool.RunAsync(["outcome", $"{Step.IdOf(204)}", .. book]);
