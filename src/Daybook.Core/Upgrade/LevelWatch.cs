@@ -50,7 +50,8 @@ internal sealed class LevelWatch(
             var stored = await level.RefreshAsync(stopping).ConfigureAwait(false);
             if (stored.Level < BookLevels.Newest && (stored.Raising is not null || await IsDueAsync(book, stopping).ConfigureAwait(false)))
             {
-                await new LevelRaise(book, scheduler, time).RunAsync(stopping).ConfigureAwait(false);
+                var raise = new LevelRaise(book, scheduler, time);
+                await (stored.Raising is null ? raise.RunAsync(stopping) : raise.ResumeAsync(stopping)).ConfigureAwait(false);
                 await level.RefreshAsync(stopping).ConfigureAwait(false);
             }
             _failures.End(out _);

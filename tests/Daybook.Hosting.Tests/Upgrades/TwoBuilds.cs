@@ -7,7 +7,7 @@ namespace Daybook.Hosting.Tests.Upgrades;
 /// The template of the previous release, with the files of the folder <c>Application</c>, published twice: on the packages of that release
 /// and on today's. They are built on first use, because an exception of a fixture's own setup cannot skip a test.
 /// </summary>
-public sealed class TwoBuilds : IDisposable
+public class TwoBuilds : IDisposable
 {
     private const string Name = "Acme.Stock";
 
@@ -22,11 +22,15 @@ public sealed class TwoBuilds : IDisposable
     private readonly List<TemplateSolution> _solutions = [];
     private Task<(PublishedImage, PublishedImage)>? _images;
 
-    internal static Release Previous => Release.All[^1];
+    internal virtual Release Previous => Release.All[^1];
 
     internal Task<(PublishedImage Old, PublishedImage New)> ImagesAsync() => _images ??= BuildAsync();
 
-    public void Dispose() => _solutions.ForEach(solution => solution.Dispose());
+    public void Dispose()
+    {
+        _solutions.ForEach(solution => solution.Dispose());
+        GC.SuppressFinalize(this);
+    }
 
     private async Task<(PublishedImage, PublishedImage)> BuildAsync() => (
         await PublishAsync(await TemplateSolution.ReleasedAsync(Previous, ApplicationTemplateTests.Packages, "daybook", Name), "PREVIOUS"),

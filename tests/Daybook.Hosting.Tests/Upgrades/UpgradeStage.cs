@@ -9,15 +9,16 @@ namespace Daybook.Hosting.Tests.Upgrades;
 /// <summary>A place for a new book, with a deployment of the two builds, its load and the tool.</summary>
 internal sealed class UpgradeStage : IAsyncDisposable
 {
+    private readonly Release _previous;
     private readonly ITestOutputHelper _output;
     private readonly Func<ValueTask> _removeStore;
 
-    private UpgradeStage((PublishedImage Old, PublishedImage New) images, ITestOutputHelper output, string book, string connectionString,
-        string setting, Func<ValueTask> removeStore)
+    private UpgradeStage(Release previous, (PublishedImage Old, PublishedImage New) images, ITestOutputHelper output, string book,
+        string connectionString, string setting, Func<ValueTask> removeStore)
     {
-        (Old, New, _output, _removeStore) = (images.Old, images.New, output, removeStore);
+        (Old, New, _previous, _output, _removeStore) = (images.Old, images.New, previous, output, removeStore);
         Deployment = new Deployment(images.New, connectionString, setting);
-        (Load, Tool) = (new UpgradeLoad(Deployment), new UpgradeTool(book));
+        (Load, Tool) = (new UpgradeLoad(Deployment), new UpgradeTool(book, previous));
     }
 
     public PublishedImage Old { get; }
@@ -37,18 +38,18 @@ internal sealed class UpgradeStage : IAsyncDisposable
         if (mode == "folder")
         {
             var folder = new TemporaryFolder();
-            return new(images, output, folder["book"], "", $"Daybook__Folder={folder["book"]}", () => RemoveAsync(folder));
+            return new(builds.Previous, images, output, folder["book"], "", $"Daybook__Folder={folder["book"]}", () => RemoveAsync(folder));
         }
         var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
-        return new(images, output, $"postgres://postgres@127.0.0.1:{server.Port}/postgres", server.ConnectionString, $"Mode={mode}",
-            server.DisposeAsync);
+        return new(builds.Previous, images, output, $"postgres://postgres@127.0.0.1:{server.Port}/postgres", server.ConnectionString,
+            $"Mode={mode}", server.DisposeAsync);
     }
 
     /// <summary>Waits until a process owns the whole book, and checks its release.</summary>
     public async Task OwnsAsync(Pod pod, PublishedImage image)
     {
         await Wait.UntilAsync(async () => (await pod.Client.GetAsync("/process")).Text("owns") == "True", "the process owned the book");
-        Assert.Equal(image == Old ? TwoBuilds.Previous.Name : Release.Today, (await pod.Client.GetAsync("/process")).Text("release"));
+        Assert.Equal(image == Old ? _previous.Name : Release.Today, (await pod.Client.GetAsync("/process")).Text("release"));
     }
 
     /// <summary>
@@ -81,10 +82,8 @@ internal sealed class UpgradeStage : IAsyncDisposable
         await by.PassesAsync("readiness");
     }
 
-    /// <summary>The message names whichever of the newer records the process reads first.</summary>
     public Task OldReleaseIsRefusedAsync() => IsRefusedAsync(Old,
-        $@"(\({ErrorCode.NewerFormat}\)|cannot take ownership of the book): " +
-        @"The coordination record '(book/naming|journals/\d+)' has format");
+        $@"(\({ErrorCode.NewerFormat}\)|cannot take ownership of the book): The book was upgraded to level {Release.Today}");
 
     public async ValueTask DisposeAsync()
     {

@@ -9,7 +9,7 @@ namespace Daybook.Hosting.Tests.Upgrades;
 [Soak]
 public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : IClassFixture<TwoBuilds>
 {
-    private static readonly (string, int) s_notFinalized = (TwoBuilds.Previous.Name, 0);
+    private (string, int) NotFinalized => (builds.Previous.Name, 0);
 
     [SkippableFact(typeof(MissingToolException))]
     public async Task Replicas_under_load_roll_forward_back_and_forward_and_lose_and_double_nothing()
@@ -21,7 +21,7 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
         await stage.Load.ContinuesAsync();
 
         await RollAsync(stage, from: stage.Old, to: stage.New);
-        Assert.Equal(s_notFinalized, await stage.Tool.StatusAsync());
+        Assert.Equal(NotFinalized, await stage.Tool.StatusAsync());
         await RollAsync(stage, from: stage.New, to: stage.Old);
         await RollAsync(stage, from: stage.Old, to: stage.New);
 
@@ -38,7 +38,7 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
         await using var stage = await UpgradeStage.NewAsync(builds, "folder", output);
         foreach (var image in new[] { stage.Old, stage.New, stage.Old, stage.New })
             await RunAloneAsync(stage, image);
-        Assert.Equal(s_notFinalized, await stage.Tool.StatusAsync());
+        Assert.Equal(NotFinalized, await stage.Tool.StatusAsync());
 
         await stage.Tool.FinalizeAsync();
         await stage.OldReleaseIsRefusedAsync();
@@ -70,21 +70,22 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
     }
 
     [SkippableFact(typeof(MissingToolException))]
-    public async Task Spread_replicas_do_not_mix_and_either_release_runs_after_a_full_stop()
+    public async Task Spread_replicas_under_load_roll_forward_back_and_forward_and_lose_and_double_nothing()
     {
         await using var stage = await UpgradeStage.NewAsync(builds, "spread", output);
-        var running = await stage.Deployment.AddAsync(stage.Old);
-        await stage.IsRefusedAsync(stage.New, "(?i)stop all");
-        await stage.Load.RunBrieflyAsync();
-        await stage.Deployment.StopAsync(running);
+        await stage.Deployment.AddAsync(stage.Old);
+        await stage.Deployment.AddAsync(stage.Old);
+        stage.Load.Start();
 
-        running = await stage.Deployment.AddAsync(stage.New);
-        await stage.IsEvictedAsync(stage.Old, by: running);
-        await stage.Load.RunBrieflyAsync();
-        await stage.Deployment.StopAsync(running);
+        foreach (var image in new[] { stage.New, stage.Old, stage.New })
+        {
+            await ReplaceOldestAsync(stage, by: image);
+            await stage.Tool.FinalizeIsRefusedAsync();
+            await ReplaceOldestAsync(stage, by: image);
+        }
 
-        await stage.OwnsAsync(await stage.Deployment.AddAsync(stage.Old), stage.Old);
-        await stage.Load.RunBrieflyAsync();
+        await stage.Load.RushesDuringAsync(stage.Tool.FinalizeAsync);
+        await stage.Load.ContinuesAsync();
         await stage.Load.StopAndVerifyAsync();
     }
 
@@ -135,6 +136,13 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
         await stage.Deployment.AddAsync(by);
         await stage.Load.ContinuesAsync();
         await stage.OwnsAsync(stage.Deployment.Ready[0], owner);
+    }
+
+    private static async Task ReplaceOldestAsync(UpgradeStage stage, PublishedImage by)
+    {
+        await stage.Load.RushesDuringAsync(() => stage.Deployment.StopAsync(stage.Deployment.Ready[0]));
+        await stage.Deployment.AddAsync(by);
+        await stage.Load.ContinuesAsync();
     }
 
     private static async Task RunAloneAsync(UpgradeStage stage, PublishedImage image)

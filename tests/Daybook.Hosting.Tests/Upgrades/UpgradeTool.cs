@@ -7,7 +7,8 @@ namespace Daybook.Hosting.Tests.Upgrades;
 
 /// <summary>Runs <c>daybook upgrade</c> of this build on a book, and checks the results.</summary>
 /// <param name="book">The value of <c>--book</c>.</param>
-internal sealed class UpgradeTool(string book)
+/// <param name="previous">The release that created the book.</param>
+internal sealed class UpgradeTool(string book, Release previous)
 {
     private static readonly string s_program = Checkout.PathOf("src", "Daybook.Cli", "bin",
         typeof(UpgradeTool).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration, "net10.0", "Daybook.Cli.dll");
@@ -31,7 +32,7 @@ internal sealed class UpgradeTool(string book)
         Assert.True(run.ExitCode != 0, $"The upgrade was finalized while an older process ran:\n{run.Output}");
         Assert.Contains("older", run.Error + run.Output, StringComparison.Ordinal);
         var (level, olderProcesses) = await StatusAsync();
-        Assert.Equal(TwoBuilds.Previous.Name, level);
+        Assert.Equal(previous.Name, level);
         Assert.NotEqual(0, olderProcesses);
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
@@ -73,6 +74,10 @@ internal sealed record LedgerOrigin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PreviewNames { get; init; }
 
+    /// <summary>A level that the book had reached, from 0.4.0 on. It outlives the loss of the coordination records.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Version? Level { get; init; }
+
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, JournalManifestJson.Default.LedgerOrigin);
 
     /// <summary>Null for a ledger that was created without, or by something else.</summary>
@@ -114,6 +119,6 @@ internal sealed record JournalIdentity(Guid Book, int Partitions, PartitionId Pa
     public LedgerOrigin Origin(LedgerPurpose purpose, Epoch epoch) => new()
     {
         Purpose = purpose, Book = Book, Partitions = Partitions, Partition = Partition.Value, Epoch = epoch, PreviewNames = PreviewNames,
-        Placement = Placement.ToStored(),
+        Placement = Placement.ToStored(), Level = Level >= BookLevels.V04 ? Level : null,
     };
 }

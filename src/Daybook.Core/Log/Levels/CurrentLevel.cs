@@ -37,4 +37,11 @@ internal sealed class CurrentLevel(Opening<StoredBook> storage, Scheduler schedu
 
     public ValueTask ReachedAsync(Version level, CancellationToken cancellationToken) =>
         _raised.WaitForAsync(() => Value >= level, cancellationToken);
+
+    /// <summary>Waits until the book has a higher level than the given one, and returns that.</summary>
+    public async ValueTask<Version> AboveAsync(Version level, CancellationToken cancellationToken)
+    {
+        await _raised.WaitForAsync(() => Value > level, cancellationToken).ConfigureAwait(false);
+        return Value;
+    }
 }

@@ -4,7 +4,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// Raises a book to the newest level. It first marks the record, which keeps older processes from starting, and then looks for running
+/// Raises the level of a book. It first marks the record, which keeps older processes from starting, and then looks for running
 /// ones. So an older process is either refused or found. Each write is a compare-and-set, and anybody may resume an interrupted raise.
 /// </summary>
 /// <param name="book">The book.</param>
@@ -16,9 +16,18 @@ internal sealed class LevelRaise(StoredBook book, Scheduler scheduler, TimeProvi
     /// this is stopped when it gets a lease, by the level or by the format of the manifests.</summary>
     public static readonly TimeSpan StartingTime = TimeSpan.FromSeconds(2);
 
+    /// <summary>Raises the book to the newest level.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an older process is running, or the book
     /// has no record of its level.</exception>
-    public async ValueTask RunAsync(CancellationToken cancellationToken)
+    public ValueTask RunAsync(CancellationToken cancellationToken) => RaiseAsync(_ => BookLevels.Newest, cancellationToken);
+
+    /// <summary>Completes or undoes an interrupted raise. It goes no further than the level that was asked for, which may be that of an
+    /// earlier release.</summary>
+    /// <inheritdoc cref="RunAsync" path="/exception"/>
+    public ValueTask ResumeAsync(CancellationToken cancellationToken) =>
+        RaiseAsync(stored => stored.Raising ?? stored.Level, cancellationToken);
+
+    private async ValueTask RaiseAsync(Func<StoredLevel, Version> targetOf, CancellationToken cancellationToken)
     {
         await BookIdentity.ExpectHereAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
         await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
@@ -26,14 +35,15 @@ internal sealed class LevelRaise(StoredBook book, Scheduler scheduler, TimeProvi
         {
             var record = await book.Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) ?? throw NeverOpened();
             var (naming, stored) = NamingRecord.Parse(record.Value.Span);
-            if (stored.Level >= BookLevels.Newest)
+            var target = targetOf(stored);
+            if (stored.Level >= target)
                 return;
-            var isMarked = stored.Raising is not null;
+            var isMarked = stored.Raising == target;
             if (isMarked && !book.Ledgers.ListsLocally)
                 await scheduler.DelayAsync(StartingTime, time, cancellationToken).ConfigureAwait(false);
-            var older = await book.FindOlderProcessesAsync(BookLevels.Newest, cancellationToken).ConfigureAwait(false) ?? [];
+            var older = await book.FindOlderProcessesAsync(target, cancellationToken).ConfigureAwait(false) ?? [];
             var next = older.Count > 0 ? new StoredLevel(stored.Level)
-                : isMarked ? new StoredLevel(BookLevels.Newest) : stored with { Raising = BookLevels.Newest };
+                : isMarked ? new StoredLevel(target) : stored with { Raising = target };
             var isStored = next == stored
                 || await NamingRecord.TryWriteAsync(book.Coordinator, naming, next, record.Version, cancellationToken)
                     .ConfigureAwait(false);

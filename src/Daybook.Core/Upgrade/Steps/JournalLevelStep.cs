@@ -14,16 +14,17 @@ internal sealed class JournalLevelStep : UpgradeStep
 
     public override bool IsPending(PartitionFacts partition) => partition.Journal.Level < partition.BookLevel;
 
-    /// <summary>Waits until the book has the newest level, for as long as the ownership lasts. Never throws.</summary>
+    /// <summary>Follows each raise of the book's level, for as long as the ownership lasts. Never throws.</summary>
     public async Task RunAsync(PartitionOwner owner, CurrentLevel level, UpgradeContext context)
     {
-        if (owner.Journal.Manifest.WritesAt >= BookLevels.Newest)
-            return;
         try
         {
-            await level.ReachedAsync(BookLevels.Newest, owner.Ended).ConfigureAwait(false);
-            await LogAsync(owner.Id, context, () => owner.Journal.RaiseAsync(BookLevels.Newest, owner.Ended)).ConfigureAwait(false);
-            owner.Post(new LevelRaised(BookLevels.Newest));
+            while (owner.Journal.Manifest.WritesAt is var current && current < BookLevels.Newest)
+            {
+                var next = await level.AboveAsync(current, owner.Ended).ConfigureAwait(false);
+                await LogAsync(owner.Id, context, () => owner.Journal.RaiseAsync(next, owner.Ended)).ConfigureAwait(false);
+                owner.Post(new LevelRaised(next));
+            }
         }
         catch (Exception e) // the state of the manifest is unknown, so the next owner takes it from here
         {
