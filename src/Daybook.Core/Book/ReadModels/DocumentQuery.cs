@@ -71,7 +71,7 @@ public sealed class DocumentQuery<TDocument>
             throw new DaybookException(ErrorCode.InvalidArgument, $"The page size must be from 1 to {MaxPageSize}, but is {size}.");
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
         var query = Prepare(model);
-        var cursors = new QueryCursor(typeof(TDocument), OfTenant(query.Declared, model), query.RunsInSink);
+        var cursors = new QueryCursor(typeof(TDocument), query.Declared, query.RunsInSink, ScopeOf(model).Prefix);
         var after = string.IsNullOrEmpty(cursor)
             ? null
             : await cursors.Read(cursor).RestoreAsync(query, cancellationToken).ConfigureAwait(false);
@@ -135,13 +135,9 @@ public sealed class DocumentQuery<TDocument>
         return new(_model, _keyPrefix, _conditions, first.Add((property, isDescending)));
     }
 
-    /// <summary>Makes a cursor fit one tenant only. A wrapper hides its read model's scope, so that of the caller counts.</summary>
-    private QueryPlan OfTenant(QueryPlan plan, IQueryableReadModel<TDocument> model)
-    {
-        var scope = model is TenantReadModel<TDocument> own ? own.Scope
-            : _model is InjectedReadModel<TDocument> or AmbientReadModel<TDocument> ? default : AmbientTenant.Innermost;
-        return scope.IsNone ? plan : plan with { KeyPrefix = $"{scope.Prefix}\0{plan.KeyPrefix}" };
-    }
+    /// <summary>A wrapper hides its read model's scope, so that of the caller counts.</summary>
+    private TenantScope ScopeOf(IQueryableReadModel<TDocument> model) => model is TenantReadModel<TDocument> own ? own.Scope
+        : _model is InjectedReadModel<TDocument> or AmbientReadModel<TDocument> ? default : AmbientTenant.Innermost;
 
     private PreparedQuery<TDocument> Prepare(IQueryableReadModel<TDocument> model) => new(
         model, _keyPrefix,
