@@ -56,7 +56,8 @@ internal sealed class BuildChanges(SchemaName schema)
         }
         if (row.Kind == ProjectionKind.Schema)
             await DropSchemasAsync(connection, row.Key, whole, cancellationToken).ConfigureAwait(false);
-        foreach (var table in row.Kind == ProjectionKind.Raw ? [] : new[] { row.Key.Table, row.Key.EventsTable, row.Key.MarksTable })
+        string[] tables = [row.Key.Table, row.Key.EventsTable, row.Key.MarksTable, row.Key.OwnersTable];
+        foreach (var table in row.Kind == ProjectionKind.Raw ? [] : tables)
             await connection.ExecuteAsync($"drop table if exists {BuildKey.Qualified(schema, table)}",
                 cancellationToken).ConfigureAwait(false);
         await Wakeups.SendAsync(connection, schema, cancellationToken).ConfigureAwait(false);

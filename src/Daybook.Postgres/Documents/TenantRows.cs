@@ -1,5 +1,6 @@
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
+using Daybook.Postgres.Tables;
 using Npgsql;
 
 namespace Daybook.Postgres.Documents;
@@ -22,6 +23,11 @@ internal static class TenantRows
         var builds = await BuildRow.ReadAsync(connection, schema, cancellationToken).ConfigureAwait(false);
         foreach (var delete in builds.Where(row => row.Kind == ProjectionKind.Document).SelectMany(row => Deletes(schema, row.Key, prefix)))
             await connection.ExecuteAsync(delete, cancellationToken).ConfigureAwait(false);
+        var rows = new TenantDeletes(schema, prefix[StreamId.TenantMark.Length..^1]);
+        foreach (var build in builds.Where(row => row.Kind == ProjectionKind.Table))
+            await rows.SweepTableAsync(connection, build.Key, cancellationToken).ConfigureAwait(false);
+        foreach (var build in builds.Where(row => row.Kind == ProjectionKind.Schema))
+            await rows.SweepSchemaAsync(connection, build.Key, cancellationToken).ConfigureAwait(false);
         await connection.ExecuteAsync(
             $"delete from {schema}.skips where strpos(stream, '/' || $1) = nullif(strpos(stream, '/'), 0)", cancellationToken, prefix)
             .ConfigureAwait(false);

@@ -29,6 +29,9 @@ internal readonly partial record struct BuildKey(ProjectionId Projection, int Nu
     /// <summary>For the events table, the table that shows which rows may differ from the journal.</summary>
     internal string MarksTable => Identifier.Fitted($"daybook_marks_{Projection.Name}_v{Projection.Version}_b{Number}");
 
+    /// <summary>For a table projection, the table that records which rows are a tenant's.</summary>
+    internal string OwnersTable => Identifier.Fitted($"daybook_owners_{Projection.Name}_v{Projection.Version}_b{Number}");
+
     /// <summary>The schemas of a projection that has its own, in lower case so that they need no quotes.</summary>
     internal ProjectionSchemas SchemasIn(SchemaName book)
     {

@@ -10,7 +10,8 @@ namespace Daybook.Postgres.Tables;
 /// <remarks>
 /// The table is <c>projection_NAME_vVERSION</c>. Its columns are the public properties of <typeparamref name="TRow"/> in snake case; those
 /// with <see cref="System.ComponentModel.DataAnnotations.KeyAttribute"/> are its key. Take the key from the stream for one row per
-/// stream, from the event for rows that several streams share, from the position's partition for one row per partition.
+/// stream, from the event for rows that several streams share, from the position's partition for one row per partition. When a tenant
+/// is deleted, so are the rows that only its events have changed.
 /// </remarks>
 /// <typeparam name="TRow">A plain record of strings, numbers, booleans, <see cref="Guid"/>, <see cref="DateOnly"/>,
 /// <see cref="DateTimeOffset"/> (stored in UTC), or their nullable forms.</typeparam>

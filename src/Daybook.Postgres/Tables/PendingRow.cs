@@ -22,6 +22,9 @@ internal sealed class PendingRow(IReadOnlyList<TableColumn> columns, RowKey key,
     /// <summary>The last event that changed it, which a failed write is attributed to.</summary>
     internal RecordedEvent ChangedBy { get; private set; } = by;
 
+    /// <summary>Whose changes the batch has had for its key so far.</summary>
+    internal RowOwner Owner { get; set; }
+
     /// <summary>Merges another change, or leaves it to the next round.</summary>
     /// <exception cref="OverflowException">A sum is beyond the range of its type.</exception>
     internal bool TryChange(RowChangeKind kind, object?[] values, RecordedEvent by)
@@ -54,6 +57,8 @@ internal sealed class PendingRow(IReadOnlyList<TableColumn> columns, RowKey key,
 internal readonly struct RowKey(object[] values) : IEquatable<RowKey>, IComparable<RowKey>
 {
     private readonly object[] _values = values;
+
+    internal object this[int column] => _values[column];
 
     public bool Equals(RowKey other) => _values.AsSpan().SequenceEqual(other._values);
 

@@ -13,6 +13,8 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
     private readonly Dictionary<RowKey, PendingRow> _last = [];
     private readonly List<PendingRow> _rows = [];
     private readonly int[] _keys = [.. target.Columns.Index().Where(c => c.Item.IsKey).Select(c => c.Index)];
+    private readonly HashSet<string> _deleted = new(StringComparer.Ordinal);
+    private long? _ownersSize;
     private JournalOffset _planned;
     private JournalOffset _apartUpTo;
     private bool _apart;
@@ -24,10 +26,12 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
         {
             if (projected.Recorded.Position.Offset < from)
                 continue;
+            if (projected.Body is TenantDeleted { Tenant: var deleted } && StreamIdExtensions.IsTenantName(deleted))
+                _deleted.Add(deleted);
             try
             {
                 foreach (var change in code.ChangesOf(projected) ?? throw Bad("ChangesOf returned null"))
-                    Change(change, projected.Recorded);
+                    Change(change, projected.Recorded, RowOwners.TenantOf(projected));
             }
             catch (Exception error)
             {
@@ -36,13 +40,22 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
         }
     }
 
+    public NpgsqlBatchCommand? Load() => _rows.Count + _deleted.Count > 0 ? target.Owners.Measure() : null;
+
+    public async ValueTask LoadedAsync(NpgsqlDataReader rows, CancellationToken cancellationToken) =>
+        _ownersSize = await rows.ReadAsync(cancellationToken).ConfigureAwait(false) ? rows.GetValue(0) as long? : null;
+
     public ValueTask FoldAsync(NpgsqlTransaction transaction, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     public IEnumerable<NpgsqlBatchCommand> Writes()
     {
         var writes = Ordered().GroupBy(r => (r.Round, r.Kind, r.IsMerged)).Select(g => Write(g.Key.Kind, g.Key.IsMerged, [.. g]));
-        return target.Events is { } events && _rows.Count > 0 ? writes.Append(WriteEvents(events, [.. _last.Values.OrderBy(r => r.Key)]))
-            : writes;
+        var changed = _last.Values.OrderBy(r => r.Key);
+        if (target.Events is { } events && _rows.Count > 0)
+            writes = writes.Append(WriteEvents(events, [.. changed]));
+        var hasOwners = _ownersSize is not null || (target.RecordsOwners && _last.Values.Any(r => r.Owner.Tenant is not null));
+        return (hasOwners ? target.Owners.Writes(changed, _ownersSize) : []).Concat(writes)
+            .Concat(_deleted.SelectMany(tenant => target.DeletesOf(tenant, hasOwners)));
     }
 
     public bool TakeApart()
@@ -81,9 +94,11 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
     {
         _last.Clear();
         _rows.Clear();
+        _deleted.Clear();
+        _ownersSize = null;
     }
 
-    private void Change(RowChange<TRow> change, RecordedEvent by)
+    private void Change(RowChange<TRow> change, RecordedEvent by, string? tenant)
     {
         if (change.Row is null)
             throw Bad("a change has no row");
@@ -91,9 +106,10 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
             throw Bad($"the kind of change {change.Kind} is unknown");
         object?[] values = [.. target.Columns.Select(c => c.IsKey || change.Kind != RowChangeKind.Delete ? c.ValueOf(change.Row) : null)];
         var key = new RowKey(Array.ConvertAll(_keys, i => values[i]!));
-        if (_last.TryGetValue(key, out var row) && !_apart && row.TryChange(change.Kind, values, by))
-            return;
-        _rows.Add(_last[key] = new PendingRow(target.Columns, key, row is null ? 0 : row.Round + 1, change.Kind, values, by));
+        var owner = (_last.TryGetValue(key, out var row) ? row.Owner : default).After(change.Kind, tenant);
+        if (row is null || _apart || !row.TryChange(change.Kind, values, by))
+            _rows.Add(row = _last[key] = new PendingRow(target.Columns, key, row is null ? 0 : row.Round + 1, change.Kind, values, by));
+        row.Owner = owner;
     }
 
     private IEnumerable<PendingRow> Ordered() => _rows.OrderBy(r => r.Round).ThenBy(r => r.Key);

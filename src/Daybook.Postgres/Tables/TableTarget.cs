@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
 using Daybook.Projections;
@@ -19,6 +20,7 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
         if (!Columns.Any(c => c.IsKey))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"No property of {typeof(TRow).Name} has a [Key] attribute, so projection {build.Projection} has no key for its rows.");
+        Owners = new RowOwners(database.Schema, build, [.. Columns.Where(c => c.IsKey)]);
         Shape = $"{ProjectionShape.Events(code.GetType())}; table ({Definition})";
         Events = build.IsShadow
             ? ShadowEvents.Upsert(database.Schema, build, Names(c => c.IsKey),
@@ -39,6 +41,11 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
     internal string? Events { get; }
 
     internal IReadOnlyList<TableColumn> Columns { get; }
+
+    internal RowOwners Owners { get; }
+
+    /// <summary>An earlier release changes rows without telling <see cref="Owners"/>, so a shared row could be deleted.</summary>
+    internal bool RecordsOwners => _database.Level() >= BookLevels.V04;
 
     /// <summary>The statement for each kind of change, merged or not, with an array for each column.</summary>
     internal IReadOnlyDictionary<(RowChangeKind Kind, bool Merged), string> Statements { get; }
@@ -62,9 +69,12 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
 
     public bool IsPure => true;
 
-    public bool Ignores(ProjectedEvent projected) => !_code.ChangesOf(projected).Any();
+    public bool Ignores(ProjectedEvent projected) => projected.Body is not TenantDeleted && !_code.ChangesOf(projected).Any();
 
     public IPartitionFold NewFold() => new TablePartitionFold<TRow>(this, _code);
+
+    internal IEnumerable<NpgsqlBatchCommand> DeletesOf(string tenant, bool hasOwners) => new TenantDeletes(_database.Schema, tenant)
+        .Of(Build, [.. Columns.Where(c => c.IsKey).Select(c => (c.Name, c is TextColumn))], hasOwners);
 
     /// <summary>The columns that a kind of change sends.</summary>
     internal IEnumerable<TableColumn> Sent(RowChangeKind kind) => kind == RowChangeKind.Delete ? Columns.Where(c => c.IsKey) : Columns;
