@@ -10,7 +10,7 @@ namespace Daybook.Messaging;
 /// </summary>
 internal sealed class BrokerOutlet(
     ProjectionId outlet, int partitions, IBroker broker, Func<ProjectedEvent, Message?> select, Scheduler scheduler, TimeProvider time)
-    : Outlet(select.Method)
+    : Outlet(select)
 {
     private readonly ConcurrentDictionary<PartitionId, Claim> _claims = new();
     private readonly string _name = outlet.Name[ProjectionId.ReactionPrefix.Length..];
@@ -112,7 +112,7 @@ internal sealed class BrokerOutlet(
     {
         try
         {
-            if (!MayPublish(projected.Recorded) || select(projected) is not { } content)
+            if (!MayPublish(projected, outlet) || select(projected) is not { } content)
                 return null;
             var id = IdempotencyId.Of(_name, projected.Recorded).Value;
             return new OutgoingMessage(id, content, MessageHeaders.Of(producer, id, projected.Recorded, content.Headers, transactionEvents),

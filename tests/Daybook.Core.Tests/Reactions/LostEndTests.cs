@@ -164,7 +164,7 @@ public sealed class LostEndTests
     }
 
     /// <summary>Its destination keeps no message, so only the checkpoint shows what was published.</summary>
-    private sealed class VoidOutlet() : Outlet(new Func<ProjectedEvent, object>(projected => projected.Body).Method)
+    private sealed class VoidOutlet() : Outlet(projected => projected.Body)
     {
         protected override ValueTask<(JournalOffset Offset, Guid Id)?> ClaimAsync(IEventFeed feed, CancellationToken cancellationToken) =>
             default;

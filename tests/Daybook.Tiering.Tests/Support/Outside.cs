@@ -44,7 +44,7 @@ internal sealed class Outside
         public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => outside.Note("call", context.Event);
     }
 
-    private sealed class Broker(Outside outside) : Outlet(typeof(Mailing).GetMethod(nameof(Mailing.Concerns))!)
+    private sealed class Broker(Outside outside) : Outlet(projected => projected.Body as Filled)
     {
         protected override ValueTask<(JournalOffset Offset, Guid Id)?> ClaimAsync(IEventFeed feed, CancellationToken cancellationToken)
         {

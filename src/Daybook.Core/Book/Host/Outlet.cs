@@ -1,4 +1,3 @@
-using System.Reflection;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Projections;
@@ -12,17 +11,17 @@ namespace Daybook;
 /// Publishes the events of each partition outside the book. The book runs it like a reaction: it keeps the checkpoints, retries, and parks
 /// at a <see cref="PoisonEventException"/>.
 /// </summary>
-/// <param name="selector">The application's code that selects what to publish.</param>
-internal abstract partial class Outlet(MethodInfo selector)
+/// <param name="selector">The application's code that selects what to publish; it returns null for the other events.</param>
+internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
 {
-    private readonly EventAudience _published = EventAudience.Of(selector);
-    private IEventDecoder? _decoder;
+    private readonly EventAudience _published = EventAudience.Of(selector.Method) with { Probe = new(each => selector(each) is not null) };
+    private ProjectionRunnerContext? _context;
 
     /// <summary>The id of the book; known before the first partition is claimed.</summary>
     protected Guid BookId { get; private set; }
 
     /// <summary>Whether a published event may be missing from its batch because its tenant was deleted.</summary>
-    protected bool HasDeletedTenants => _decoder?.HasDeletedTenants == true;
+    protected bool HasDeletedTenants => _context?.Decoder.HasDeletedTenants == true;
 
     /// <summary>Registers an outlet.</summary>
     /// <param name="builder">The book.</param>
@@ -54,7 +53,8 @@ internal abstract partial class Outlet(MethodInfo selector)
 
     /// <summary>Whether an event may be published. Batches also contain the engine's own events: earlier releases published those, so the
     /// last message at a broker may be one.</summary>
-    protected bool MayPublish(RecordedEvent recorded) => _published.Gets(recorded);
+    protected bool MayPublish(ProjectedEvent projected, ProjectionId outlet) =>
+        _published.MayGet(projected.Recorded) && _published.Admit(projected, outlet.Name, _context!.Logger) is not null;
 
     /// <summary>Claims a partition at the destination, after the sink has accepted the epoch.</summary>
     /// <returns>The last message there; null if there is none.</returns>
@@ -89,7 +89,7 @@ internal abstract partial class Outlet(MethodInfo selector)
 
         public override PartitionEffect On(EffectRun run)
         {
-            outlet._decoder = run.Context.Decoder;
+            outlet._context = run.Context;
             return new PublishedPartition(outlet, Name, run);
         }
     }

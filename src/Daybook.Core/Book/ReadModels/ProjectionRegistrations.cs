@@ -64,7 +64,8 @@ internal sealed partial class ProjectionRegistrations
             var (writer, model) = (Checked(sink.Writer(projection), projection, sink), sink.ReadModel(projection));
             return new OpenProjection(writer, typeof(TDocument), model)
             {
-                Audience = AudienceOf(projection.GetType()),
+                Audience = AudienceOf(projection.GetType(), each => projection.KeysOf(TenantEvents.Open(each).Local).Any())
+                    with { KeepsDocuments = true },
                 Gated = gate => GatedReadModel<TDocument>.Of(model, gate),
             };
         }));
@@ -75,9 +76,10 @@ internal sealed partial class ProjectionRegistrations
         where TProjection : class => _all.Add(new Registration(typeof(TProjection), null, ProjectionId.Of, (sink, parts) =>
         {
             var projection = Make<TProjection>(parts.Services);
-            return new OpenProjection(Checked(open(sink, projection), projection, sink), null, null)
+            var writer = Checked(open(sink, projection), projection, sink);
+            return new OpenProjection(writer, null, null)
             {
-                Audience = AudienceOf(projection.GetType()),
+                Audience = AudienceOf(projection.GetType(), each => (writer as IGroupedWriter)?.Ignores(each) != true),
             };
         }));
 
@@ -93,10 +95,7 @@ internal sealed partial class ProjectionRegistrations
     internal void AddReaction<[DynamicallyAccessedMembers(InjectedClass.Needed)] TReaction>(bool isScoped = false)
         where TReaction : class, IReaction => _all.Add(new Registration(
             typeof(TReaction), null, ProjectionId.OfReaction,
-            (sink, parts) => new OpenProjection(ReactionOn<TReaction>(sink, parts, isScoped), null, null)
-            {
-                Audience = AudienceOf(typeof(TReaction)) with { GetsForeignEvents = true },
-            },
+            (sink, parts) => Opened(ReactionOn<TReaction>(sink, parts, isScoped), typeof(TReaction)),
             typeof(TReaction).GetCustomAttribute<ReactionAttribute>()?.Start));
 
     /// <summary>Adds side effects that no class of the application names.</summary>
@@ -134,9 +133,13 @@ internal sealed partial class ProjectionRegistrations
     internal IEnumerable<OpenProjection> Open(IProjectionSink sink, ProjectionParts parts) =>
         _all.Select(r => r.Open(sink, parts)).OfType<OpenProjection>();
 
-    private EventAudience AudienceOf(Type reader) => reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers
+    private OpenProjection Opened(RegisteredReaction reaction, Type code) =>
+        new(reaction, null, null) { Audience = AudienceOf(code, reaction.Concerns) with { GetsForeignEvents = true } };
+
+    private EventAudience AudienceOf(Type reader, Func<ProjectedEvent, bool> selects) =>
+        reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers
         : HandledEvents.TryGetValue(reader, out var handled) ? EventAudience.Of(reader) with { Uses = () => EventUses.Of(handled()) }
-        : EventAudience.Of(reader);
+        : EventAudience.Of(reader) with { Probe = new NoticeProbe(selects) };
 
     private static IProjectionWriter Checked(IProjectionWriter writer, object projection, IProjectionSink sink) =>
         !ProjectionAttribute.IsAtomic(projection.GetType()) || writer is IAtomicWriter { IsAtomic: true }

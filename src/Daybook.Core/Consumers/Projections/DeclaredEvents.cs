@@ -6,7 +6,7 @@ namespace Daybook.Projections;
 
 /// <summary>
 /// The events that a projection has limited itself to in its <see cref="ProjectionAttribute"/>. It also gets the engine's notices, so that
-/// no declaration can hide that a data subject was forgotten. Safe for many threads.
+/// no declaration can hide a redaction, an erasure or the deletion of a tenant. Safe for many threads.
 /// </summary>
 internal sealed class DeclaredEvents
 {
@@ -24,6 +24,9 @@ internal sealed class DeclaredEvents
             throw Invalid("invalid Types. List at least one stored type name, and no empty ones");
     }
 
+    /// <summary>The declared types that are the engine's.</summary>
+    public IEnumerable<string> EngineTypes => _types?.Where(type => EngineEvents.Has(type) || type == TenantDeleted.Type) ?? [];
+
     /// <summary>Null for a class that gets all events.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no event can match.</exception>
     public static DeclaredEvents? Of(Type projection) =>
@@ -40,12 +43,13 @@ internal sealed class DeclaredEvents
     }
 
     public bool Includes(RecordedEvent recorded, EventVersions versions) =>
-        (EngineEvents.IsPartitionStream(recorded.Stream) && !EngineEvents.Has(recorded.Type))
+        EngineEvents.IsNotice(recorded)
         || (ExpandedBy(versions).Types?.Contains(recorded.Type) != false
             && (_categories is null || IsInCategories(recorded.Stream.Value) || recorded.Tags?.Any(IsInCategories) == true));
 
     /// <summary>It lets ranges with expired events through, because the projection must report that it may lack some.</summary>
-    public RangeFilter FilterFor(EventVersions versions) => ExpandedBy(versions).Filter;
+    public RangeFilter FilterFor(EventVersions versions, bool withRedactions) =>
+        withRedactions ? ExpandedBy(versions).WithRedactions : ExpandedBy(versions).Filter;
 
     private bool IsInCategories(string stream)
     {
@@ -63,10 +67,13 @@ internal sealed class DeclaredEvents
         if (_expansion is { } known && known.By == versions)
             return known;
         var types = _types is null ? null : versions.Expand(_types);
-        return _expansion = new(versions, types, RangeFilter.Of(_categories, types, null, RangeTraits.Notices | RangeTraits.Expired)!);
+        const RangeTraits Also = RangeTraits.Notices | RangeTraits.Expired;
+        // Summaries do not count a redaction among the notices, so it is found by its category and type.
+        return _expansion = new(versions, types, RangeFilter.Of(_categories, types, null, Also)!,
+            RangeFilter.Of(_categories?.Append(EngineEvents.PartitionCategory), types?.Append(EngineEvents.Redacted), null, Also)!);
     }
 
     private DaybookException Invalid(string what) => new(ErrorCode.InvalidArgument, $"The projection '{_projection}' has {what}.");
 
-    private sealed record Expansion(EventVersions By, HashSet<string>? Types, RangeFilter Filter);
+    private sealed record Expansion(EventVersions By, HashSet<string>? Types, RangeFilter Filter, RangeFilter WithRedactions);
 }

@@ -48,9 +48,10 @@ public sealed partial class DocumentFold<TDocument>(
         {
             if (projected.Recorded.Position.Offset < checkpoint)
                 continue;
-            if (DeletedBy(projected) is { } prefix)
+            var prefix = DeletedBy(projected);
+            if (prefix is not null)
                 _deleted.Add(prefix);
-            else
+            if (prefix is null || projected.IsHandledDeletion)
                 PlanEvent(projected, added);
         }
         return added;

@@ -1,11 +1,12 @@
 using System.Reflection;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Projections;
 
 /// <summary>Which events of a partition a projection, reaction or outlet gets. It passes over the others without decoding them.</summary>
-/// <param name="Named">The stored names of the event types that its code mentions. Most readers never need them.</param>
+/// <param name="Named">The stored names of the event types that it declares or its code mentions. Most readers never need them.</param>
 internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
 {
     private static readonly RangeFilter? s_timers = RangeFilter.Of(null, EngineEvents.OfTimers, null, RangeTraits.None);
@@ -35,6 +36,15 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Finds the types that its code uses; null if that cannot be read.</summary>
     public Func<EventUses?> Uses { get; init; } = static () => null;
 
+    /// <summary>Whether it may handle events of the engine that are not <see cref="Named"/>.</summary>
+    public Func<bool> IsUnsure { get; init; } = static () => false;
+
+    /// <summary>Decides about those events; null for a reader that is never unsure.</summary>
+    public NoticeProbe? Probe { get; init; }
+
+    /// <summary>Whether it is a document projection, whose code gets the deletion of a tenant only if it handles that.</summary>
+    public bool KeepsDocuments { get; init; }
+
     /// <summary>What a projection has limited itself to; null if it has not.</summary>
     public DeclaredEvents? Declared { get; init; }
 
@@ -42,7 +52,8 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     public Func<EventVersions> Versions { get; init; } = static () => EventVersions.None;
 
     /// <summary>Returns the filter for the ranges that may have its events; null if it needs all.</summary>
-    public Func<RangeFilter?>? Ranges => Declared is { } declared ? () => declared.FilterFor(Versions())
+    public Func<RangeFilter?>? Ranges => Declared is { } declared
+        ? () => declared.FilterFor(Versions(), withRedactions: Named.Value.Contains(EngineEvents.Redacted) || IsUnsure())
         : Named == Timers.Named ? static () => s_timers
         : null;
 
@@ -50,31 +61,75 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     public static EventAudience In(ProjectionRunnerContext context, string projection) =>
         context.Audiences.GetValueOrDefault(projection, Default) with { Versions = () => context.Decoder.Versions };
 
-    /// <summary>The application's events, and the public events of the engine that the code of a class mentions.</summary>
+    /// <summary>The application's events, and the public events of the engine that a class declares or its code mentions.</summary>
     public static EventAudience Of(Type reader) =>
-        new(new Lazy<IReadOnlySet<string>>(() => TypeReflection.IsSupported ? MentionedEvents.In(reader) : Default.Named.Value))
-        {
-            Uses = () => TypeReflection.IsSupported ? MentionedEvents.UsesOf(reader) : null,
-            Declared = DeclaredEvents.Of(reader),
-        };
+        Of(reader, DeclaredEvents.Of(reader), () => TypeReflection.IsSupported ? MentionedEvents.UsesOf(reader) : null);
 
-    /// <summary>The same for the code of a method.</summary>
+    /// <summary>The same for a method.</summary>
     public static EventAudience Of(MethodInfo reader) =>
-        new(new Lazy<IReadOnlySet<string>>(() => TypeReflection.IsSupported ? MentionedEvents.In(reader) : Default.Named.Value))
-        {
-            Uses = () => TypeReflection.IsSupported ? MentionedEvents.UsesOf(reader) : null,
-        };
+        Of(reader, null, () => TypeReflection.IsSupported ? MentionedEvents.UsesOf(reader) : null);
 
+    /// <summary>Whether it is known to get an event.</summary>
     public bool Gets(RecordedEvent recorded) =>
         ((!GetsNamedOnly && (GetsEngineEvents || !EngineEvents.Has(recorded.Type))) || Named.Value.Contains(recorded.Type))
-        && Declared?.Includes(recorded, Versions()) != false
-        && !(SkipsHistory && !GetsNamedOnly && recorded.Metadata.Size.IsHistory);
+        && Selects(recorded);
+
+    /// <summary>Whether it gets an event, or <see cref="Admit"/> must decide that once the event is decoded.</summary>
+    public bool MayGet(RecordedEvent recorded) => Gets(recorded)
+        || (recorded.Type is EngineEvents.Redacted or EngineEvents.Cancelled && Probe?.IsExcused(recorded) == false && IsUnsure()
+            && Selects(recorded));
+
+    /// <summary>A decoded event that passed <see cref="MayGet"/>, as the consumer gets it; null if it does not.</summary>
+    public ProjectedEvent? Admit(ProjectedEvent projected, string consumer, ILogger logger) => projected.Recorded.Type switch
+    {
+        TenantDeleted.Type when KeepsDocuments => projected with
+        {
+            IsHandledDeletion = Named.Value.Contains(TenantDeleted.Type) || (IsUnsure() && Probe?.Recognizes(projected) == true),
+        },
+        EngineEvents.Redacted or EngineEvents.Cancelled when !Gets(projected.Recorded) => Probe?.Admit(projected, consumer, logger),
+        _ => projected,
+    };
+
+    /// <summary>Applies <see cref="Admit"/> to a batch, in place.</summary>
+    public DecodedBatch Sift(DecodedBatch batch, string consumer, ILogger logger)
+    {
+        var (events, kept) = (batch.Events, 0);
+        for (var i = 0; i < events.Count; i++)
+        {
+            if (Admit(events[i], consumer, logger) is { } admitted)
+                events[kept++] = admitted;
+        }
+        events.RemoveRange(kept, events.Count - kept);
+        return batch;
+    }
 
     /// <summary>A reader that has a class for an unregistered type needs its events, so it parks at them.</summary>
     public bool GetsUndecoded(RecordedEvent recorded, IEventDecoder decoder) =>
         GetsForeignEvents && decoder.IsForeign(recorded) && !Named.Value.Contains(recorded.Type);
 
-    /// <summary>A batch without the events that it does not get.</summary>
+    /// <summary>A batch without the events that it is known not to get.</summary>
     public FeedBatch Narrow(FeedBatch batch) =>
-        batch.Events.All(Gets) ? batch : new FeedBatch(batch.First, batch.Next, [.. batch.Events.Where(Gets)]);
+        batch.Events.All(MayGet) ? batch : new FeedBatch(batch.First, batch.Next, [.. batch.Events.Where(MayGet)]);
+
+    private static EventAudience Of(MemberInfo reader, DeclaredEvents? declared, Func<EventUses?> read)
+    {
+        var (uses, received) = (new Lazy<EventUses?>(read), reader.GetCustomAttribute<ReceivesEngineEventsAttribute>()?.Events);
+        string[] names = [.. (received ?? []).Select(type => NameOf(type, reader)), .. declared?.EngineTypes ?? []];
+        return new(new Lazy<IReadOnlySet<string>>(() => names.Concat(uses.Value?.Names ?? Enumerable.Empty<string>()).ToHashSet()))
+        {
+            Uses = read,
+            Declared = declared,
+            IsUnsure = () => received is null && uses.Value?.IsComplete != true,
+        };
+    }
+
+    private static string NameOf(Type? received, MemberInfo reader) =>
+        received?.GetCustomAttribute<EventTypeAttribute>()?.Name is { } name && name.StartsWith("daybook.", StringComparison.Ordinal)
+            ? name
+            : throw new DaybookException(ErrorCode.InvalidArgument,
+                $"[ReceivesEngineEvents] of '{reader.Name}' lists '{received?.Name}', which is not an event of the engine. Remove it; " +
+                "the application's events need no declaration.");
+
+    private bool Selects(RecordedEvent recorded) =>
+        Declared?.Includes(recorded, Versions()) != false && !(SkipsHistory && !GetsNamedOnly && recorded.Metadata.Size.IsHistory);
 }

@@ -8,6 +8,9 @@ namespace Daybook.Projections;
 /// <param name="Tested">The types that it expects events to have.</param>
 internal sealed record EventUses(IReadOnlySet<string> Names, IReadOnlySet<Type> Mentioned, IReadOnlySet<Type> Tested)
 {
+    /// <summary>False if it may handle further types, in code that could not be read.</summary>
+    public bool IsComplete { get; init; } = true;
+
     /// <summary>The uses of code that has a handler for each of some types.</summary>
     public static EventUses Of(IReadOnlySet<Type> handled) => new(new HashSet<string>(), handled, handled);
 

@@ -4,6 +4,7 @@ using System.Reflection.Emit;
 using System.Reflection.Metadata;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Model;
+using Daybook.Reactions;
 
 namespace Daybook.Projections;
 
@@ -26,19 +27,25 @@ internal sealed class MentionedEvents(Type? reader)
     private readonly HashSet<MethodBase> _seen = [];
     private readonly Queue<(MethodBase Method, int Depth)> _open = [];
     private readonly Dictionary<Assembly, Type[]> _types = [];
+    private bool _isComplete = true;
+    private bool _isOneMethod;
 
     public static IReadOnlySet<string> In(MethodInfo reader) => UsesOf(reader).Names;
 
     public static IReadOnlySet<string> In(Type reader) => UsesOf(reader).Names;
 
-    public static EventUses UsesOf(MethodInfo reader) => new MentionedEvents(reader.DeclaringType).Find([reader]);
+    public static EventUses UsesOf(MethodInfo reader) => new MentionedEvents(reader.DeclaringType) { _isOneMethod = true }.Find([reader]);
 
     public static EventUses UsesOf(Type reader)
     {
         var methods = new List<MethodBase>();
         for (var type = reader; type is not null && type != typeof(object); type = type.BaseType)
             methods.AddRange([.. type.GetMethods(Declared), .. type.GetConstructors(Declared)]);
-        return new MentionedEvents(reader).Find(methods);
+        var search = new MentionedEvents(reader);
+        // A container may supply a subclass in place of a registered reaction.
+        search._isComplete = reader.IsSealed || !reader.IsAssignableTo(typeof(IReaction))
+            || !search.TypesOf(reader.Assembly).Any(type => type.IsSubclassOf(reader));
+        return search.Find(methods);
     }
 
     private EventUses Find(IEnumerable<MethodBase> methods)
@@ -54,10 +61,10 @@ internal sealed class MentionedEvents(Type? reader)
             catch (Exception e) when (e is IOException or TypeLoadException or MissingMemberException or ArgumentException
                 or InvalidOperationException)
             {
-                // It needs an assembly that is not there, or was made at run time and shows no code.
+                _isComplete = false; // it needs an assembly that is not there, or was made at run time and shows no code
             }
         }
-        return new(_names, _mentioned, _tested);
+        return new(_names, _mentioned, _tested) { IsComplete = _isComplete };
     }
 
     private void Read(MethodBase method, int depth)
@@ -68,7 +75,11 @@ internal sealed class MentionedEvents(Type? reader)
             Note(parameter.ParameterType);
         _tested.UnionWith(TestedBy(method, isReader: depth == 0));
         _names.UnionWith(CodeReader.TextsOf(method).Where(EngineEvents.Has));
-        foreach (var member in CodeReader.MembersOf(method, withTypes: true))
+        var members = CodeReader.MembersOf(method, withTypes: true).ToList();
+        var escapes = new EventEscapes(_isOneMethod ? null : reader, assembly => TypesOf(assembly).Length > 0);
+        _isComplete &= !escapes.AreIn([.. members.OfType<MethodInfo>()])
+            && (depth < Depth || members.SelectMany(ReachedBy).All(_seen.Contains));
+        foreach (var member in members)
         {
             Note(member as Type ?? member.DeclaringType);
             foreach (var argument in member is MethodInfo { IsGenericMethod: true } generic ? generic.GetGenericArguments() : [])

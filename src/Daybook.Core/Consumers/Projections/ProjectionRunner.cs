@@ -54,6 +54,8 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
             if (step.Act == RunnerAct.Start && _setup.Build.IsCurrent)
                 _setup.Context.Claims?.Tried(_setup.Writer, (input as RunnerInput.Failed)?.Error);
             step = _setup.Machine.On(input);
+            if (IsParkedAtTentativeNotice())
+                step = _setup.Machine.On(new RunnerInput.Resumed(Skip: false));
             if (step.Act != RunnerAct.Apply)
                 member?.Withdraw();
             _status.Publish(step);
@@ -62,6 +64,16 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
         await source.EndAsync().ConfigureAwait(false);
         _status.End();
         Guard?.End(_status.Published);
+    }
+
+    /// <summary>If so, the next read leaves the notice out.</summary>
+    private bool IsParkedAtTentativeNotice()
+    {
+        var name = _setup.Writer.Projection.Name;
+        if (_setup.Machine.ParkedAt is not { } recorded || EventAudience.In(_setup.Context, name).Probe?.Excuse(recorded) != true)
+            return false;
+        _setup.Context.Logger.PassedOverRedaction(name, recorded.Position, _setup.Machine.Error!.GetBaseException().GetType().Name);
+        return true;
     }
 
     private async ValueTask<RunnerInput> TryAsync(RunnerStep step, CancellationToken stop)

@@ -71,8 +71,8 @@ internal sealed class RunnerReader(
             && (ranges is null || head <= from || machine.State == ProjectionState.Running)
             && await tail.ReadAsync(from, records, stop).ConfigureAwait(false) is { } shared)
         {
-            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded) || context.Decoder.IsDeleted(projected.Recorded));
-            return shared;
+            shared.Events.RemoveAll(projected => !_audience.MayGet(projected.Recorded) || context.Decoder.IsDeleted(projected.Recorded));
+            return Sifted(shared);
         }
         var batch = _audience.Narrow(ranges is null
             ? await ReadFeedAsync(from, records, null, stop).ConfigureAwait(false)
@@ -82,8 +82,10 @@ internal sealed class RunnerReader(
                 $"The feed of partition {feed.Partition} was read from {from} but returned {batch.First} to {batch.Next}.");
         var decoder = _audience.Mirror ?? context.Decoder;
         await decoder.PrepareAsync(batch.Events, stop).ConfigureAwait(false);
-        return BatchDecoder.Decode(batch, head, writer.Projection.Name, decoder, skips, StaysUndecoded);
+        return Sifted(BatchDecoder.Decode(batch, head, writer.Projection.Name, decoder, skips, StaysUndecoded));
     }
+
+    private DecodedBatch Sifted(DecodedBatch batch) => _audience.Sift(batch, writer.Projection.Name, context.Logger);
 
     private ValueTask<FeedBatch> ReadFeedAsync(JournalOffset from, int records, RangeFilter? filter, CancellationToken stop) =>
         Completeness is not null ? Completeness.ReadAsync(from, records, filter, stop)

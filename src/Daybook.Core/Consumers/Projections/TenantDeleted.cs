@@ -2,7 +2,8 @@ namespace Daybook;
 
 /// <summary>
 /// A tenant was deleted. The event is recorded in every partition, after the tenant's last event, and may occur more than once. Daybook
-/// removes the tenant's documents itself. Handle it in projections that write your own tables, and forward it to other systems.
+/// removes the tenant's documents, and the rows that it knows to be the tenant's. Handle it in projections that write your own tables, and
+/// forward it to other systems.
 /// </summary>
 /// <param name="Tenant">The tenant's name. It is never used again in this book.</param>
 /// <param name="At">When the deletion began.</param>

@@ -5,6 +5,9 @@ namespace Daybook.Projections;
 /// <summary>An event that is stored in a stream of the engine, but is about a name that may be a tenant's.</summary>
 internal interface IAboutName
 {
+    /// <summary>Whether it concerns only the events of the stream with that name.</summary>
+    bool IsAboutEvents => false;
+
     StreamId Name();
 
     /// <summary>The same event about another name.</summary>

@@ -21,12 +21,14 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
 
     public bool IsTransient(Exception error) => reaction.IsTransient(error);
 
+    public bool Concerns(ProjectedEvent projected) => reaction.Concerns(TenantEvents.Open(projected).Local);
+
     /// <summary>Whether an event is delivered. It is if the reaction throws when asked, so that its policy handles the failure.</summary>
     public bool MayConcern(ProjectedEvent projected)
     {
         try
         {
-            return reaction.Concerns(TenantEvents.Open(projected).Local);
+            return Concerns(projected);
         }
         catch (Exception)
         {
@@ -41,15 +43,26 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         var book = await BookAsync(cancellationToken).ConfigureAwait(false);
         using var slot = await slots.TakeAsync(WaitingEvents.StreamsOf(projected.Recorded), cancellationToken).ConfigureAwait(false);
         delivery.Began ??= time.GetTimestamp();
-        if (!reaction.Concerns(TenantEvents.Open(projected).Local))
+        if (!Concerns(projected))
             return;
         cancellationToken.ThrowIfCancellationRequested();
         var context = ContextOf(projected, delivery, book);
         using var activity = BookTelemetry.React(name, projected.Recorded);
         using var current = CurrentReaction.Enter(context);
-        await ReactAsync(context, book, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await ReactAsync(context, book, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (projected.IsTentative && !cancellationToken.IsCancellationRequested && RejectsNotice(e, delivery))
+        {
+            logger().PassedOverRedaction(ProjectionId.ReactionPrefix + name, projected.Recorded.Position, e.GetType().Name);
+        }
         await LogUnrecordedAsync(context, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>A reaction that calls every error transient would otherwise retry a notice that it does not know for ever.</summary>
+    private bool RejectsNotice(Exception error, Delivery delivery) =>
+        !TransientErrors.Is(error) && (delivery.Attempts > 1 || !reaction.IsTransient(error));
 
     /// <summary>An operator's retry begins a new chain of commands: otherwise one that was stopped as endless could only be
     /// skipped.</summary>

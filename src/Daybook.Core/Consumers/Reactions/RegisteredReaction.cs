@@ -26,6 +26,8 @@ internal sealed class RegisteredReaction : SideEffect, IRedelivering
     /// <summary>Few, because a batch stays in memory, decoded, until its last event is delivered.</summary>
     public override int BatchRecords => 128;
 
+    public bool Concerns(ProjectedEvent projected) => _caller.Concerns(projected);
+
     /// <summary>Until then the reaction waits.</summary>
     public override void Bind(IReactingBook book) => _caller.Bind(book);
 

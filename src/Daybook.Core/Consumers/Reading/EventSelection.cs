@@ -62,6 +62,9 @@ internal sealed class EventSelection
     /// <summary>Whether the reader gets one of the events that are counted.</summary>
     public bool Has(RecordedEvent recorded)
     {
+        if (_types?.Contains(recorded.Type) == true && EngineEvents.IsNotice(recorded) && BodyOf(recorded) is { } notice
+            && _categories is not [EngineEvents.PartitionCategory])
+            return Concerns(notice);
         if ((_prefix is not null && !IsInCategory(recorded)) || !(_scope.Contains(recorded.Stream) || LocalNotice(recorded) is not null))
             return false;
         if ((_group?.Contains(recorded.Stream) == false && !IsNoticeOfScope(recorded)) || _models.Tenants.IsDeleted(recorded.Stream))
@@ -75,9 +78,9 @@ internal sealed class EventSelection
     public RecordedEvent Present(RecordedEvent recorded)
     {
         var named = TenantEvents.WithTenant(recorded, NoticeIn(recorded), _models.Now.Codec.Reserved);
-        return _scope.Contains(named.Stream)
-            ? _scope.Local(named)
-            : named with { Data = _models.Now.Codec.Encode(LocalNotice(named)!).Data };
+        return _scope.Contains(named.Stream) ? _scope.Local(named)
+            : LocalNotice(named) is { } local ? named with { Data = _models.Now.Codec.Encode(local).Data }
+            : named;
     }
 
     /// <summary>Whether it can continue from where another filter has read to: it is the same but for its types, and selects each type of
@@ -119,10 +122,23 @@ internal sealed class EventSelection
     private bool IsNoticeOfScope(RecordedEvent recorded) =>
         NoticeIn(recorded) is { } about && _models.Now.Codec.Reserved.ScopeOf(about.Name()) == _scope;
 
+    /// <summary>Whether a notice that the filter names by its type concerns the selected streams. A redaction is about one stream, but
+    /// any of them may have data of a forgotten subject.</summary>
+    private bool Concerns(object notice) => notice switch
+    {
+        TenantDeleted deleted => _scope.IsNone || deleted.Tenant == _scope.Tenant,
+        IAboutName { IsAboutEvents: true } about => _scope.Contains(about.Name()) && _group?.Contains(about.Name()) != false
+            && about.Name().Value.StartsWith(_prefix ?? "", StringComparison.Ordinal),
+        IAboutName about => _group is null ? _scope.Contains(about.Name()) : _models.Now.Codec.Reserved.ScopeOf(about.Name()) == _scope,
+        _ => _prefix is null && _scope.IsNone && _group is null,
+    };
+
+    /// <summary>A redaction counts only for a filter that names its type.</summary>
     private IAboutName? NoticeIn(RecordedEvent recorded) =>
-        EngineEvents.IsPartitionStream(recorded.Stream) && !EngineEvents.Has(recorded.Type) && _models.Now.Codec.IsKnown(recorded.Type)
-            ? _models.Now.Codec.Read(recorded.Type, recorded.Data.Span) as IAboutName
-            : null;
+        EngineEvents.IsNotice(recorded) && (!EngineEvents.Has(recorded.Type) || _types is not null) ? BodyOf(recorded) as IAboutName : null;
+
+    private object? BodyOf(RecordedEvent notice) =>
+        _models.Now.Codec.IsKnown(notice.Type) ? _models.Now.Codec.Read(notice.Type, notice.Data.Span) : null;
 
     /// <summary>The types with their other versions. A plugin may add a version while the reader runs.</summary>
     private HashSet<string> Expanded(HashSet<string> types) => Expansion(types).Types;
@@ -136,9 +152,13 @@ internal sealed class EventSelection
         return _expanded = new ExpandedTypes(versions, all, RangesOf(all));
     }
 
-    /// <summary>A notice about a tenant's name is stored in a stream that does not name the tenant.</summary>
-    private RangeFilter? RangesOf(HashSet<string>? types) =>
-        RangeFilter.Of(_categories, types, _scope.Tenant, _prefix is null && !_scope.IsNone ? RangeTraits.Notices : RangeTraits.None);
+    /// <summary>A notice is stored in a stream that names neither the category nor the tenant that it is about.</summary>
+    private RangeFilter? RangesOf(HashSet<string>? types) => types?.Contains(EngineEvents.Redacted) == true
+        ? RangeFilter.Of(_categories?.Append(EngineEvents.PartitionCategory), types, null, RangeTraits.None)
+        : RangeFilter.Of(_categories, types, _scope.Tenant,
+            (_prefix is null ? !_scope.IsNone : types?.Any(IsOfEngine) == true) ? RangeTraits.Notices : RangeTraits.None);
+
+    private static bool IsOfEngine(string type) => type.StartsWith("daybook.", StringComparison.Ordinal);
 
     private static DaybookException Bad(string what) => new(ErrorCode.InvalidArgument, $"{what}.");
 

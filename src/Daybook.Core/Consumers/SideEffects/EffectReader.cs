@@ -44,8 +44,8 @@ internal sealed class EffectReader(EffectRun run, TailReader? tail)
         if (tail is not null && !skipsAny && (ranges is null || hasCaughtUp)
             && await tail.ReadAsync(from, _records, stop).ConfigureAwait(false) is { } shared)
         {
-            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded) || run.Context.Decoder.IsDeleted(projected.Recorded));
-            return shared;
+            shared.Events.RemoveAll(each => !_audience.MayGet(each.Recorded) || run.Context.Decoder.IsDeleted(each.Recorded));
+            return Sifted(shared);
         }
         var batch = _audience.Narrow(ranges is null
             ? await ReadFeedAsync(from, null, stop).ConfigureAwait(false)
@@ -54,9 +54,11 @@ internal sealed class EffectReader(EffectRun run, TailReader? tail)
             throw new InvalidOperationException(
                 $"The feed of partition {run.Feed.Partition} was read from {from} but returned {batch.First} to {batch.Next}.");
         await run.Context.Decoder.PrepareAsync(batch.Events, stop).ConfigureAwait(false);
-        return BatchDecoder.Decode(
-            batch, head, run.Effect.Id.Name, run.Context.Decoder, recorded => skipsAny && run.Progress.Skips(recorded), StaysUndecoded);
+        return Sifted(BatchDecoder.Decode(
+            batch, head, run.Effect.Id.Name, run.Context.Decoder, recorded => skipsAny && run.Progress.Skips(recorded), StaysUndecoded));
     }
+
+    private DecodedBatch Sifted(DecodedBatch batch) => _audience.Sift(batch, run.Effect.Id.Name, run.Context.Logger);
 
     private ValueTask<FeedBatch> ReadFeedAsync(JournalOffset from, RangeFilter? filter, CancellationToken stop) =>
         run.Feed is PartitionFeed owned ? owned.ReadFilteredAsync(from, _records, filter, stop) : run.Feed.ReadAsync(from, _records, stop);

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Consumers;
 
@@ -12,7 +13,9 @@ internal static class ParkedSearch
         var partition = new PartitionId(parked.Partition);
         var (stream, version) = (new StreamId(parked.Stream), new StreamVersion(parked.Version));
         var from = start.With(partition, new ReadPlace(new JournalOffset(parked.Offset)));
-        var filter = context.Filter with { Partition = partition, Types = null, IncludesEngineEvents = true }; // its types may have changed
+        // Its types may have changed. A notice is selected by its type, and a filter can only gain those.
+        var types = EngineEvents.IsPartitionStream(stream) ? context.Filter.Types : null;
+        var filter = context.Filter with { Partition = partition, Types = types, IncludesEngineEvents = true };
         if (mayHaveLetter && await context.Parked.ReadCopyAsync(stream, version, cancellationToken).ConfigureAwait(false) is { } copy)
             return await context.Reader.PresentAsync(copy.Recorded, from, filter, cancellationToken).ConfigureAwait(false);
         return await context.Reader.ReadAsync(from, filter, isEndless: false, cancellationToken)

@@ -5,7 +5,7 @@ namespace Daybook;
 
 /// <summary>
 /// Records that fields of a stored event were replaced. It follows the event in its partition, once for each stream that stores the
-/// event. A projection or reaction gets it only if its code mentions this type.
+/// event. A projection or reaction gets it if it handles this type; see <see cref="ReceivesEngineEventsAttribute"/>.
 /// </summary>
 /// <param name="Stream">The stream of the event.</param>
 /// <param name="Version">The version of the event.</param>
@@ -18,6 +18,8 @@ public sealed record EventRedacted(
     string Stream, long Version, IReadOnlyDictionary<string, string> Fields, string Reason, string? User, DateTimeOffset At)
     : IAboutName
 {
+    bool IAboutName.IsAboutEvents => true;
+
     StreamId IAboutName.Name() => new(Stream);
 
     object IAboutName.About(StreamId name) => this with { Stream = name.Value };

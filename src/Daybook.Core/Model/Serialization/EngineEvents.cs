@@ -18,9 +18,18 @@ internal static class EngineEvents
     public const string TimerRedacted = "daybook.timer-redacted.v1";
     public const string Redacted = "daybook.event-redacted.v1";
 
+    /// <summary>It is never stored. Selectors are shown such an event, to see how they treat one that they do not know.</summary>
+    public const string Unknown = "daybook.unknown-event.v1";
+
+    /// <summary>The stored name of <c>DataSubjectForgotten</c>.</summary>
+    public const string Forgotten = "daybook.data-subject-forgotten.v1";
+
+    /// <summary>The category of the streams in which partitions record what belongs to no aggregate.</summary>
+    public const string PartitionCategory = "daybook.timers";
+
     private static readonly FrozenSet<string> s_types = FrozenSet.Create(StringComparer.Ordinal,
         Scheduled, Cancelled, Ended, Adopted, Lost, TimerRedacted, Redacted, OperatorAction.Type, "daybook.value-taken.v1",
-        "daybook.value-freed.v1");
+        "daybook.value-freed.v1", Unknown);
 
     /// <summary>The stored names of the events that set, change, cancel and end timers.</summary>
     public static IReadOnlySet<string> OfTimers { get; } =
@@ -28,6 +37,10 @@ internal static class EngineEvents
 
     /// <summary>Whether a stored name is that of an engine event.</summary>
     public static bool Has(string type) => type.StartsWith("daybook.", StringComparison.Ordinal) && s_types.Contains(type);
+
+    /// <summary>Whether the engine has addressed an event to the application: a redaction, an erasure or a tenant's deletion.</summary>
+    public static bool IsNotice(RecordedEvent recorded) =>
+        IsPartitionStream(recorded.Stream) && (recorded.Type == Redacted || !Has(recorded.Type));
 
     /// <summary>Whether a reader that names the event's stream, or the category of that stream, gets the event.</summary>
     public static bool IsShownInStream(RecordedEvent recorded) => !Has(recorded.Type)

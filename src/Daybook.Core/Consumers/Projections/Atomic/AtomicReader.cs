@@ -82,13 +82,13 @@ internal sealed class AtomicReader(
             for (var i = 0; i < unit.Events.Count; i++)
             {
                 bytes += unit.Events[i].Data.Length;
-                if (_audience.Gets(unit.Events[i]))
+                if (_audience.MayGet(unit.Events[i]))
                     events.Add(unit.Events[i]);
             }
         }
         await context.Decoder.PrepareAsync(events, end).ConfigureAwait(false);
-        batch.Add(run, BatchDecoder.Decode(new FeedBatch(default, default, events), default, projection, context.Decoder,
-            skips, static _ => false));
+        var decoded = BatchDecoder.Decode(new(default, default, events), default, projection, context.Decoder, skips, static _ => false);
+        batch.Add(run, _audience.Sift(decoded, projection, context.Logger));
         batch.Room -= (int)Math.Clamp(Math.Max(Math.Max(run.Units.Count, events.Count), bytes >> 10), 1, int.MaxValue);
         _read = new AtomicCheckpoint(run.After);
     }

@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook;
@@ -11,7 +12,7 @@ namespace Daybook;
 [EventType(Type, ChangesState = false)]
 public sealed record DataSubjectForgotten(string Subject, DateTimeOffset At) : IAboutName
 {
-    internal const string Type = "daybook.data-subject-forgotten.v1";
+    internal const string Type = EngineEvents.Forgotten;
 
     StreamId IAboutName.Name() => new(Subject);
 
