@@ -6,7 +6,8 @@ namespace Daybook;
 /// <summary>Lists, suspends and deletes the tenants of a book. Any process of the book can call these, outside a tenant's scope.</summary>
 public static class TenantAdminExtensions
 {
-    /// <summary>Lists the tenants that have events, or are suspended or deleted, in the order of their names. It reads no events.</summary>
+    /// <summary>Lists the tenants that have events, recent outcomes or subscriptions, or are suspended or deleted, in the order of their
+    /// names.</summary>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public static ValueTask<IReadOnlyList<TenantStatus>> ListTenantsAsync(
@@ -47,7 +48,7 @@ public static class TenantAdminExtensions
     /// Deletes all that the book has of a tenant, and closes its name for good. It cannot be undone. The book continues after a crash or a
     /// change of owner. Calling it again joins a deletion in progress, and repeats a finished one.
     /// </summary>
-    /// <remarks>Backups, exports and your own tables keep their copies; see docs/tenants.md.</remarks>
+    /// <remarks>Backups, exports and tables that your own code writes keep their copies; see docs/tenants.md.</remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="tenant">The tenant's name.</param>
     /// <param name="progress">Receives the status as it changes.</param>

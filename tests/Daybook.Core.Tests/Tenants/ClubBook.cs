@@ -24,6 +24,8 @@ internal sealed class ClubBook
 
     public Book Book { get; private set; } = null!;
 
+    public SimulatedScheduler Scheduler => _scheduler;
+
     public MemorySubjectKeyStore Keys { get; } = new();
 
     /// <summary>Whether the store refuses the ledgers that replace others.</summary>

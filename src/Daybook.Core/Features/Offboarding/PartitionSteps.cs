@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
@@ -13,8 +14,10 @@ internal sealed class PartitionSteps(OffboardingBook book)
     /// <summary>A step that takes longer fails, so that the tenant's status shows what it waits for.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
 
+    private readonly ConcurrentDictionary<PartitionId, EventlessTenants> _eventless = new();
+
     /// <inheritdoc cref="ITenantDesk.NamesAsync"/>
-    public async ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionOwner owner, bool readsAll, CancellationToken cancellationToken)
     {
         var (tenants, next, reserved) = (new HashSet<string>(), default(ListCursor), book.Book.Models.Now.Codec.Reserved);
         do
@@ -25,6 +28,8 @@ internal sealed class PartitionSteps(OffboardingBook book)
                 next = new ListCursor(0, TenantScan.After(name));
         }
         while (next != default);
+        tenants.UnionWith(await _eventless.GetOrAdd(owner.Id, _ => new())
+            .FindAsync(owner.Journal.Reader, owner.Feed.Head, readsAll, cancellationToken).ConfigureAwait(false));
         return tenants;
     }
 

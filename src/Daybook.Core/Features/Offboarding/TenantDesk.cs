@@ -29,8 +29,8 @@ internal sealed class TenantDesk : ITenantDesk
     public ValueTask<long> StepAsync(PartitionId partition, TenantStep step, string tenant, CancellationToken cancellationToken) =>
         _steps.TakeAsync(_book.Router.OwnerOf(partition), step, TenantScope.Named(tenant), cancellationToken);
 
-    public ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        _steps.NamesAsync(_book.Router.OwnerOf(partition), cancellationToken);
+    public ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, bool readsAll, CancellationToken cancellationToken) =>
+        _steps.NamesAsync(_book.Router.OwnerOf(partition), readsAll, cancellationToken);
 
     public async ValueTask<IReadOnlyList<TenantStatus>> OrderAsync(TenantOrder order, string? tenant, CancellationToken cancellationToken)
     {
@@ -59,9 +59,24 @@ internal sealed class TenantDesk : ITenantDesk
     }
 
     private ValueTask<IReadOnlyList<TenantStatus>> LookAsync(string? tenant, CancellationToken cancellationToken) =>
-        _book.Records.DescribeAsync(tenant, async () => (await Task.WhenAll(_book.Book.All.Select(async partition =>
-            await _book.Book.Partitions.QueryAsync(new TenantNamesQuery(partition), cancellationToken).ConfigureAwait(false)))
-            .ConfigureAwait(false)).SelectMany(names => names), cancellationToken);
+        _book.Records.DescribeAsync(tenant, readsAll => WithDataAsync(readsAll ? tenant : null, cancellationToken), cancellationToken);
+
+    /// <param name="sought">A tenant for which all records and keys are searched; null for none.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    private async Task<IEnumerable<string>> WithDataAsync(string? sought, CancellationToken cancellationToken)
+    {
+        if (sought is not null
+            && await TenantKeys.ExistAsync(_book.Book, TenantScope.Named(sought), cancellationToken).ConfigureAwait(false))
+            return [sought];
+        var readsAll = sought is not null
+            && (await _book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false)).Level >= BookLevels.V04;
+        var inJournals = await Task.WhenAll(_book.Book.All.Select(async partition => await _book.Book.Partitions
+            .QueryAsync(new TenantNamesQuery(partition, readsAll || (sought is not null && _book.Router.Owns(partition))),
+                cancellationToken)
+            .ConfigureAwait(false))).ConfigureAwait(false);
+        return inJournals.SelectMany(names => names)
+            .Concat(await _book.Storage.Value!.ListSubscribedTenantsAsync(cancellationToken).ConfigureAwait(false));
+    }
 
     private async ValueTask<TenantStatus> ChangeAsync(
         PartitionOwner lead, TenantOrder order, string tenant, CancellationToken cancellationToken)

@@ -5,6 +5,10 @@ namespace Daybook.Core.Features;
 /// <summary>Deletes the keys of a tenant's data subjects, with their names.</summary>
 internal static class TenantKeys
 {
+    public static async Task<bool> ExistAsync(CheckedBook book, TenantScope scope, CancellationToken cancellationToken) =>
+        book.Models.Now.Codec.Personal.Keys is { } keys
+        && await TenantSubjects.ListAsync(keys.Store, scope, cancellationToken).ConfigureAwait(false) is { Count: > 0 };
+
     /// <summary>Call it once the tenant's events are gone: a check of the key store would otherwise report the keys as lost.</summary>
     public static async Task DeleteAsync(CheckedBook book, TenantScope scope, DateTimeOffset at, CancellationToken cancellationToken)
     {

@@ -70,17 +70,20 @@ internal sealed class TenantRecords(ICoordinator coordinator)
 
     /// <summary>The status of one tenant, or of all in the order of their names.</summary>
     /// <param name="tenant">Null for all.</param>
-    /// <param name="withStreams">Lists the tenants that have streams. It is not called for a closed tenant.</param>
+    /// <param name="withData">Lists the tenants that have data. With true it may read all records, which is needed only for a tenant
+    /// that is not found otherwise. It is not called for a closed tenant.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no such tenant.</exception>
     public async ValueTask<IReadOnlyList<TenantStatus>> DescribeAsync(
-        string? tenant, Func<Task<IEnumerable<string>>> withStreams, CancellationToken cancellationToken)
+        string? tenant, Func<bool, Task<IEnumerable<string>>> withData, CancellationToken cancellationToken)
     {
         if (tenant is not null && await ReadAsync(TenantScope.Named(tenant).Tenant!, cancellationToken).ConfigureAwait(false) is { } one)
             return [one.ToStatus()];
-        var names = new SortedSet<string>(await withStreams().ConfigureAwait(false), StringComparer.Ordinal);
+        var names = new SortedSet<string>(await withData(false).ConfigureAwait(false), StringComparer.Ordinal);
         if (tenant is not null)
-            return names.Contains(tenant) ? [new TenantStatus { Name = tenant }] : throw Unknown(tenant);
+            return names.Contains(tenant) || (await withData(true).ConfigureAwait(false)).Contains(tenant)
+                ? [new TenantStatus { Name = tenant }]
+                : throw Unknown(tenant);
         var (closed, all) = (await ListAsync(cancellationToken).ConfigureAwait(false), new List<TenantStatus>());
         names.UnionWith(closed.Keys);
         foreach (var name in names)

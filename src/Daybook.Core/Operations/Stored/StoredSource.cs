@@ -4,6 +4,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Upgrade;
 using Daybook.Reactions;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Operations;
 
@@ -73,12 +74,26 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => book.AreSideEffectsOffAsync(cancellationToken);
 
     public ValueTask<IReadOnlyList<TenantStatus>> TenantsAsync(string? tenant, CancellationToken cancellationToken) =>
-        new TenantRecords(book.Coordinator).DescribeAsync(tenant, async () => await ReplayAllAsync(cancellationToken)
-            .SelectMany(partition => partition.TenantsAsync(cancellationToken)).ToHashSetAsync(null, cancellationToken)
-            .ConfigureAwait(false), cancellationToken);
+        new TenantRecords(book.Coordinator)
+            .DescribeAsync(tenant, readsAll => TenantNamesAsync(readsAll, cancellationToken), cancellationToken);
 
     public Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken) =>
         UpgradeSteps.ReadStatusAsync(book, cancellationToken);
+
+    private async Task<IEnumerable<string>> TenantNamesAsync(bool readsAll, CancellationToken cancellationToken)
+    {
+        var names = (await book.ListSubscribedTenantsAsync(cancellationToken).ConfigureAwait(false)).ToHashSet();
+        await foreach (var partition in ReplayAllAsync(cancellationToken).ConfigureAwait(false))
+            names.UnionWith(await partition.TenantsAsync(cancellationToken).ToHashSetAsync(null, cancellationToken).ConfigureAwait(false));
+        await foreach (var journal in book.ReadJournalsAsync(cancellationToken).Where(each => each.HasLedgers).ConfigureAwait(false))
+        {
+            var feed = await LedgerFeed.OpenAsync(journal.Partition, book.Ledgers, book.Coordinator, Scheduler.ThreadPool,
+                TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            var end = (await feed.RangeAsync(cancellationToken).ConfigureAwait(false)).End;
+            names.UnionWith(await new EventlessTenants().FindAsync(feed.Reader, end, readsAll, cancellationToken).ConfigureAwait(false));
+        }
+        return names;
+    }
 
     private async Task<PartitionId[]> ListPartitionsAsync(CancellationToken cancellationToken) =>
         [.. Enumerable.Range(0, await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).Select(i => new PartitionId(i))];

@@ -44,6 +44,9 @@ internal interface ITenantDesk
     /// <returns>A number that stays the same for as long as the partition accepts no command of the suspended tenant.</returns>
     ValueTask<long> StepAsync(PartitionId partition, TenantStep step, string tenant, CancellationToken cancellationToken);
 
-    /// <summary>The tenants that have streams in a partition.</summary>
-    ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, CancellationToken cancellationToken);
+    /// <summary>The tenants that have streams or other records in a partition.</summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="readsAll">Whether its whole journal is searched for those without streams, and not only its end.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, bool readsAll, CancellationToken cancellationToken);
 }

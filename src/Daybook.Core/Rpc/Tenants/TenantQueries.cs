@@ -58,16 +58,25 @@ internal sealed class TenantStepQuery(PartitionId partition, TenantStep step, st
 }
 
 /// <inheritdoc cref="ITenantDesk.NamesAsync"/>
-internal sealed class TenantNamesQuery(PartitionId partition) : RpcRequest<IReadOnlyCollection<string>>(Number, partition)
+internal sealed class TenantNamesQuery(PartitionId partition, bool readsAll) : RpcRequest<IReadOnlyCollection<string>>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)112;
 
     public override bool MayBeSlow => true;
 
-    public static TenantNamesQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
+    public static TenantNamesQuery Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), !decoder.AtEnd && decoder.ReadByte() == 1);
+
+    /// <summary>The flag needs level 0.4.0.</summary>
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        if (readsAll)
+            encoder.WriteByte(1);
+    }
 
     public override ValueTask<IReadOnlyCollection<string>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.Router.Closing.EndsAsync(owner.Tenants.NamesAsync, Partition, cancellationToken);
+        owner.Router.Closing.EndsAsync((id, token) => owner.Tenants.NamesAsync(id, readsAll, token), Partition, cancellationToken);
 
     public override IReadOnlyCollection<string> ReadResponse(ref RecordDecoder decoder) =>
         decoder.ReadText().Split('/', StringSplitOptions.RemoveEmptyEntries);
