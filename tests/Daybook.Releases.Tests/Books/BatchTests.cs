@@ -12,7 +12,7 @@ public sealed class BatchTests
     private const int FrameBytes = 32;
     private const byte BatchFormat = 8;
     private const byte FeaturesFormat = 10;
-    private const byte BatchFeature = ;
+    private const byte BatchFeature = 16;
     private const byte PreparedKind = 4;
     private const byte ResolvedKind = 6;
 
