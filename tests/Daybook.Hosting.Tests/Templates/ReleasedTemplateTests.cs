@@ -62,8 +62,9 @@ public sealed partial class ReleasedTemplateTests
 
         using var ports = new FreePorts();
         var address = new Uri($"http://127.0.0.1:{ports.Take()}");
-        await using var process = ServerProcess.Start(
-            "dotnet", [solution[$"{Name}/{Name}/bin/Debug/net10.0/{Name}.dll"], "--urls", $"{address}"], solution[Name]);
+        await using var process = ServerProcess.Start("dotnet",
+            [solution[$"{Name}/{Name}/bin/Debug/net10.0/{Name}.dll"], "--urls", $"{address}", "--Daybook:AllowAnonymous=true"],
+            solution[Name]);
         await Wait.UntilAsync(() => Health.IsGoodAsync(address), "the application was healthy");
         using var client = new ApiClient(address);
         foreach (var (what, path, body, key) in s_requests)
