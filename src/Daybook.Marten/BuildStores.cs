@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Postgres;
+using Daybook.Postgres.Schema;
 using JasperFx;
 using JasperFx.MultiTenancy;
 using Marten;
@@ -28,7 +29,8 @@ internal sealed class BuildStores(Action<StoreOptions> configure)
         await using var turn = new NpgsqlCommand($"select pg_advisory_xact_lock(hashtextextended('daybook marten {schemas.Book}', 0))",
             connection);
         await turn.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-        await using var create = new NpgsqlCommand(Of(schemas).Storage.ToDatabaseScript(), connection);
+        var script = Of(schemas).Storage.ToDatabaseScript();
+        await using var create = new NpgsqlCommand(Scripts.IsRewritingOff ? Scripts.AsOne(script) : script, connection);
         await create.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
     }
 

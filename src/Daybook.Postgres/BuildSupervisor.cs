@@ -2,6 +2,7 @@ using System.Globalization;
 using Daybook.Diagnostics;
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Pooling;
+using Daybook.Postgres.Repair;
 using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -31,17 +32,19 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     private readonly ShadowLimits _limits;
     private readonly ConditionLog _unsupervised;
     private readonly AutomaticSwitches _switches;
+    private readonly LossWatch _losses;
     private readonly CancellationTokenSource _stop = new();
     private readonly Dictionary<ProjectionId, ProjectionPace> _fullPaces = [];
     private List<BuildRow> _builds = [];
     private List<string> _contested = [];
     private string? _mark;
+    private object? _schemaId;
     private Task _running = Task.CompletedTask;
 
     internal BuildSupervisor(PostgresProjections sink, ProjectionHost host, TimeProvider time, ILogger logger)
     {
         (_sink, _database, _host, _time, _logger) = (sink, sink.Database, host, time, logger);
-        _limits = new ShadowLimits(Scheduler);
+        (_limits, _losses) = (new ShadowLimits(Scheduler), new LossWatch(sink, logger));
         (_unsupervised, _switches) = (new ConditionLog(time), new AutomaticSwitches(_database, host, time, logger));
         _pace = new ProjectionPace(_database.Options.RebuildShare, time);
         _board = new RunBoard(_database,
@@ -78,8 +81,6 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     /// <summary>No projection starts before this is done, because its builds are unknown until then.</summary>
     private async Task PrepareAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        foreach (var writer in _sink.Writers)
-            await MakeAsync(writer, cancellationToken).ConfigureAwait(false);
         await ReadBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
         await RunBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
         _database.AreBuildsKnown = true;
@@ -94,7 +95,8 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         }
         catch (DaybookException error)
         {
-            _logger.NotMade(writer.Target.Build.ToString(), error.Message);
+            if (error.Code is not (ErrorCode.NotOwner or ErrorCode.Corrupted)) // its first build was dropped, or is about to be replaced
+                _logger.NotMade(writer.Target.Build.ToString(), error.Message);
         }
     }
 
@@ -114,6 +116,8 @@ internal sealed class BuildSupervisor : IAsyncDisposable
             catch (Exception error)
             {
                 Failed(error);
+                if (PostgresErrors.Within(error) is PostgresException refused && PostgresErrors.IsMissing(refused))
+                    await _losses.MissAsync(refused, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await Scheduler.DelayAsync(s_interval, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
@@ -158,17 +162,28 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         await RunBuildsAsync(connection, round.Token).ConfigureAwait(false);
         var hasOrders = rereads && await _orders.CarryOutAsync(connection, round.Token).ConfigureAwait(false);
         _mark = await _board.PublishAsync(connection, _host.Status, isForced: rereads, round.Token).ConfigureAwait(false) ?? _mark;
-        return hasOrders || _builds.Exists(build => build.State != BuildState.Live);
+        return _losses.EndRound() || hasOrders || _builds.Exists(build => build.State != BuildState.Live);
     }
 
     private async Task ReadBuildsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
+        var id = await connection.ScalarAsync("select $1::regclass::oid::bigint", cancellationToken, $"{_database.Schema}.builds")
+            .ConfigureAwait(false);
+        if (!Equals(id, _schemaId)) // at the start, and after the schema was created again
+        {
+            foreach (var writer in _sink.Writers)
+                await MakeAsync(writer, cancellationToken).ConfigureAwait(false);
+            _database.Losses.NoteChange();
+            _schemaId = id;
+        }
         await _limits.ReadAsync(connection, _database.Schema, cancellationToken).ConfigureAwait(false);
         _builds = await BuildRow.ReadAsync(connection, _database.Schema, cancellationToken).ConfigureAwait(false);
         _contested = _builds.Exists(row => row.Key.Projection.Version > 1)
             ? await connection.QueryAsync(StoredVersions.Contested(_database.Schema), row => row.GetString(0), cancellationToken)
                 .ConfigureAwait(false)
             : [];
+        await _losses.LookAsync(connection, _builds, cancellationToken).ConfigureAwait(false);
+        _board.Watched = _losses.Watched;
     }
 
     private async Task RunBuildsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
@@ -182,7 +197,7 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         await _switches.RunAsync(connection, _builds, _sink.Writers.Select(w => w.Projection), cancellationToken).ConfigureAwait(false);
     }
 
-    private ProjectionBuild BuildOf(Writing.PostgresProjectionWriter writer, BuildRow row) => new(_sink.BuildOf(writer, row.Key))
+    private ProjectionBuild BuildOf(Writing.PostgresProjectionWriter writer, BuildRow row) => new(_sink.BuildOf(writer, row))
     {
         IsCurrent = row.IsCurrent,
         Pace = row switch

@@ -26,7 +26,7 @@ public sealed class PostgresProjections
         ITenantSink, IEventsTableSink, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
-    private readonly ConcurrentDictionary<BuildKey, PostgresProjectionWriter> _builds = new();
+    private readonly ConcurrentDictionary<BuildKey, (long CreatedAt, PostgresProjectionWriter Writer)> _builds = new();
     private readonly ConcurrentDictionary<ProjectionId, (Type Projection, Type Stored)> _codes = new();
     private readonly SharedWrites _shared;
 
@@ -58,6 +58,10 @@ public sealed class PostgresProjections
 
     /// <inheritdoc/>
     public void Bind(Guid book) => Database.Book = book.ToString();
+
+    long IVersionedSink.Layout => Database.Losses.Layout;
+
+    IEnumerable<KeyValuePair<ProjectionId, string>> IVersionedSink.Missing => Database.Losses.Missing;
 
     void ILevelAwareSink.Follow(Func<Version> level) => Database.Level = level;
 
@@ -174,10 +178,16 @@ public sealed class PostgresProjections
     /// <summary>Closes the connections. Every later call fails with <see cref="ErrorCode.Closed"/>.</summary>
     public ValueTask DisposeAsync() => Database.DisposeAsync();
 
-    /// <summary>The writing side of a build of a requested projection.</summary>
-    internal PostgresProjectionWriter BuildOf(PostgresProjectionWriter first, BuildKey build) =>
-        build == first.Target.Build ? first
-        : _builds.GetOrAdd(build, key => new PostgresProjectionWriter(Database, _shared, first.Target.Of(key), first.IsAtomic));
+    /// <summary>The writing side of a build of a requested projection. A build that has begun again gets a new one, and so new
+    /// runners.</summary>
+    internal PostgresProjectionWriter BuildOf(PostgresProjectionWriter first, BuildRow row)
+    {
+        var (build, createdAt) = (row.Key, row.CreatedAt);
+        PostgresProjectionWriter New() =>
+            new(Database, _shared, build == first.Target.Build ? first.Target : first.Target.Of(build), first.IsAtomic);
+        return _builds.AddOrUpdate(build, _ => (createdAt, build == first.Target.Build ? first : New()),
+            (_, known) => known.CreatedAt == createdAt ? known : (createdAt, New())).Writer;
+    }
 
     private PostgresProjectionWriter Of<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => Of(projection, typeof(TDocument),

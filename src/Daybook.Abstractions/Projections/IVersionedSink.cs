@@ -3,6 +3,12 @@ namespace Daybook.Projections;
 /// <summary>A sink that can report how far each stored version of a projection has come, whichever process runs it.</summary>
 internal interface IVersionedSink
 {
+    /// <summary>A number that changes when tables may have been dropped or created. Earlier checkpoints prove nothing then.</summary>
+    long Layout => 0;
+
+    /// <summary>The projections whose tables were missing at the last look, each with a description.</summary>
+    IEnumerable<KeyValuePair<ProjectionId, string>> Missing => [];
+
     /// <summary>Reads, at one moment, the checkpoints of all versions that have the names of these projections.</summary>
     /// <param name="projections">The projections.</param>
     /// <param name="isBackground">Whether no reader waits for it. It then shares the connections of the projections.</param>
@@ -38,4 +44,7 @@ internal sealed record VersionCheckpoint(
     /// <summary>Whether readers of the requested version see this one instead, see
     /// <see cref="ProjectionAttribute.ServePreviousVersion"/>.</summary>
     public bool IsLent { get; init; }
+
+    /// <summary>Whether what readers of the requested version select from does not exist.</summary>
+    public bool IsMissing { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Runtime.CompilerServices;
+using Daybook.Postgres.Schema;
 using Npgsql;
 
 namespace Daybook.Cli.Importing;
@@ -31,6 +32,7 @@ internal sealed class MartenStore : IAsyncDisposable
             var connection = await source.OpenConnectionAsync().ConfigureAwait(false);
             await using (var begin = new NpgsqlCommand("begin isolation level repeatable read read only", connection))
                 await begin.ExecuteNonQueryAsync().ConfigureAwait(false);
+            await connection.ExecuteAsync(ServerTimeouts.Lift, CancellationToken.None).ConfigureAwait(false);
             return new MartenStore(source, connection, await MartenTables.ReadAsync(connection, schema).ConfigureAwait(false));
         }
         catch

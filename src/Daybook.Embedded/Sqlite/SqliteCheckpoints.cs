@@ -125,6 +125,16 @@ internal sealed class SqliteCheckpoints(ProjectionId projection, SqliteDatabase 
         return versions;
     }
 
+    /// <summary>Sets every partition back to its first event. Claims stay, and so does a partition that has nothing to repeat.</summary>
+    internal void Rewind(SqliteSession session)
+    {
+        var stored = SqliteVersions.Read(session, projection.Name);
+        foreach (var each in stored.Where(each => each.Projection == projection && each.Next.Value > 0))
+            Write(session, each.Partition, new SqliteCheckpoint(default, each.Epoch, CaughtUp: false, each.Book));
+        session["DELETE FROM daybook_skips WHERE projection = ?1 AND version = ?2"].Bind(1, projection.Name).Bind(2, projection.Version)
+            .Run();
+    }
+
     internal void Remove(SqliteSession session, long version)
     {
         foreach (var table in (string[])["daybook_checkpoints", "daybook_skips"])

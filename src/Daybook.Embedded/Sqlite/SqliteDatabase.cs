@@ -41,6 +41,31 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     /// <summary>How often the file has been found deleted or replaced.</summary>
     internal int Generation => _generation;
 
+    /// <summary>A number that changes with the file and with its tables; -1 if the file cannot be read.</summary>
+    internal long ReadLayout()
+    {
+        SqliteSession? session = null;
+        try
+        {
+            if (!IsOpen)
+                return -1;
+            session = Rent();
+            var read = session["PRAGMA schema_version"];
+            var version = read.Step() ? read.Int64(0) : 0;
+            read.Reset();
+            return ((long)session.Generation << 32) + version;
+        }
+        catch (Exception error) when (error is SqliteException or DaybookException)
+        {
+            return -1; // the read reports why
+        }
+        finally
+        {
+            if (session is not null)
+                Return(session);
+        }
+    }
+
     /// <summary>Opens a write transaction; only the queue calls this, one at a time.</summary>
     internal SqliteTransactionScope Begin()
     {

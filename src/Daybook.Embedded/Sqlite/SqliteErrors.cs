@@ -53,5 +53,8 @@ internal static class SqliteErrors
     internal static DaybookException NotMade(string path, ProjectionId projection, Exception error) =>
         new(ErrorCode.InvalidArgument, $"The tables of projection {projection} cannot be created in '{path}': {error.Message}", error);
 
+    internal static DaybookException Lost(string path, ProjectionId projection) => new(ErrorCode.Unavailable,
+        $"The tables of projection {projection} are gone from '{path}'. A running book rebuilds them; try again later.");
+
     internal static DaybookException Closed(string path) => new(ErrorCode.Closed, $"The read model database '{path}' was closed.");
 }

@@ -17,7 +17,7 @@ internal sealed class SqliteEventsWriter(SqliteDatabase database, ProjectionId p
             {
                 if (!SqliteEventsTable.Exists(scope.Session) || !Checkpoints.HasStarted(scope.Session))
                 {
-                    Checkpoints.Remove(scope.Session, Projection.Version);
+                    Rewind(scope.Session);
                     SqliteEventsTable.CreateEmpty(scope.Session);
                 }
                 return Claim(scope.Session, partition, epoch);
@@ -58,6 +58,10 @@ internal sealed class SqliteEventsWriter(SqliteDatabase database, ProjectionId p
         await Database.PurgeAsync().ConfigureAwait(false);
         Interlocked.Exchange(ref _purged, changes);
     }
+
+    internal override IReadOnlyList<string> Tables(SqliteSession session) => ["projection_events"];
+
+    internal override bool IsLost(SqliteSession session) => !SqliteEventsTable.Exists(session) && Checkpoints.HasStarted(session);
 
     protected override async ValueTask WriteAsync(
         ProjectionBatch batch, AtomicBatch? atomic, Task gathered, CancellationToken cancellationToken)

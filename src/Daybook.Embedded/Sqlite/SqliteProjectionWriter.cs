@@ -29,6 +29,8 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
         var (next, isIndexing) = await Database.Writes.RunAsync(
             scope =>
             {
+                if (IsLost(scope.Session))
+                    Forget(scope.Session);
                 SqliteSchema.CreateTable(scope.Session, Projection);
                 SqliteContents.Check(scope.Session, Projection, Database.Path);
                 Documents.Shapes.Admit(scope.Session);
@@ -66,10 +68,14 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
         Database.Writes.RunAsync(
             scope =>
             {
-                SqliteSchema.CreateTable(scope.Session, Projection);
-                Documents.Shapes.Check(scope.Session);
+                if (IsLost(scope.Session))
+                throw SqliteErrors.Lost(Database.Path, Projection);
+            SqliteSchema.CreateTable(scope.Session, Projection);
+            Documents.Shapes.Check(scope.Session);
             },
             cancellationToken);
+
+    internal override IReadOnlyList<string> Tables(SqliteSession session) => [Documents.Table];
 
     protected override void Compare(SqliteSession session)
     {
@@ -130,6 +136,13 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
         foreach (var each in batches.Where(each => each.From is not null))
             Advance(scope.Session, each.Batch, each.Atomic, each.From!.Value);
         Documents.Write(scope.Session);
+    }
+
+    /// <summary>The indexes lost their triggers with the table, so they count as retired.</summary>
+    private void Forget(SqliteSession session)
+    {
+        Rewind(session);
+        SqliteContents.Remove(session, Documents.Table);
     }
 
     private int DropOutdated(SqliteSession session)

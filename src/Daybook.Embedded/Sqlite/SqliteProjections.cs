@@ -18,6 +18,7 @@ public sealed class SqliteProjections
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
+    private readonly ConcurrentDictionary<ProjectionId, string> _missing = new();
 
     /// <summary>Names the file; it is opened by the first call that needs it.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
@@ -30,6 +31,10 @@ public sealed class SqliteProjections
     }
 
     internal SqliteDatabase Database { get; }
+
+    long IVersionedSink.Layout => Database.ReadLayout();
+
+    IEnumerable<KeyValuePair<ProjectionId, string>> IVersionedSink.Missing => _missing;
 
     private bool IsMissing => !Database.IsOpen && !File.Exists(Database.Path);
 
@@ -104,20 +109,46 @@ public sealed class SqliteProjections
         ArgumentNullException.ThrowIfNull(keys);
         if (IsMissing)
             return new JournalOffset[keys.Count];
-        return await ReadAsync(
-            session => keys.Select(key => new SqliteCheckpoints(key.Projection, Database).Next(session, key.Partition)), cancellationToken)
-            .ConfigureAwait(false);
+        return await ReadAsync(Read, cancellationToken).ConfigureAwait(false);
+
+        IEnumerable<JournalOffset> Read(SqliteSession session)
+        {
+            var lost = keys.Select(key => key.Projection).Distinct().Where(projection => IsLost(session, projection)).ToHashSet();
+            return keys.Select(key => lost.Contains(key.Projection) ? default
+                : new SqliteCheckpoints(key.Projection, Database).Next(session, key.Partition));
+        }
     }
 
     async ValueTask<IReadOnlyList<VersionCheckpoint>> IVersionedSink.ReadVersionsAsync(
         IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken) => IsMissing
         ? []
-        : await ReadAsync(session => projections.SelectMany(each => SqliteVersions.Read(session, each.Name)), cancellationToken)
+        : await ReadAsync(session => projections.SelectMany(each => VersionsOf(session, each)), cancellationToken)
             .ConfigureAwait(false);
 
     /// <summary>Waits for the transaction under way, if any, and closes the file. Every later call fails with
     /// <see cref="ErrorCode.Closed"/>.</summary>
     public ValueTask DisposeAsync() => Database.DisposeAsync();
+
+    private IEnumerable<VersionCheckpoint> VersionsOf(SqliteSession session, ProjectionId projection)
+    {
+        var isLost = IsLost(session, projection); // first, because the repair rewinds the checkpoints
+        return SqliteVersions.Read(session, projection.Name)
+            .Select(each => each with { IsMissing = isLost && each.Projection == projection });
+    }
+
+    /// <summary>Also notes the missing tables for health checks.</summary>
+    private bool IsLost(SqliteSession session, ProjectionId projection)
+    {
+        if (_writers.GetValueOrDefault(projection) is not SqliteWriter writer)
+            return false;
+        var isLost = writer.IsLost(session);
+        var missing = string.Join(", ", writer.Tables(session).Where(table => !SqliteSchema.Has(session, table)));
+        if (missing.Length > 0 && new SqliteCheckpoints(projection, Database).HasStarted(session))
+            _missing[projection] = $"lacks {missing} in '{Database.Path}'{(isLost ? "" : "; to rebuild it, drop its other tables")}";
+        else
+            _missing.TryRemove(projection, out _);
+        return isLost;
+    }
 
     private async ValueTask<List<T>> ReadAsync<T>(Func<SqliteSession, IEnumerable<T>> read, CancellationToken cancellationToken)
     {

@@ -12,7 +12,10 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
         Database.Writes.RunAloneAsync(
             async session =>
             {
-                if (!Checkpoints.HasStarted(session))
+                var isLost = IsLost(session);
+                if (isLost)
+                    Rewind(session);
+                if (isLost || !Checkpoints.HasStarted(session))
                     await CreateAsync(session, cancellationToken).ConfigureAwait(false);
                 return Claim(session, partition, epoch);
             },
@@ -30,6 +33,8 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
         await Database.Writes.RunAloneAsync(
             async session =>
             {
+                if (IsLost(session)) // no event is to blame
+                    throw SqliteErrors.Lost(Database.Path, Projection);
                 if (!IsNew(session, batch, atomic, out var next))
                     return false;
                 await ApplyAsync(session, batch.From(next), cancellationToken).ConfigureAwait(false);
@@ -44,11 +49,15 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
     public override ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
         Database.Writes.RunAsync(scope => Checkpoints.MarkCaughtUp(scope.Session, partition, epoch), cancellationToken);
 
+    internal override IReadOnlyList<string> Tables(SqliteSession session) => SqliteOwnTables.Of(session, Projection);
+
     private async ValueTask CreateAsync(SqliteSession session, CancellationToken cancellationToken)
     {
         try
         {
+            var before = SqliteOwnTables.All(session);
             await code.CreateAsync(session.Connection, cancellationToken).ConfigureAwait(false);
+            SqliteOwnTables.Record(session, Projection, [.. SqliteOwnTables.All(session).Except(before)]);
         }
         catch (Exception error) when (SqliteErrors.Within(error) is { } refused && SqliteErrors.IsRefusal(refused))
         {

@@ -50,6 +50,9 @@ internal static class SqliteSchema
         return tables;
     }
 
+    internal static bool Has(SqliteSession session, string table) =>
+        session["SELECT name FROM sqlite_schema WHERE name = ?1 COLLATE NOCASE"].Bind(1, table).Texts().Count > 0;
+
     internal static void CreateTable(SqliteSession session, ProjectionId projection) => session.Execute(
         $"CREATE TABLE IF NOT EXISTS {TableOf(projection)} (key TEXT NOT NULL PRIMARY KEY, document TEXT NOT NULL, checksum INTEGER NOT " +
         "NULL) STRICT, WITHOUT ROWID");

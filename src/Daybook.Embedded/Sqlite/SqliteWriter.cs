@@ -62,6 +62,21 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
         ? default
         : database.Writes.RunAsync(scope => FindChange(scope.Session), cancellationToken);
 
+    /// <summary>The tables that a version which has started must have, as far as they are known.</summary>
+    internal abstract IReadOnlyList<string> Tables(SqliteSession session);
+
+    /// <summary>Whether it has started and its tables were dropped since. Its checkpoints count for nothing then.</summary>
+    internal virtual bool IsLost(SqliteSession session) =>
+        Tables(session) is [_, ..] tables && !tables.Any(table => SqliteSchema.Has(session, table)) && Checkpoints.HasStarted(session);
+
+    /// <summary>Makes all runners of the version begin again.</summary>
+    protected void Rewind(SqliteSession session)
+    {
+        Checkpoints.Rewind(session);
+        if (SqlitePositions.HasTable(session) && Positions.Read(session) is not null)
+            Positions.Write(session, "");
+    }
+
     /// <summary>Compares the code with a version that has started.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it needs a new version.</exception>
     protected virtual void Compare(SqliteSession session) => Positions.Check(session, isAtomic);
@@ -135,7 +150,7 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
     {
         try
         {
-            if (Checkpoints.HasStarted(session))
+            if (Checkpoints.HasStarted(session) && !IsLost(session))
                 Compare(session);
             return null;
         }

@@ -13,6 +13,12 @@ namespace Daybook.Postgres.Builds;
 /// <param name="Shown">The number of the last switch to it; 0 when there was none. The build with the highest number is shown.</param>
 internal sealed record BuildRow(BuildKey Key, string Kind, BuildState State, bool SwitchesAlone, bool IsCurrent, long Shown)
 {
+    /// <summary>Whether a node has created its tables.</summary>
+    internal bool IsMade { get; init; }
+
+    /// <summary>Differs for a build that has begun again under the same number.</summary>
+    internal long CreatedAt { get; init; }
+
     /// <summary>Whether it is to be shown without an operator's order, once it has caught up.</summary>
     /// <param name="versionReturns">Whether its version replaces the one that is shown, as after a rollback.</param>
     internal bool IsDue(bool versionReturns) =>
@@ -23,7 +29,8 @@ internal sealed record BuildRow(BuildKey Key, string Kind, BuildState State, boo
         CancellationToken cancellationToken, string? projection = null) =>
         connection.QueryAsync(
             $"""
-            select b.projection, b.version, b.build, b.state, b.sample, b.switch_alone, b.build = p.build, b.shown, p.kind
+            select b.projection, b.version, b.build, b.state, b.sample, b.switch_alone, b.build = p.build, b.shown, p.kind, b.made,
+                (extract(epoch from b.created_at) * 1000000)::bigint
             from {schema}.builds b join {schema}.projections p on p.name = b.projection and p.version = b.version
             where $1 = '' or b.projection = $1 order by 1, 2, 3
             """,
@@ -34,7 +41,11 @@ internal sealed record BuildRow(BuildKey Key, string Kind, BuildState State, boo
         var state = Enum.Parse<BuildState>(row.GetString(3), ignoreCase: true);
         var id = new ProjectionId(row.GetString(0), row.GetInt32(1));
         var key = new BuildKey(id, row.GetInt32(2), state == BuildState.Shadow ? row.GetInt32(4) : null);
-        return new BuildRow(key, row.GetString(8), state, row.GetBoolean(5), row.GetBoolean(6), row.GetInt64(7));
+        return new BuildRow(key, row.GetString(8), state, row.GetBoolean(5), row.GetBoolean(6), row.GetInt64(7))
+        {
+            IsMade = row.GetBoolean(9),
+            CreatedAt = row.GetInt64(10),
+        };
     }
 }
 

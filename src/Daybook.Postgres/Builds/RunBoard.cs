@@ -40,13 +40,16 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
         alive as (
         update {database.Schema}.runs set seen_at = now() where node = $5 and not exists (select from published)
             and ({Key}) = (select {Key} from {database.Schema}.runs where node = $5 order by {Key} limit 1))
-        {MarkQuery(database.Schema)}
+        {MarkQuery(database.Schema, 16)}
         """;
 
     private HashSet<(ProjectionId, int, PartitionId)> _keys = [];
     private string? _node;
     private List<object> _published = [];
     private bool _hasSkipped;
+
+    /// <summary>The qualified names of the relations whose loss changes the mark.</summary>
+    internal string[] Watched { get; set; } = [];
 
     /// <summary>Publishes the statuses. While they do not change, every other call sends nothing, unless it is forced.</summary>
     /// <returns>A mark that changes with the builds, their limits and the pending orders; null if nothing was sent.</returns>
@@ -63,7 +66,7 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
         _published = shown;
         await NameNodeAsync(connection, runs, cancellationToken).ConfigureAwait(false);
         return (string?)(runs.Count == 0
-            ? await connection.ScalarAsync(MarkQuery(database.Schema), cancellationToken).ConfigureAwait(false)
+            ? await connection.ScalarAsync(MarkQuery(database.Schema, 1), cancellationToken, (object)Watched).ConfigureAwait(false)
             : await WriteAsync(connection, runs, rates, cancellationToken).ConfigureAwait(false));
     }
 
@@ -77,11 +80,12 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
     /// <summary>The SQL condition for one of the <see cref="Rows"/> whose node is not silent.</summary>
     internal static string IsLive(string row) => $"{row}.heard_at > now() - interval '{SilentSeconds} seconds'";
 
-    private static string MarkQuery(SchemaName schema) => $"""
+    private static string MarkQuery(SchemaName schema, int watched) => $"""
         select md5(concat(
             (select array_agg(b order by projection, version, build) from {schema}.builds b),
             (select array_agg(build order by name, version) from {schema}.projections),
             array({StoredVersions.Contested(schema)}),
+            array(select to_regclass(name)::oid from unnest(${watched}::text[]) name),
             (select sum(stop_at) from {schema}.checkpoints),
             (select array_agg(number order by number) from {schema}.orders where done_at is null)))
         """;
@@ -123,6 +127,7 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
         Add(command, NpgsqlDbType.Text, runs.ConvertAll(s => (s.ParkedAt ?? s.RetryingAt) is { } at ? ShadowEvents.Describe(at) : null));
         Add(command, NpgsqlDbType.Integer, runs.ConvertAll(s => s.Skipped));
         command.Parameters.Add(new NpgsqlParameter<bool> { TypedValue = database.Level() < BookLevels.V03 }); // 0.2.0 goes by each row
+        command.Parameters.Add(new NpgsqlParameter<string[]> { TypedValue = Watched });
         return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
     }
 

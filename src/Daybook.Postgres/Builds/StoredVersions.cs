@@ -57,7 +57,8 @@ internal static class StoredVersions
                     (select b.version, b.build from {schema}.builds b where b.projection = k.name order by b.shown desc limit 1)
             then exists (select from pg_rewrite w join pg_depend d on d.classid = 'pg_rewrite'::regclass and d.objid = w.oid
                 where w.ev_class = to_regclass(k.live) and d.refobjid = to_regclass(k.shown))
-            else false end
+            else false end,
+            c.version = k.version and p.kind <> '{ProjectionKind.Raw}' and to_regclass(k.live) is null
         from unnest($1::text[], $2::integer[], $3::text[], $4::text[]) as k (name, version, live, shown)
         join {schema}.projections p on p.name = k.name
         join {schema}.checkpoints c on c.projection = p.name and c.version = p.version and c.build = p.build
@@ -72,6 +73,7 @@ internal static class StoredVersions
         State = Enum.TryParse<ProjectionState>(Text(row, 6), out var state) ? state : null,
         Error = Text(row, 7),
         IsLent = row.GetBoolean(9),
+        IsMissing = row.GetBoolean(10),
     };
 
     private static string? Text(NpgsqlDataReader row, int column) => row.IsDBNull(column) ? null : row.GetString(column);

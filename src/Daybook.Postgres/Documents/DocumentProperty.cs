@@ -24,15 +24,27 @@ internal sealed class DocumentProperty
     private readonly JsonSerializerOptions _json;
     private readonly DocumentValueKind? _kind;
 
-    private DocumentProperty(LambdaExpression lambda, IEnumerable<string> names, JsonPropertyInfo property, JsonSerializerOptions json)
+    private DocumentProperty(LambdaExpression lambda, string[] names, JsonPropertyInfo property, JsonSerializerOptions json)
     {
         (_lambda, _type, _json) = (lambda, property.PropertyType, PropertyJson.Of(property, json));
-        _path = PathOf(names);
+        (Names, _path) = (names, PathOf(names));
         _kind = PropertyJson.KindOf(_type, _json);
     }
 
     /// <summary>The JSON names that lead to it, as an SQL literal.</summary>
     internal string Path => _path;
+
+    internal string[] Names { get; }
+
+    /// <summary>The objects on the way that are cast to a derived type, each with the number of names that lead to it.</summary>
+    internal List<(int Depth, Type Declared, Type Derived)> Casts { get; private init; } = [];
+
+    /// <summary>Limits an expression to the documents that have the types of the casts. For the others it is null.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the JSON does not tell the type.</exception>
+    internal string Limited(string sql) => Casts.Aggregate(sql, (inner, cast) =>
+        TypeConditions.Of(Names[..cast.Depth], cast.Declared, cast.Derived, _json) is { } hasType
+            ? $"(case when {hasType} then {inner} end)"
+            : throw Refused(_lambda, $"no type discriminator tells which {cast.Declared.Name} is a {cast.Derived.Name}. Use Query()"));
 
     /// <summary>Determined from the serializer's output for values of the type.</summary>
     internal DocumentValueKind Kind => _kind ?? DocumentValueKind.Text;
@@ -130,17 +142,27 @@ internal sealed class DocumentProperty
     internal static DocumentProperty Of(LambdaExpression lambda, JsonSerializerOptions json)
     {
         ArgumentNullException.ThrowIfNull(lambda);
-        var names = new Stack<string>();
+        var (names, casts) = (new Stack<string>(), new List<(int Below, Type Declared, Type Derived)>());
         JsonPropertyInfo? property = null;
-        var at = Unboxed(lambda.Body);
-        for (; at is MemberExpression { Expression: { } owner } member; at = Unboxed(owner))
+        var at = Uncast(lambda.Body);
+        for (; at is MemberExpression { Expression: { } owner } member; at = Uncast(owner))
         {
             var info = PropertyOf(member.Member, owner.Type, json) ?? throw Refused(lambda, $"{member.Member.Name} is not serialized");
             names.Push(info.Name);
             property ??= info;
         }
+        Expression Uncast(Expression outer)
+        {
+            var inner = Unboxed(outer);
+            if (outer is UnaryExpression { Method: null, Type.IsValueType: false } && !outer.Type.IsAssignableFrom(inner.Type))
+                casts.Add((names.Count, inner.Type, outer.Type));
+            return inner;
+        }
         return at == lambda.Parameters[0] && property is not null
-            ? new DocumentProperty(lambda, names, property, json)
+            ? new DocumentProperty(lambda, [.. names], property, json)
+            {
+                Casts = casts.ConvertAll(cast => (names.Count - cast.Below, cast.Declared, cast.Derived)),
+            }
             : throw Refused(lambda, "it is not a property of the document, or one of such a property");
     }
 

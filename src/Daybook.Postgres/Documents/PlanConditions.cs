@@ -10,6 +10,10 @@ namespace Daybook.Postgres.Documents;
 /// <summary>Writes the conditions of a plan. Values become parameters of a command.</summary>
 internal sealed class PlanConditions(NpgsqlCommand command)
 {
+    private const int MostSearched = 16;
+
+    private static long s_longLists;
+
     /// <param name="plan">The plan.</param>
     /// <param name="usesTenantIndex">Whether to name the tenant as its indexes do. A key range as well would make the server expect far
     /// too few rows.</param>
@@ -49,25 +53,31 @@ internal sealed class PlanConditions(NpgsqlCommand command)
         return isDescending ? ranges : [.. ranges, $"{value} is null"];
     }
 
+    /// <summary>The server hashes a subquery, whereas it searches an array for each row.</summary>
     private string All(IReadOnlyList<QueryFilter> filters)
     {
-        var isListed = filters.ToLookup(filter => filter is { Operator: ExpressionType.NotEqual, Value: not null });
-        var lists = isListed[true].GroupBy(filter => Value(filter.Property)).Select(list => $"({List(list)}) is not true");
-        return string.Join(" and ", isListed[false].Select(Condition).Concat(lists).DefaultIfEmpty("true"));
+        var (excluded, others) = ValueLists.In(filters);
+        var lists = excluded.Select(list => $"({Value(list.Property)} in (select unnest({Parameter(list)}))) is not true");
+        return string.Join(" and ", others.Select(Condition).Concat(lists).DefaultIfEmpty("true"));
     }
 
     private string Any(QueryChoice choice)
     {
-        var isListed = choice.Alternatives.ToLookup(filters => filters is [{ Operator: ExpressionType.Equal, Value: not null }]);
-        var lists = isListed[true].Select(filters => filters[0]).GroupBy(filter => Value(filter.Property)).Select(List);
-        return $"({string.Join(" or ", isListed[false].Select(All).Concat(lists).DefaultIfEmpty("false"))})";
+        var (wanted, others) = ValueLists.In(choice);
+        return $"({string.Join(" or ", others.Select(All).Concat(wanted.Select(OneOf)).DefaultIfEmpty("false"))})";
     }
 
-    private string List(IGrouping<string, QueryFilter> filters)
+    /// <summary>An index can serve an array. The server hashes it only in a plan for these very values, so a comment that never repeats
+    /// keeps a statement with a long one from being prepared.</summary>
+    private string OneOf(ValueList list) => $"{Value(list.Property)} = any({Parameter(list)})" +
+        (list.Values.Length > MostSearched ? FormattableString.Invariant($" /* {Interlocked.Increment(ref s_longLists)} */") : "") +
+        (list.Others.Length > 0 ? $" and {All(list.Others)}" : "");
+
+    private string Parameter(ValueList list)
     {
-        var kind = filters.First().Property.Kind;
-        string[] values = [.. filters.Select(filter => Checked(Sent(filter.Value!, kind)))];
-        return $"{filters.Key} = any({Add(new NpgsqlParameter<string[]> { TypedValue = values })}::{TypeOf(kind)}[])";
+        var kind = list.Property.Kind;
+        string[] values = [.. list.Values.Select(value => Checked(Sent(value, kind)))];
+        return $"{Add(new NpgsqlParameter<string[]> { TypedValue = values })}::{TypeOf(kind)}[]";
     }
 
     private string Condition(QueryFilter filter) => (filter.Operator, filter.Value) switch

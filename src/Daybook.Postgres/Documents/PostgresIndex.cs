@@ -40,7 +40,7 @@ internal sealed record PostgresIndex(ProjectionId Projection, string Definition,
         var declared = QueryIndex.Of(code, json);
         var paths = declared.Select(index => DocumentProperty.PathOf(index.Columns[0].Property.Path)).ToHashSet(StringComparer.Ordinal);
         var others = ((code as IIndexedDocuments<TDocument>)?.Indexed ?? []).Select(property => DocumentProperty.Of(property, json))
-            .Where(property => !paths.Contains(property.Path)).DistinctBy(property => property.Path);
+            .Where(property => property.Casts.Count == 0 && !paths.Contains(property.Path)).DistinctBy(property => property.Path);
         static string Columns(QueryIndex index) => $"{string.Join(", ", index.Columns.Select(PropertySql.Sorted))}, key";
         return
         [

@@ -15,6 +15,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
 {
     private readonly string _get = $"select document from {target.View} where key = $1";
     private readonly ReadyIndexes _ready = new(target.View, target.Indexes);
+    private volatile bool _hasRead;
 
     public bool SupportsChoices => true;
 
@@ -25,6 +26,8 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
 
     /// <summary>The view that documents are selected from.</summary>
     internal string Source => target.View;
+
+    internal PreviousDocuments<TDocument> Previous => field ??= new(database, target, this);
 
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default)
     {
@@ -59,6 +62,8 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
         QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default)
     {
+        if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
+            return await new IndexScan<TDocument>(this, null, plan).FindAsync(after, limit, cancellationToken).ConfigureAwait(false);
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
         return await ReadAsync(command => statement(command).Find(after, limit), RowOf, cancellationToken)
             .ToListAsync(cancellationToken).ConfigureAwait(false);
@@ -66,12 +71,16 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
 
     public async ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default)
     {
+        if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
+            return await new IndexScan<TDocument>(this, null, plan).CountAsync(cancellationToken).ConfigureAwait(false);
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
         return await CountAsync(command => statement(command).Count(), cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default)
     {
+        if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
+            return null;
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
         var sums = await ReadAsync(command => statement(command).Sum(property), PlanStatement.SumOf, cancellationToken)
             .ToListAsync(cancellationToken).ConfigureAwait(false);
@@ -90,7 +99,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     internal IAsyncEnumerable<KeyValuePair<string, TDocument>> ReadAsync(
         Action<NpgsqlCommand> fill, CancellationToken cancellationToken = default) => ReadAsync(fill, PairOf, cancellationToken);
 
-    private async IAsyncEnumerable<TRow> ReadAsync<TRow>(
+    internal async IAsyncEnumerable<TRow> ReadAsync<TRow>(
         Action<NpgsqlCommand> fill, Func<NpgsqlDataReader, TRow> read, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var guard = new GuardedToken(cancellationToken);
@@ -169,17 +178,29 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     {
         try
         {
-            return await command.ExecuteReaderAsync(guard.Token).ConfigureAwait(false);
-        }
-        catch (PostgresException error) when (PostgresErrors.IsMissing(error))
-        {
-            return null;
+            try
+            {
+                var reader = await command.ExecuteReaderAsync(guard.Token).ConfigureAwait(false);
+                _hasRead = _hasRead || command.CommandText.Contains(target.View, StringComparison.Ordinal);
+                return reader;
+            }
+            catch (PostgresException error) when (PostgresErrors.IsMissing(error))
+            {
+                return await IsUnstartedAsync(command.Connection!, guard).ConfigureAwait(false) ? null
+                    : throw PostgresErrors.Unreadable(database, target.Build.Projection, error);
+            }
         }
         catch (Exception error) when (Meaning(error, guard) is { } meaning)
         {
             throw meaning;
         }
     }
+
+    /// <summary>Only a version that has never been stored is empty without a table.</summary>
+    private async ValueTask<bool> IsUnstartedAsync(NpgsqlConnection connection, GuardedToken guard) =>
+        !_hasRead && await connection.ScalarAsync(
+            $"select not exists (select from {database.Schema}.checkpoints where projection = $1 and version = $2 and next_offset > 0)",
+            guard.Token, target.Build.Projection.Name, target.Build.Projection.Version).ConfigureAwait(false) is true;
 
     private async ValueTask<bool> NextAsync(NpgsqlDataReader reader, GuardedToken guard)
     {

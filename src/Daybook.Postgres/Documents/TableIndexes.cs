@@ -47,9 +47,5 @@ internal sealed class TableIndexes(NpgsqlConnection connection, SchemaName schem
     /// <summary>The server has statistics of a new index's expressions only after this.</summary>
     internal Task AnalyzeAsync(CancellationToken cancellationToken) => RunAsync($"analyze {_table}", cancellationToken);
 
-    private async Task RunAsync(string sql, CancellationToken cancellationToken)
-    {
-        await using var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 0 };
-        await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-    }
+    private Task RunAsync(string sql, CancellationToken cancellationToken) => connection.MaintainAsync(sql, cancellationToken);
 }

@@ -45,7 +45,8 @@ internal sealed partial class LedgerPurge(StoreDatabase database, CancellationTo
 
     private async ValueTask RemoveAsync(CancellationToken cancellationToken)
     {
-        while (await database.WriteAsync(_sql, row => row.GetBoolean(0), cancellationToken).ConfigureAwait(false) is [true])
+        var slice = new Statement<bool>(_sql, row => row.GetBoolean(0)) { Writes = true, IsLong = true };
+        while (await database.RunAsync(slice, _ => null, cancellationToken).ConfigureAwait(false) is [true])
             cancellationToken.ThrowIfCancellationRequested();
     }
 

@@ -61,6 +61,7 @@ internal static class Verification
             var checkpoints = await CheckpointsAsync(context, snapshot, build.Key, cancellationToken).ConfigureAwait(false);
             await shadow.RaiseAsync(checkpoints, cancellationToken).ConfigureAwait(false);
             await shadow.ReachAsync(cancellationToken).ConfigureAwait(false);
+            await using var unlimited = await connection.BeginMarkedAsync(cancellationToken).ConfigureAwait(false);
             var (first, keys) = await RowComparison.CompareAsync(
                 rows.ReadAsync(snapshot, build.Key, sample, cancellationToken),
                 rows.ReadAsync(connection, shadow.Key, sample, cancellationToken), cancellationToken)

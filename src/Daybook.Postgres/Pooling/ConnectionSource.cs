@@ -17,12 +17,44 @@ internal abstract class ConnectionSource : IAsyncDisposable
 /// <summary>The application's data source, which stays open.</summary>
 internal sealed class ApplicationSource(NpgsqlDataSource source) : ConnectionSource
 {
-    internal override ValueTask<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken) =>
-        source.OpenPrimaryAsync(cancellationToken);
+    private volatile bool _isChecked;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the data source has no arrays.</exception>
+    internal override async ValueTask<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken)
+    {
+        var connection = await source.OpenPrimaryAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            if (!_isChecked)
+                await CheckAsync(connection, cancellationToken).ConfigureAwait(false);
+            return connection;
+        }
+        catch
+        {
+            await connection.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
 
     internal override void Clear() => source.Clear();
 
     public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private async Task CheckAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await connection.ScalarAsync("select cardinality($1::text[])", cancellationToken, (object)Array.Empty<string>())
+                .ConfigureAwait(false);
+            _isChecked = true;
+        }
+        catch (Exception error) when (error is InvalidCastException or NotSupportedException)
+        {
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The {nameof(NpgsqlDataSource)} that Daybook was given does not support arrays. Call " +
+                $"{nameof(NpgsqlSlimDataSourceBuilder.EnableArrays)}() on its {nameof(NpgsqlSlimDataSourceBuilder)}.", error);
+        }
+    }
 }
 
 /// <summary>A data source that was built for one pool.</summary>

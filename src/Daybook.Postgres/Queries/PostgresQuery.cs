@@ -20,12 +20,15 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
     internal PostgresQuery(IReadModel<TDocument> source) => (_source, _model) = (source, PostgresQueryExtensions.SinkOf(source));
 
     private PostgresQuery(PostgresQuery<TDocument> other) =>
-        (_source, _model, Conditions, Order, Limit) = (other._source, other._model, other.Conditions, other.Order, other.Limit);
+        (_source, _model, Conditions, Order, Limit, Properties) =
+            (other._source, other._model, other.Conditions, other.Order, other.Limit, other.Properties);
 
     /// <summary>Looked up for each run, since a query that was built elsewhere must not run in a tenant's scope.</summary>
     private PostgresReadModel<TDocument> Sink => PostgresQueryExtensions.SinkOf(_source);
 
     private ImmutableList<QueryCondition> Conditions { get; init; } = [];
+
+    private ImmutableList<DocumentProperty> Properties { get; init; } = [];
 
     private string Order { get; init; } = "key";
 
@@ -37,15 +40,19 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
     /// <param name="value">The value to compare with; it is serialized like the property, so a decimal keeps every digit.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property is not serialized, or the value has no
     /// order.</exception>
-    public PostgresQuery<TDocument> Where<TValue>(Expression<Func<TDocument, TValue>> property, Comparison comparison, TValue value) =>
-        With(QueryCondition.Of(Property(property), comparison, value));
+    public PostgresQuery<TDocument> Where<TValue>(Expression<Func<TDocument, TValue>> property, Comparison comparison, TValue value)
+    {
+        var by = Property(property);
+        return new(this) { Conditions = Conditions.Add(QueryCondition.Of(by, comparison, value)), Properties = Properties.Add(by) };
+    }
 
     /// <summary>
     /// Keeps the documents that meet a condition in SQL over the columns <c>key</c> and <c>document</c>: <c>$"document->'Tags' ?
     /// {tag}"</c>. Interpolated values become parameters, never statement text. Enums are sent in their document form, times as moments.
     /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the server cannot store a value.</exception>
-    public PostgresQuery<TDocument> Where(FormattableString condition) => With(QueryCondition.Of(condition, _model.Json));
+    public PostgresQuery<TDocument> Where(FormattableString condition) =>
+        new(this) { Conditions = Conditions.Add(QueryCondition.Of(condition, _model.Json)) };
 
     /// <summary>Orders by a property; documents with the same value by key. Null comes last, or first when descending.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property is not serialized, or the text of its
@@ -54,7 +61,8 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
     {
         var by = Property(property);
         by.RequireOrder();
-        return new(this) { Order = $"{by.As(by.Kind)} {(descending ? "desc" : "asc")}, key" };
+        var order = $"{by.Limited(by.As(by.Kind))} {(descending ? "desc" : "asc")}, key";
+        return new(this) { Order = order, Properties = Properties.Add(by) };
     }
 
     /// <summary>The maximum number of documents; of several calls the smallest number counts.</summary>
@@ -62,8 +70,7 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
 
     /// <summary>The number of documents that meet the conditions, regardless of <see cref="Take"/>.</summary>
     /// <exception cref="DaybookException">See <see cref="GetAsyncEnumerator"/>.</exception>
-    public ValueTask<long> CountAsync(CancellationToken cancellationToken = default) =>
-        Sink.CountAsync(c => Fill(c, "count(*)", ""), cancellationToken);
+    public ValueTask<long> CountAsync(CancellationToken cancellationToken = default) => CountAsync(Sink, cancellationToken);
 
     /// <summary>Runs the query. Avoid long pauses while enumerating, because a connection is held.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StoreFailed"/>: the database cannot be reached, or refused the statement;
@@ -71,7 +78,7 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
     /// <see cref="ErrorCode.InvalidArgument"/>: a value of a condition cannot be sent. <see cref="ErrorCode.Corrupted"/>:
     /// a document cannot be read.</exception>
     public IAsyncEnumerator<KeyValuePair<string, TDocument>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
-        Sink.ReadAsync(Fill, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        ReadAsync(Sink, cancellationToken);
 
     internal void Fill(NpgsqlCommand command) =>
         Fill(command, "key, document", $" order by {Order}{(Limit is { } limit ? FormattableString.Invariant($" limit {limit}") : "")}");
@@ -85,7 +92,19 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
             command.Parameters.Add(new NpgsqlParameter { Value = value ?? DBNull.Value });
     }
 
-    private PostgresQuery<TDocument> With(QueryCondition condition) => new(this) { Conditions = Conditions.Add(condition) };
+    private async ValueTask<long> CountAsync(PostgresReadModel<TDocument> sink, CancellationToken cancellationToken)
+    {
+        await sink.Previous.RequireAsync(Properties, cancellationToken).ConfigureAwait(false);
+        return await sink.CountAsync(c => Fill(c, "count(*)", ""), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async IAsyncEnumerator<KeyValuePair<string, TDocument>> ReadAsync(
+        PostgresReadModel<TDocument> sink, CancellationToken cancellationToken)
+    {
+        await sink.Previous.RequireAsync(Properties, cancellationToken).ConfigureAwait(false);
+        await foreach (var row in sink.ReadAsync(Fill, cancellationToken).ConfigureAwait(false))
+            yield return row;
+    }
 
     private DocumentProperty Property(LambdaExpression lambda)
     {

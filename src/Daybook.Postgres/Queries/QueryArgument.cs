@@ -20,8 +20,7 @@ internal readonly record struct QueryArgument(object? Value, string Cast = "")
         ushort => new(Convert.ToInt32(value, CultureInfo.InvariantCulture)),
         uint => new(Convert.ToInt64(value, CultureInfo.InvariantCulture)),
         ulong => new(Convert.ToDecimal(value, CultureInfo.InvariantCulture)),
-        Int128 number => new((BigInteger)number),
-        UInt128 number => new((BigInteger)number),
+        Int128 or UInt128 or BigInteger => new(Convert.ToString(value, CultureInfo.InvariantCulture), "::text::numeric"),
         Half number => new((float)number),
         // As text, so that the first and last moments are not sent as infinities, and all are rounded as in documents.
         DateTimeOffset time => new(time.ToString("O", CultureInfo.InvariantCulture), "::text::timestamptz"),

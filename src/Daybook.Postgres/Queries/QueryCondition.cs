@@ -7,6 +7,9 @@ namespace Daybook.Postgres.Queries;
 /// <summary>One condition of a query: SQL with <c>{0}</c> and so on as placeholders for its arguments.</summary>
 internal sealed record QueryCondition(string Format, IReadOnlyList<QueryArgument> Arguments)
 {
+    /// <summary>Stands for the argument until the braces of paths are escaped. No SQL contains it.</summary>
+    private const string Placeholder = "\0";
+
     /// <summary>Compares a property with a value. The value is serialized, and compared in that form.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the value cannot be serialized, or has no
     /// order.</exception>
@@ -14,8 +17,7 @@ internal sealed record QueryCondition(string Format, IReadOnlyList<QueryArgument
     {
         var written = property.Written(value);
         if (written.ValueKind == JsonValueKind.Null)
-            return new QueryCondition(
-                $"{Literal(property.As(DocumentValueKind.Text))} is {(RequireEquality(comparison, "null") ? "null" : "not null")}", []);
+            return Limited(property, $"{property.As(DocumentValueKind.Text)} is {(RequireEquality(comparison, "null") ? "" : "not ")}null");
         var kind = property.KindFor(written.ValueKind);
         if (kind == DocumentValueKind.Json)
             RequireEquality(comparison, written.GetRawText());
@@ -24,7 +26,7 @@ internal sealed record QueryCondition(string Format, IReadOnlyList<QueryArgument
         var text = written.ValueKind == JsonValueKind.String ? written.GetString()!
             : kind == DocumentValueKind.Json ? JsonbText.Of(written) // without the escapes that SQL_ASCII rejects
             : written.GetRawText();
-        return new QueryCondition($"{Literal(property.As(kind))} {Operator(comparison)} {{0}}{Cast(kind)}", [new QueryArgument(text)]);
+        return Limited(property, $"{property.As(kind)} {Operator(comparison)} {Placeholder}{Cast(kind)}", new QueryArgument(text));
     }
 
     /// <summary>A condition in SQL.</summary>
@@ -57,6 +59,9 @@ internal sealed record QueryCondition(string Format, IReadOnlyList<QueryArgument
         }
         return $"({string.Format(CultureInfo.InvariantCulture, Format, names)})";
     }
+
+    private static QueryCondition Limited(DocumentProperty property, string sql, params QueryArgument[] arguments) =>
+        new(Literal(property.Limited(sql)).Replace(Placeholder, "{0}", StringComparison.Ordinal), arguments);
 
     private static string Literal(string sql) =>
         sql.Replace("{", "{{", StringComparison.Ordinal).Replace("}", "}}", StringComparison.Ordinal);

@@ -28,9 +28,13 @@ internal sealed class SchemaTarget : IProjectionTarget
     /// <summary>A view: what the build keeps, as keys and documents.</summary>
     public string Table { get; }
 
+    private string Mark => $"Daybook {_schemas.Book}: {Build}";
+
     public async ValueTask CreateAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
+        await DropLeftoverAsync(connection, cancellationToken).ConfigureAwait(false);
         await connection.ExecuteAsync($"create schema {_schemas.Build}", cancellationToken).ConfigureAwait(false);
+        await connection.ExecuteAsync($"comment on schema {_schemas.Build} is '{Mark}'", cancellationToken).ConfigureAwait(false);
         await connection.ExecuteAsync($"create schema if not exists {_schemas.Shown}", cancellationToken).ConfigureAwait(false);
         await _code.CreateAsync(connection, _schemas, cancellationToken).ConfigureAwait(false);
         await connection.ExecuteAsync($"create view {Table} as {_code.RowsOf(_schemas)}", cancellationToken).ConfigureAwait(false);
@@ -43,4 +47,13 @@ internal sealed class SchemaTarget : IProjectionTarget
         new RawPartitionFold(Build.Projection, (transaction, batch, token) => _code.ApplyAsync(transaction, _schemas, batch, token));
 
     public IProjectionTarget Of(BuildKey other) => new SchemaTarget(_database, other, _code);
+
+    /// <summary>A build's schema outlives the book's, without its checkpoints. Only the mark proves whose it is.</summary>
+    private async Task DropLeftoverAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        var mark = await connection.ScalarAsync(
+            "select obj_description(to_regnamespace($1), 'pg_namespace')", cancellationToken, _schemas.Build).ConfigureAwait(false);
+        if (Mark.Equals(mark))
+            await connection.ExecuteAsync($"drop schema {_schemas.Build} cascade", cancellationToken).ConfigureAwait(false);
+    }
 }

@@ -17,6 +17,7 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     private readonly string _name;
     private volatile bool _migrated;
     private volatile bool _closed;
+    private volatile bool _hasTimedOut;
     private volatile string? _historyCheck;
 
     internal PostgresDatabase(PostgresProjectionOptions options)
@@ -53,6 +54,11 @@ internal sealed class PostgresDatabase : IAsyncDisposable
 
     internal bool IsClosed => _closed;
 
+    internal SchemaLosses Losses { get; } = new();
+
+    /// <summary>Makes the next connection create the schema if it is missing.</summary>
+    internal void ForgetSchema() => _migrated = false;
+
     /// <summary>A connection to the migrated schema. Its work is watched, unless it is dedicated.</summary>
     /// <exception cref="DaybookException">No connection; see <see cref="PostgresErrors.From"/>.</exception>
     internal async ValueTask<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken, ConnectionUse use = ConnectionUse.Writer)
@@ -85,7 +91,8 @@ internal sealed class PostgresDatabase : IAsyncDisposable
         Book is not { } book ? ""
             : _historyCheck ??= await HistoryCheck.FindAsync(connection, Schema, book, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Runs statements in one transaction, and translates their errors.</summary>
+    /// <summary>Runs statements in one transaction, and translates their errors. Once the server has timed one out, later ones run
+    /// without the <see cref="ServerTimeouts"/>.</summary>
     /// <param name="isDurable">Whether the commit waits for the device, regardless of the options.</param>
     /// <param name="run">The statements.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -97,13 +104,15 @@ internal sealed class PostgresDatabase : IAsyncDisposable
             await using var connection = await OpenAsync(cancellationToken).ConfigureAwait(false);
             var check = await HistoryCheckAsync(connection, cancellationToken).ConfigureAwait(false);
             await using var transaction = await connection.BeginMarkedAsync(
-                cancellationToken, [$"set local synchronous_commit to {(isDurable ? "on" : "off")}", check]).ConfigureAwait(false);
+                cancellationToken, [$"set local synchronous_commit to {(isDurable ? "on" : "off")}", check], liftsTimeouts: _hasTimedOut)
+                .ConfigureAwait(false);
             var result = await run(connection).ConfigureAwait(false);
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
             return result;
         }
         catch (Exception error) when (!ReferenceEquals(Meaning(error), error))
         {
+            _hasTimedOut = _hasTimedOut || ServerTimeouts.MayHaveCaused(error);
             throw Meaning(error);
         }
     }

@@ -26,7 +26,7 @@ internal static class PostgresErrors
         return (NpgsqlException?)error;
     }
 
-    /// <summary>The table or the schema does not exist: nothing was ever written there.</summary>
+    /// <summary>The table or the schema does not exist.</summary>
     internal static bool IsMissing(Exception error) =>
         error is PostgresException { SqlState: PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName };
 
@@ -53,9 +53,12 @@ internal static class PostgresErrors
             "on it; where the schema does not exist yet, CREATE on the database", refused),
         PostgresException when HistoryCheck.HasFailed(error) =>
             new(ErrorCode.Unavailable, $"The read model database {database} {HistoryCheck.Reason}.", error),
+        PostgresException refused when IsMissing(refused) => new(ErrorCode.Unavailable,
+            $"The read model database {database} lacks a table: {refused.MessageText}. {Rebuilt(database)}", error),
         PostgresException { SqlState: PostgresErrorCodes.DiskFull } refused => Failed(database,
             $"has a full disk: {refused.MessageText}", refused),
-        PostgresException refused => Failed(database, $"failed with {refused.SqlState}: {refused.MessageText}", refused),
+        PostgresException refused => Failed(database, $"failed with {refused.SqlState}: {refused.MessageText}{Scripts.Hint(refused)}",
+            refused),
         _ => Failed(database, database.Pool.Watch.CauseOf(error), error),
     };
 
@@ -82,13 +85,16 @@ internal static class PostgresErrors
         "document type has changed, give its projection a higher version.", error);
 
     internal static DaybookException TableGone(PostgresDatabase database, BuildKey build, string table) => new(ErrorCode.Corrupted,
-        $"Projection {build} has checkpoints in {database}, but its table {table} is gone. Drop this build or version of the projection, " +
-        "then rebuild it.");
+        $"Projection {build} has checkpoints in {database}, but its table {table} is gone. A running book rebuilds it.");
+
+    internal static DaybookException Unreadable(PostgresDatabase database, ProjectionId projection, PostgresException error) =>
+        new(ErrorCode.Unavailable,
+            $"The read model of projection {projection} cannot be read from {database}: {error.MessageText}. {Rebuilt(database)}", error);
 
     internal static DaybookException NotMade(PostgresDatabase database, BuildKey build, PostgresException error) =>
         new(ErrorCode.InvalidArgument,
-        $"The tables of projection {build} cannot be created in {database}: {error.SqlState}: {error.MessageText}. Correct the " +
-        "projection's row type, indexes or statements.",
+        $"The tables of projection {build} cannot be created in {database}: {error.SqlState}: {error.MessageText}" +
+            $"{Scripts.Hint(error)}. Correct the projection's row type, indexes or statements.",
         error);
 
     internal static DaybookException Dropped(PostgresDatabase database, BuildKey build) =>
@@ -97,6 +103,9 @@ internal static class PostgresErrors
     internal static DaybookException CodeChanged(ProjectionId projection, string stored, string now) => new(ErrorCode.InvalidArgument,
         $"The code of projection {projection} has changed, but its version has not: the stored rows were folded by other code. Raise the " +
         $"version in its [Projection] attribute to rebuild it next to the old one, or revert the change.\nstored: {stored}\nnow:    {now}");
+
+    private static string Rebuilt(PostgresDatabase database) =>
+        $"A running book rebuilds a dropped read model. If one of Daybook's own tables is gone, drop the schema '{database.Schema.Name}'.";
 
     private static DaybookException Failed(PostgresDatabase database, string what, Exception error) =>
         new(ProjectionFailures.Of(error) == FailureKind.Retry ? ErrorCode.Unavailable : ErrorCode.StoreFailed,

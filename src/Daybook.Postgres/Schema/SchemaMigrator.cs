@@ -38,8 +38,8 @@ internal static class SchemaMigrator
             var format = await FormatOfAsync(connection, database, cancellationToken).ConfigureAwait(false);
             foreach (var (number, resource) in s_migrations.Where(m => m.Number > format))
             {
-                await connection.ExecuteAsync(Read(resource).Replace("{schema}", database.Schema.ToString(), StringComparison.Ordinal),
-                    cancellationToken).ConfigureAwait(false);
+                var script = Read(resource).Replace("{schema}", database.Schema.ToString(), StringComparison.Ordinal);
+                await connection.ExecuteAsync(Scripts.AsOne(script), cancellationToken).ConfigureAwait(false);
                 await connection.ExecuteAsync(
                     string.Create(CultureInfo.InvariantCulture, $"insert into {database.Schema}.format (number) values ({number})"),
                     cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Daybook.Postgres.Schema;
 using Npgsql;
 
 namespace Daybook.Postgres.Store;
@@ -10,6 +11,9 @@ internal sealed record Statement<T>(string Sql, Func<NpgsqlDataReader, T> Read, 
 {
     /// <summary>Whether an unknown outcome is an <see cref="InDoubtException"/>.</summary>
     internal bool Writes { get; init; }
+
+    /// <summary>Whether it runs without the <see cref="ServerTimeouts"/>.</summary>
+    internal bool IsLong { get; init; }
 
     /// <summary>The server state that the function <c>guard</c> must find before the commit. Empty to only make the commit synchronous;
     /// null for no guard.</summary>
@@ -46,6 +50,8 @@ internal sealed record Statement<T>(string Sql, Func<NpgsqlDataReader, T> Read, 
         var isExplicit = Writes && server.NeedsIsolationLevel;
         if (isExplicit)
             batch.BatchCommands.Add(Command("begin isolation level read committed"));
+        if (IsLong)
+            batch.BatchCommands.Add(Command(ServerTimeouts.Lift));
         batch.BatchCommands.Add(Command(Sql, CallsGuard ? [.. Parameters, Guard ?? ""] : Parameters));
         if (Guard is not null && !CallsGuard)
             batch.BatchCommands.Add(Command($"select {ServerFacts.Guard(server.Schema, 1)}", Guard));

@@ -32,7 +32,8 @@ internal static class StoreErrors
         error.InnerException is PostgresException { SqlState: PostgresErrorCodes.DiskFull };
 
     internal static DaybookException From(Exception error, StoreServer server) =>
-        server.IsClosed ? Closed(server) : new DaybookException(CodeOf(error), $"The {server} {Cause(error, server)}.", error);
+        server.IsClosed ? Closed(server) : error as DaybookException
+            ?? new DaybookException(CodeOf(error), $"The {server} {Cause(error, server)}.", error);
 
     internal static InDoubtException InDoubt(Exception error, StoreServer server) =>
         new(ErrorCode.Unavailable, $"The {server} {Cause(error, server)}. The write may have been committed.", error);

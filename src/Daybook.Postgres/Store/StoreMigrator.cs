@@ -26,8 +26,8 @@ internal static class StoreMigrator
             return;
         if (server.Options.MustExist || !server.Options.MigratesSchema)
             throw StoreErrors.NotMigrated(server, format);
-        await runner.RunAsync(new Statement<int>(PostgresSchema.Migration(server.Schema), _ => 0) { Writes = true }, cancellationToken)
-            .ConfigureAwait(false);
+        var migration = new Statement<int>(PostgresSchema.Migration(server.Schema), _ => 0) { Writes = true, IsLong = true };
+        await runner.RunAsync(migration, cancellationToken).ConfigureAwait(false);
         server.Logger.Migrated(server.Schema.Name, server.ToString(), PostgresSchema.Format);
     }
 

@@ -88,7 +88,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
             async connection => hadKey = await EraseAsync(connection, subject, at, cancellationToken).ConfigureAwait(false),
             cancellationToken).ConfigureAwait(false);
         if (hadKey && !RewritesTable)
-            await RunAsync(connection => connection.ExecuteAsync($"vacuum {Table}", cancellationToken), cancellationToken)
+            await RunAsync(connection => VacuumAsync(connection, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
         return forgotten[0];
     }
@@ -101,7 +101,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         await WriteAsync([], connection => DeleteAsync(connection, [.. subjects], cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         if (!RewritesTable)
-            await RunAsync(connection => connection.ExecuteAsync($"vacuum {Table}", cancellationToken), cancellationToken)
+            await RunAsync(connection => VacuumAsync(connection, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
     }
 
@@ -199,6 +199,12 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
                 ? []
                 : await read(connection).ConfigureAwait(false),
             cancellationToken);
+
+    private async Task<bool> VacuumAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        await connection.MaintainAsync($"vacuum {Table}", cancellationToken).ConfigureAwait(false);
+        return true;
+    }
 
     private async Task<bool> ExistsAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
         await connection.ScalarAsync("select to_regclass($1)::text", cancellationToken, Table).ConfigureAwait(false) is not null;

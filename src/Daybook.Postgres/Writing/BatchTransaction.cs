@@ -26,6 +26,9 @@ internal sealed class BatchTransaction(
         new(database.Options.Scheduler, Math.Max(1, database.Pool.Budget.MostOf(ConnectionUse.Writer) / 3));
     private int _careful;
 
+    /// <summary>Set once the server has timed a batch out.</summary>
+    private volatile bool _liftsTimeouts;
+
     /// <summary>Applies a batch, or finds that it has already been applied. The caller holds the partition's turn and clears the fold
     /// afterwards.</summary>
     internal async ValueTask ApplyAsync(ProjectionBatch batch, AtomicBatch? atomic, PartitionWork work, CancellationToken cancellationToken)
@@ -44,6 +47,11 @@ internal sealed class BatchTransaction(
             catch (PostgresException conflict) when (PostgresErrors.IsConflict(conflict) && attempt < database.Options.ConflictRetries)
             {
                 Volatile.Write(ref _careful, CarefulBatches);
+            }
+            catch (Exception error) when (ServerTimeouts.MayHaveCaused(error))
+            {
+                _liftsTimeouts = true;
+                throw;
             }
             work.Fold.Clear();
         }
@@ -105,7 +113,7 @@ internal sealed class BatchTransaction(
     private async ValueTask<(JournalOffset Next, Epoch Epoch, string? Position)> BeginAsync(
         NpgsqlConnection connection, ProjectionBatch batch, bool isAtomic, IPartitionFold? fold, CancellationToken cancellationToken)
     {
-        await using var begin = new NpgsqlBatch(connection) { BatchCommands = { connection.Mark() } };
+        await using var begin = new NpgsqlBatch(connection) { BatchCommands = { connection.Mark(_liftsTimeouts) } };
         if (!database.Options.SynchronousCommit)
             begin.BatchCommands.Add(new("set local synchronous_commit to off"));
         begin.BatchCommands.Add(checkpoints.Read(batch.Partition));

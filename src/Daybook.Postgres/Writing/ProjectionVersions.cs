@@ -1,3 +1,4 @@
+using Daybook.Postgres.Repair;
 using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Npgsql;
@@ -58,7 +59,11 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
     private async ValueTask MakeAsync(NpgsqlConnection connection, IProjectionTarget target, bool isNew,
         CancellationToken cancellationToken)
     {
-        await target.CreateAsync(connection, cancellationToken).ConfigureAwait(false);
+        ValueTask CreateAsync() => target.CreateAsync(connection, cancellationToken);
+        if (target.Table is null)
+            await new RawTables(_schema).RecordAsync(connection, target.Build, CreateAsync, cancellationToken).ConfigureAwait(false);
+        else
+            await CreateAsync().ConfigureAwait(false);
         await connection.ExecuteAsync(
             $"update {_schema}.builds set made = true where projection = $1 and version = $2 and build = $3", cancellationToken,
             Key(target.Build)).ConfigureAwait(false);

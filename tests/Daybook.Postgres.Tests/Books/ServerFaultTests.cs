@@ -57,8 +57,10 @@ public sealed class ServerFaultTests : IAsyncLifetime
         await SpeakAndHearAsync();
 
         await Sql.ExecuteAsync(Admin, "drop schema daybook cascade");
-        await SpeakAsync();
-        await UntilAsync(ProjectionState.Parked, "does not exist");
+        var last = await SpeakAsync();
+        await UntilAsync(ProjectionState.Retrying, "does not exist");
+        await Wait.UntilAsync(() => Status is [{ State: ProjectionState.Running }], "the schema was created again");
+        await HearAsync(last);
     }
 
     private async Task StartAsync()

@@ -16,6 +16,8 @@ internal static class Sql
     internal static async Task ExecuteAsync(string connectionString, string sql)
     {
         await using var connection = await ConnectAsync(connectionString);
+        if (AppContext.TryGetSwitch("Npgsql.EnableSqlRewriting", out var isOn) && !isOn && sql.Contains(';', StringComparison.Ordinal))
+            sql = $"do $test$ begin execute $script${sql}$script$; end $test$";
         await using var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 600 }; // some fill a million rows
         await command.ExecuteNonQueryAsync();
     }

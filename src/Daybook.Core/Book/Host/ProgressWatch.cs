@@ -55,6 +55,8 @@ internal sealed class ProgressWatch(TimeProvider time)
             AddUnanswered(found, remote);
         foreach (var (projection, lag) in book.Deploys.Behind.Where(each => each.Lag.Kind == LagKind.Parked))
             found[$"projection {projection}"] = lag.Reason;
+        foreach (var (projection, what) in book.Deploys.Missing)
+            found[$"projection {projection}"] = what;
         return found;
     }
 
@@ -66,6 +68,7 @@ internal sealed class ProgressWatch(TimeProvider time)
     /// The book still works, but an operator should look.</summary>
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe()
         .Concat(book.Deploys.Behind.Select(each => KeyValuePair.Create($"projection {each.Projection}", (object)each.Lag.Reason)))
+        .Concat(book.Deploys.Refilling.Select(each => KeyValuePair.Create($"read model {each}", (object)"is restoring what its sink lost")))
         .ToDictionary();
 
     /// <inheritdoc cref="DeployWatch.WhyNotReadyAsync"/>

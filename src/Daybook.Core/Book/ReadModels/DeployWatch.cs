@@ -34,6 +34,12 @@ internal sealed class DeployWatch(
     /// <summary>The projections that have not caught up while another release runs, as of the last look.</summary>
     public IReadOnlyList<(ProjectionId Projection, VersionLag Lag)> Behind => _behind;
 
+    /// <inheritdoc cref="IVersionedSink.Missing"/>
+    public IEnumerable<KeyValuePair<ProjectionId, string>> Missing => (models.Opening.Value?.Sink as IVersionedSink)?.Missing ?? [];
+
+    /// <inheritdoc cref="ProjectionHost.Refilling"/>
+    public IEnumerable<ProjectionId> Refilling => models.Opening.Value?.Host.Refilling ?? [];
+
     /// <summary>Why this process should get no requests yet; null if its read models are no reason.</summary>
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
     {

@@ -25,10 +25,15 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     {
         var before = _builds;
         var after = wanted.Where(w => !w.IsAtomic || Partition == AtomicSource.Lead).Select(
-            w => before.FirstOrDefault(b => b.IsOf(w))?.As(w) ?? new AttachedBuild(w, RunnerOf(w, random()), context));
+            w => before.FirstOrDefault(b => b.IsOf(w))?.As(w)
+                ?? new AttachedBuild(w, RunnerOf(w, random()), context) { Replaces = before.Any(b => b.IsReplacedBy(w)) });
         _builds = [.. after];
         foreach (var added in _builds.Where(b => !before.Any(b.IsSame)))
+        {
             added.Start();
+            if (added.Replaces)
+                TellListeners(added.Projection);
+        }
         foreach (var gone in before.Where(b => !_builds.Any(b.IsSame)))
             await gone.DisposeAsync().ConfigureAwait(false);
     }
@@ -71,6 +76,11 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     private void RolledBack(ProjectionId projection, JournalOffset from, JournalOffset to)
     {
         context.Logger.RolledBack(projection.Label, Partition, from, to);
+        TellListeners(projection);
+    }
+
+    private void TellListeners(ProjectionId projection)
+    {
         foreach (var listener in _builds.Select(build => build.Writer).OfType<IRollbackListener>())
             listener.RolledBack(projection, Partition);
     }
@@ -96,10 +106,18 @@ internal sealed class AttachedBuild(ProjectionBuild build, IProjectionRunner run
 
     internal IProjectionRunner Runner => runner;
 
+    /// <summary>Whether it was current from its start, in place of an earlier runner.</summary>
+    internal bool Replaces { get; init; }
+
+    /// <summary>Whether it has not yet restored what readers saw before the sink lost it.</summary>
+    internal bool IsRefilling => (Replaces && !runner.HasCaughtUp) || runner.Status.Checkpoint < runner.Guard?.Highest;
+
     internal IEnumerable<ProjectionStatus> Statuses =>
         runner.Statuses.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
 
     internal bool IsOf(ProjectionBuild other) => ReferenceEquals(build.Writer, other.Writer);
+
+    internal bool IsReplacedBy(ProjectionBuild other) => IsCurrent && other.IsCurrent && other.Writer.Projection == Projection;
 
     internal bool IsSame(AttachedBuild other) => ReferenceEquals(runner, other.Runner);
 
@@ -109,7 +127,7 @@ internal sealed class AttachedBuild(ProjectionBuild build, IProjectionRunner run
         if (build == changed)
             return this;
         runner.Follow(changed);
-        return new AttachedBuild(changed, runner, context) { _stop = _stop, _running = _running };
+        return new AttachedBuild(changed, runner, context) { _stop = _stop, _running = _running, Replaces = Replaces };
     }
 
     internal void Start() => _running = runner.RunAsync(_stop.Token);

@@ -20,6 +20,12 @@ public sealed partial class ProjectionHost
     /// <summary>How often a partition was attached.</summary>
     internal long Attachments => Interlocked.Read(ref _attachments);
 
+    /// <summary>The projections that are restoring what their sink has lost.</summary>
+    internal IEnumerable<ProjectionId> Refilling =>
+        OwnedBuilds.Where(b => b.IsCurrent && b.Runner.Guard is not null && b.IsRefilling).Select(b => b.Projection).Distinct();
+
+    private IEnumerable<AttachedBuild> OwnedBuilds => Attached().Where(a => Owns(a.Partition)).SelectMany(a => a.Builds);
+
     private HostedStandIns StandIns => _standIns ?? Interlocked.CompareExchange(ref _standIns, new(_builds), null) ?? _standIns;
 
     /// <summary>Whether the projections run on a partition for its current owner.</summary>
@@ -36,14 +42,14 @@ public sealed partial class ProjectionHost
     internal Dictionary<PartitionId, LocalRun> RunsOf(string projection)
     {
         var runs = new Dictionary<PartitionId, LocalRun>();
-        foreach (var status in StatusesIn(StandIns.Builds))
-            runs[status.Partition] = new LocalRun(status, null);
-        foreach (var status in StatusesIn(Attached().Where(a => Owns(a.Partition)).SelectMany(a => a.Builds)))
-            runs[status.Partition] = new LocalRun(status, OwnedFeed(status.Partition)?.TakenOverAt);
+        foreach (var (status, build) in StatusesIn(StandIns.Builds))
+            runs[status.Partition] = new LocalRun(status, null) { IsRefilling = build.IsRefilling };
+        foreach (var (status, build) in StatusesIn(OwnedBuilds))
+            runs[status.Partition] = new LocalRun(status, OwnedFeed(status.Partition)?.TakenOverAt) { IsRefilling = build.IsRefilling };
         return runs;
 
-        IEnumerable<ProjectionStatus> StatusesIn(IEnumerable<AttachedBuild> builds) =>
-            builds.Where(b => b.IsCurrent && b.Projection.Name == projection).SelectMany(b => b.Statuses);
+        IEnumerable<(ProjectionStatus, AttachedBuild)> StatusesIn(IEnumerable<AttachedBuild> builds) =>
+            builds.Where(b => b.IsCurrent && b.Projection.Name == projection).SelectMany(b => b.Statuses, (b, status) => (status, b));
     }
 
     /// <summary>Runs one projection on a partition that another process owns, until this one attaches the partition.</summary>

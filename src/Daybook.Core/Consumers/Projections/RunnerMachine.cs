@@ -59,7 +59,8 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
         (_skippedBefore, _read) = (started.Skipped, null);
         if (started.Checkpoint.Sum > Checkpoint.Sum)
             Recovered(); // part of the batch that failed was done, so this is another failure, not the same once more
-        _reachedHead &= started.Checkpoint.Sum >= Checkpoint.Sum; // the sink may have lost commits
+        // The sink may have lost commits. At offset 0, it may have lost everything.
+        _reachedHead &= started.Checkpoint.Sum >= Checkpoint.Sum && started.Checkpoint.Sum.Value > 0;
         Checkpoint = started.Checkpoint;
         DropPassedSkips();
         if (started.LostFrom is { } head)

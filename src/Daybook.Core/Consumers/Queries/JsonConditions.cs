@@ -6,7 +6,7 @@ namespace Daybook.Projections.Queries;
 /// <summary>Checks the conditions of a plan on the JSON of a document.</summary>
 internal static class JsonConditions
 {
-    public static Predicate<JsonElement> Of(QueryPlan plan) => All([.. plan.Filters.Select(Of), .. plan.Choices.Select(Of)]);
+    public static Predicate<JsonElement> Of(QueryPlan plan) => All([Of(plan.Filters), .. plan.Choices.Select(Of)]);
 
     public static string? TextAt(JsonElement value, QueryProperty property)
     {
@@ -26,14 +26,22 @@ internal static class JsonConditions
 
     private static Predicate<JsonElement> Of(QueryChoice choice)
     {
-        if (choice.Alternatives is [[var first], ..] && choice.Alternatives.All(
-            filters => filters is [{ Operator: ExpressionType.Equal } only] && only.Property.IsSame(first.Property)))
-        {
-            var values = choice.Alternatives.Select(filters => Parse(filters[0].Value, first.Property)).ToHashSet();
-            return root => values.Contains(Parse(TextAt(root, first.Property), first.Property));
-        }
-        Predicate<JsonElement>[] alternatives = [.. choice.Alternatives.Select(filters => All([.. filters.Select(Of)]))];
+        var (wanted, others) = ValueLists.In(choice);
+        Predicate<JsonElement>[] alternatives =
+            [.. wanted.Select(list => All([Of(list, isWanted: true), Of(list.Others)])), .. others.Select(Of)];
         return root => Array.Exists(alternatives, holds => holds(root));
+    }
+
+    private static Predicate<JsonElement> Of(IReadOnlyList<QueryFilter> filters)
+    {
+        var (excluded, others) = ValueLists.In(filters);
+        return All([.. others.Select(Of), .. excluded.Select(list => Of(list, isWanted: false))]);
+    }
+
+    private static Predicate<JsonElement> Of(ValueList list, bool isWanted)
+    {
+        var values = list.Values.Select(value => Parse(value, list.Property)).ToHashSet();
+        return root => values.Contains(Parse(TextAt(root, list.Property), list.Property)) == isWanted;
     }
 
     private static Predicate<JsonElement> Of(QueryFilter filter)

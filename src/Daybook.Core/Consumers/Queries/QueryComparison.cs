@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Linq.Expressions;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Daybook.Core.Model;
@@ -44,10 +45,13 @@ internal sealed class QueryComparison(QueryMember member, ExpressionType compari
         return PropertySamples.Nearest(value, Form.Type) is { } nearest ? WithValue(nearest) : InProcess(number);
     }
 
+    /// <summary>Whether an application's <c>==</c> or <c>!=</c> is known to treat only null as null.</summary>
+    public static bool TreatsNullPlainly(MethodInfo comparison) => comparison.IsDefined(typeof(CompilerGeneratedAttribute), false)
+        || (TypeReflection.IsSupported && PlainEquality.Of(comparison).IsPlain);
+
     private TranslatedFilter WithNull(QueryFilter filter)
     {
-        var isPlain = !HasOwnOperator || Form.Type.IsValueType || test.Method!.IsDefined(typeof(CompilerGeneratedAttribute), false)
-            || (TypeReflection.IsSupported && PlainEquality.Of(test.Method!).IsPlain);
+        var isPlain = !HasOwnOperator || Form.Type.IsValueType || TreatsNullPlainly(test.Method!);
         return member.IsStored && isPlain ? InSink(filter, Filter(null, Form.IndexKind)) : InProcess(filter);
     }
 

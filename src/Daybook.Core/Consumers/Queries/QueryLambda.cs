@@ -47,11 +47,14 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
             document => member.ValueIn(document) is { } value ? cast(value) : null);
     }
 
-    public QueryProperty ToIndexed()
+    /// <summary>Returns null for a member of a derived type, whose queries run in the process.</summary>
+    public QueryProperty? ToIndexed()
     {
         var member = new QueryMember(lambda.Body, lambda, json);
         if (!member.Form.IsSingleValue)
             throw member.Unsupported($"a {member.Form.Type.Name} is not a single JSON value. Index one of its properties");
+        if (member.IsOfDerivedType)
+            return null;
         return member.IsStored ? new QueryProperty(member.Path, member.Form.IndexKind) : throw member.Unsupported(
             "the stored JSON is not known to hold its present value. Index the properties that it is computed from");
     }
@@ -66,6 +69,8 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
         {
             case var constant when !UsesDocument(constant):
                 return ValueOf(constant) is true ? [] : [TranslatedFilter.Never];
+            case var test when QueryTypeTest.Of(test) is { } typeTest:
+                return [typeTest.Translate(lambda, json)];
             case BinaryExpression { NodeType: ExpressionType.AndAlso } both:
                 var first = FiltersOf(both.Left);
                 return IsNever(first) ? first : [.. first, .. FiltersOf(both.Right)];
@@ -104,12 +109,18 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
             && !call.Arguments.Any(UsesDocument))
         {
             var known = call.Update(text, [.. call.Arguments.Select(argument => Expression.Constant(ValueOf(argument), argument.Type))]);
-            return QueryStart.Translate(new QueryMember(text, lambda, json), known, isWanted);
+            return On(text, member => QueryStart.Translate(member, known, isWanted));
         }
         if (QueryList.Of(call) is not { } list || UsesDocument(list.Source) || (list.Comparer is not null && UsesDocument(list.Comparer)))
             return null;
         var comparer = list.Comparer is null ? null : ValueOf(list.Comparer);
-        return list.Translate(new QueryMember(list.Item, lambda, json), ValueOf(list.Source), comparer, isWanted);
+        return On(list.Item, member => list.Translate(member, ValueOf(list.Source), comparer, isWanted));
+    }
+
+    private TranslatedFilter On(Expression property, Func<QueryMember, TranslatedFilter> translate)
+    {
+        var member = new QueryMember(property, lambda, json);
+        return member.Limited(translate(member));
     }
 
     private TranslatedFilter Flag(MemberExpression flag, bool isSet) =>
@@ -122,11 +133,10 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
     {
         var isMirrored = UsesDocument(test.Right);
         var (property, other) = isMirrored ? (test.Right, test.Left) : (test.Left, test.Right);
-        var member = new QueryMember(property, lambda, json);
         var value = Expression.Constant(ValueOf(other), other.Type);
-        return isMirrored
+        return On(property, member => isMirrored
             ? new QueryComparison(member, Mirrored(test.NodeType)!.Value, value.Value, test.Update(value, null, property)).Translate()
-            : new QueryComparison(member, test.NodeType, value.Value, test.Update(property, null, value)).Translate();
+            : new QueryComparison(member, test.NodeType, value.Value, test.Update(property, null, value)).Translate());
     }
 
     private static ExpressionType? Mirrored(ExpressionType comparison) => comparison switch

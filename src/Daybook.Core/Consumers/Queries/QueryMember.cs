@@ -9,6 +9,8 @@ namespace Daybook.Projections.Queries;
 internal sealed class QueryMember
 {
     private readonly List<MemberJson> _chain = [];
+    private readonly List<Type[]> _ownerTypes = [];
+    private readonly Type[] _valueTypes;
     private readonly LambdaExpression _lambda;
     private readonly Expression _access;
 
@@ -17,8 +19,13 @@ internal sealed class QueryMember
     {
         _lambda = lambda;
         var at = _access = Unwrapped(expression);
-        for (; at is MemberExpression { Expression: { } owner } member; at = Unwrapped(owner))
-            _chain.Insert(0, Serialized(member.Member, owner, json));
+        _valueTypes = NarrowingCasts(expression, at);
+        while (at is MemberExpression { Expression: { } owner } member)
+        {
+            at = Uncast(owner);
+            _chain.Insert(0, Serialized(member.Member, owner.Type.IsAssignableFrom(at.Type) ? at.Type : owner.Type, json));
+            _ownerTypes.Insert(0, NarrowingCasts(owner, at));
+        }
         if (at is UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked } cast)
             throw Unsupported($"'{expression}' is not a property of the document, because the cast from {cast.Operand.Type.Name} to " +
                 $"{cast.Type.Name} can change the value. Remove it, or store the result in a property, and query that");
@@ -34,7 +41,10 @@ internal sealed class QueryMember
     public string[] Path => [.. _chain.Select(step => step.Property.Name)];
 
     /// <summary>Whether the stored JSON is known to hold the member's present value.</summary>
-    public bool IsStored => Form.KeepsNull && _chain.TrueForAll(step => step.IsStored);
+    public bool IsStored => !IsOfDerivedType && Form.KeepsNull && _chain.TrueForAll(step => step.IsStored);
+
+    /// <summary>Whether a cast limits it to some documents. In the JSON of others, its name may mean something else.</summary>
+    public bool IsOfDerivedType => _valueTypes.Length > 0 || _ownerTypes.Exists(types => types.Length > 0);
 
     /// <summary>Whether the member is cast to another numeric type.</summary>
     public bool IsCast { get; private set; }
@@ -42,8 +52,13 @@ internal sealed class QueryMember
     /// <inheritdoc cref="NumberCasts.ExactBelow"/>
     public double ExactBelow { get; private set; } = double.PositiveInfinity;
 
-    /// <summary>The member's value before any cast; null also if an object on the way is null.</summary>
-    public object? ValueIn(object document) => _chain.Aggregate((object?)document, (owner, step) => step.ValueIn(owner));
+    /// <summary>The member's value before any cast; null also if an object on the way is null, or has another type.</summary>
+    public object? ValueIn(object document) => TryRead(document, out var value) ? value : null;
+
+    /// <summary>Limits a condition on the member to the documents that have the types of its casts.</summary>
+    public TranslatedFilter Limited(TranslatedFilter filter) =>
+        !IsOfDerivedType ? filter
+            : filter with { Stored = [[]], Test = document => TryRead(document, out _) && filter.Test(document), IsExact = false };
 
     /// <summary>Turns an expression that contains the member into a function of the member's value.</summary>
     public Func<object?, object?> Compile(Expression expression)
@@ -58,10 +73,36 @@ internal sealed class QueryMember
 
     public ArgumentException Unsupported(string why) => QueryLambda.Unsupported(_lambda, why);
 
-    private MemberJson Serialized(MemberInfo member, Expression owner, JsonSerializerOptions json)
+    /// <summary>The targets of the casts around an expression that not all of its values have.</summary>
+    private static Type[] NarrowingCasts(Expression outer, Expression inner) => outer is not UnaryExpression cast || outer == inner ? []
+        : cast.Type.IsValueType || cast.Type.IsAssignableFrom(inner.Type) ? NarrowingCasts(cast.Operand, inner)
+        : [cast.Type, .. NarrowingCasts(cast.Operand, inner)];
+
+    private bool TryRead(object document, out object? value)
     {
-        // A cast to a base type or an interface does not change how the object was written.
-        var type = Unwrapped(owner).Type is var uncast && owner.Type.IsAssignableFrom(uncast) ? uncast : owner.Type;
+        value = document;
+        for (var step = 0; step < _chain.Count; step++)
+        {
+            if (!Has(value, _ownerTypes[step]))
+                return false;
+            value = _chain[step].ValueIn(value);
+        }
+        return value is null || Has(value, _valueTypes);
+
+        static bool Has(object? value, Type[] types) => types.Length == 0 || Array.TrueForAll(types, type => type.IsInstanceOfType(value));
+    }
+
+    /// <summary>The object whose member is read. There, <c>as</c> means the same as a cast.</summary>
+    private Expression Uncast(Expression owner) =>
+        Unwrapped(owner) is var inner && inner is UnaryExpression { NodeType: ExpressionType.TypeAs, Type.IsValueType: false } cast
+            ? Uncast(cast.Operand)
+            : inner;
+
+    /// <param name="member">The member.</param>
+    /// <param name="type">The type that is written. A cast to a base type or an interface does not change it.</param>
+    /// <param name="json">How documents are written.</param>
+    private MemberJson Serialized(MemberInfo member, Type type, JsonSerializerOptions json)
+    {
         var found = (json.TryGetTypeInfo(type, out var contract) ? MemberJson.Find(member, contract) : null)
             ?? throw Unsupported($"{member.Name} is not serialized. Store it in a property of the document, and query that" +
                 (contract?.Kind == JsonTypeInfoKind.None ? $", or compare the {type.Name} itself" : ""));

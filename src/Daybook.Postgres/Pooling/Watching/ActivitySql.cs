@@ -8,9 +8,10 @@ internal static class ActivitySql
 {
     /// <summary>A backend that waits for a synchronous standby has committed. Ending it would publish a commit that is not replicated.
     /// The backend must also still be in the same transaction, and an unmarked one at the same message.</summary>
-    internal const string Terminate = """
+    internal static readonly string Terminate = $"""
         select pg_terminate_backend(pid) from pg_stat_activity
-        where pid = $1 and xact_start = $2 and state_change = coalesce($3, state_change) and wait_event is distinct from 'SyncRep'
+        where pid = $1 and {Micros("xact_start")} = $2 and ($3 is null or {Micros("state_change")} = $3)
+            and wait_event is distinct from 'SyncRep'
         """;
 
     /// <summary>The locks end with the statement, so they need no session, and a process that dies stops showing its tickets.</summary>
@@ -52,7 +53,7 @@ internal static class ActivitySql
             where pair and class = {AliveClass} and (wait_event is distinct from 'ClientRead' or xact_start is null)
             union all select unnest($4)),
         blockers as (select unnest(pg_blocking_pids(pid)) as pid from pg_stat_activity where wait_event_type = 'Lock')
-        select pid, xact_start, case when ticket is null then state_change end,
+        select pid, {Micros("xact_start")}, case when ticket is null then {Micros("state_change")} end,
             case when ticket is null then extract(epoch from clock_timestamp() - state_change) else 0 end::float8,
             coalesce(pid in (select pid from blockers)
                 or marked and wait_event_type = 'Client' or in_store and changes and backend_xid is not null and state = 'active', false)
@@ -76,4 +77,7 @@ internal static class ActivitySql
                           where wait_event_type = 'Lock' and (marked or touches))
             order by wait_event_type is not distinct from 'Lock', pid limit 3) holders
         """;
+
+    /// <summary>A time as a number. What Npgsql makes of a timestamp depends on switches that the application sets.</summary>
+    private static string Micros(string time) => $"(extract(epoch from {time}) * 1000000)::bigint";
 }

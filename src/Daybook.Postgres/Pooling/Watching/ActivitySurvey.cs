@@ -16,7 +16,7 @@ internal sealed class ActivitySurvey(WatchedSchemas schemas, TimeSpan patience)
     internal async Task<(List<Sighting> Found, string? Holders)> RunAsync(NpgsqlConnection connection, int[] tickets)
     {
         await using var batch = new NpgsqlBatch(connection) { Timeout = _timeout };
-        batch.BatchCommands.Add(TransactionMarks.Mark(schemas.All[0], ticket: 0));
+        batch.BatchCommands.Add(TransactionMarks.Mark(schemas.All[0], ticket: 0, liftsTimeouts: true));
         batch.BatchCommands.Add(Command(ActivitySql.ShowAlive, tickets, Beat.TotalSeconds));
         batch.BatchCommands.Add(Command(ActivitySql.Suspects, schemas.All, schemas.LockNames, schemas.Store ?? "", tickets));
         batch.BatchCommands.Add(Command(ActivitySql.LockHolders, schemas.All, schemas.LockNames, schemas.Store ?? ""));
@@ -26,7 +26,7 @@ internal sealed class ActivitySurvey(WatchedSchemas schemas, TimeSpan patience)
         var found = new List<Sighting>();
         while (await rows.ReadAsync().ConfigureAwait(false))
         {
-            var suspect = new Suspect(rows.GetInt32(0), rows.GetDateTime(1), rows.GetFieldValue<DateTime?>(2));
+            var suspect = new Suspect(rows.GetInt32(0), rows.GetInt64(1), rows.GetFieldValue<long?>(2));
             found.Add(new(suspect, TimeSpan.FromSeconds(rows.GetDouble(3)), rows.GetBoolean(4)));
         }
         await rows.NextResultAsync().ConfigureAwait(false);
@@ -38,7 +38,7 @@ internal sealed class ActivitySurvey(WatchedSchemas schemas, TimeSpan patience)
     internal async Task<bool> TerminateAsync(NpgsqlConnection connection, Suspect suspect)
     {
         var terminate = Command(ActivitySql.Terminate, suspect.Backend, suspect.Began);
-        terminate.Parameters.Add(new() { Value = (object?)suspect.StalledAt ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.TimestampTz });
+        terminate.Parameters.Add(new() { Value = (object?)suspect.StalledAt ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.Bigint });
         await using var batch = new NpgsqlBatch(connection) { Timeout = _timeout, BatchCommands = { terminate } };
         return await batch.ExecuteScalarAsync().ConfigureAwait(false) is true;
     }

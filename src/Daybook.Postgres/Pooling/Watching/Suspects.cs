@@ -2,9 +2,9 @@ namespace Daybook.Postgres.Watching;
 
 /// <summary>A transaction of this book without a sign of life.</summary>
 /// <param name="Backend">The server's process id.</param>
-/// <param name="Began">When the transaction began, which tells it from the backend's next one.</param>
+/// <param name="Began">When the transaction began, in microseconds, which tells it from the backend's next one.</param>
 /// <param name="StalledAt">When the last message of an unmarked transaction arrived; null for a marked one.</param>
-internal readonly record struct Suspect(int Backend, DateTime Began, DateTime? StalledAt);
+internal readonly record struct Suspect(int Backend, long Began, long? StalledAt);
 
 /// <summary>What one look found out about a suspect.</summary>
 /// <param name="Suspect">The transaction.</param>

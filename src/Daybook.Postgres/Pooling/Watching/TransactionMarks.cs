@@ -1,5 +1,6 @@
 using System.Data;
 using System.Runtime.CompilerServices;
+using Daybook.Postgres.Schema;
 using Npgsql;
 
 namespace Daybook.Postgres.Watching;
@@ -23,14 +24,18 @@ internal static class TransactionMarks
     private static readonly string s_mark = FormattableString.Invariant(
         $"select pg_advisory_xact_lock_shared({SchemaClass}, hashtext($1)), pg_advisory_xact_lock_shared({TicketClass}, $2)");
 
+    private static readonly string s_liftingMark = $"{s_mark}, exists ({ServerTimeouts.Lift})";
+
     internal static void Assign(NpgsqlConnection connection, WatchedWork work) => s_work.AddOrUpdate(connection, work);
 
     /// <summary>The statement that marks the open transaction of a watched connection. It returns one row.</summary>
-    internal static NpgsqlBatchCommand Mark(this NpgsqlConnection connection) => s_work.TryGetValue(connection, out var work)
-        ? Mark(work.Schema, work.Ticket)
+    /// <param name="connection">The connection.</param>
+    /// <param name="liftsTimeouts">Whether it also lifts the <see cref="ServerTimeouts"/>.</param>
+    internal static NpgsqlBatchCommand Mark(this NpgsqlConnection connection, bool liftsTimeouts = false) =>
+        s_work.TryGetValue(connection, out var work) ? Mark(work.Schema, work.Ticket, liftsTimeouts)
         : throw new InvalidOperationException("The connection is not watched, so nobody would show that its transaction is alive.");
 
-    internal static NpgsqlBatchCommand Mark(string schema, int ticket) => new(s_mark)
+    internal static NpgsqlBatchCommand Mark(string schema, int ticket, bool liftsTimeouts) => new(liftsTimeouts ? s_liftingMark : s_mark)
     {
         Parameters = { new NpgsqlParameter<string> { TypedValue = schema }, new NpgsqlParameter<int> { TypedValue = ticket } },
     };
@@ -40,13 +45,15 @@ internal static class TransactionMarks
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <param name="statements">What is sent with the mark. Empty ones are left out.</param>
     /// <param name="isolation">The isolation level.</param>
+    /// <param name="liftsTimeouts">Whether it runs without the <see cref="ServerTimeouts"/>.</param>
     internal static async ValueTask<NpgsqlTransaction> BeginMarkedAsync(this NpgsqlConnection connection,
-        CancellationToken cancellationToken, string[]? statements = null, IsolationLevel isolation = IsolationLevel.ReadCommitted)
+        CancellationToken cancellationToken, string[]? statements = null, IsolationLevel isolation = IsolationLevel.ReadCommitted,
+        bool liftsTimeouts = true)
     {
         var transaction = await connection.BeginTransactionAsync(isolation, cancellationToken).ConfigureAwait(false);
         try
         {
-            await using var batch = new NpgsqlBatch(connection) { BatchCommands = { connection.Mark() } };
+            await using var batch = new NpgsqlBatch(connection) { BatchCommands = { connection.Mark(liftsTimeouts) } };
             foreach (var statement in statements?.Where(statement => statement.Length > 0) ?? [])
                 batch.BatchCommands.Add(new(statement));
             await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using Daybook.Diagnostics;
 using Daybook.Postgres.Pooling;
+using Daybook.Postgres.Schema;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 using Npgsql;
@@ -39,7 +40,7 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
     {
         TimeoutException or { InnerException: TimeoutException } when LockWait is { } lockWait => lockWait,
         PoolBusyException => error.Message,
-        _ => $"could not be reached or did not respond: {error.Message.TrimEnd('.')}",
+        _ => ClientErrors.CauseOf(error),
     };
 
     /// <summary>Starts watching work. Transactions on its connection can then be marked.</summary>
@@ -142,6 +143,8 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
             pool.Clear();
         else if (error is PostgresException { IsTransient: false } refused && _failing.Observe(out _))
             LogCannotEnd(Logger, pool.ToString(), refused.MessageText);
+        else if (error is not NpgsqlException && !ClientErrors.IsOfNetwork(error) && _failing.Observe(out _))
+            LogCannotEnd(Logger, pool.ToString(), error.Message);
     }
 
     [LoggerMessage(1430, LogLevel.Warning,

@@ -54,7 +54,7 @@ internal sealed class ServerCheck(StoreServer server) : IAsyncDisposable
 
     /// <summary>Writes durably, even if the book is stopped.</summary>
     internal Task WriteAsync(string sql, CancellationToken cancellationToken, params object[] parameters) =>
-        RunAsync(new Statement<int>(sql, _ => 0, parameters) { Writes = true, Guard = "" }, cancellationToken);
+        RunAsync(new Statement<int>(sql, _ => 0, parameters) { Writes = true, Guard = "", IsLong = true }, cancellationToken);
 
     internal Task<List<T>> RunAsync<T>(Statement<T> statement, CancellationToken cancellationToken) =>
         _runner.RunAsync(statement, cancellationToken);

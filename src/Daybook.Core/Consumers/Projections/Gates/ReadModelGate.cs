@@ -19,7 +19,9 @@ internal sealed class ReadModelGate
     private readonly Announcement _announcement;
     private readonly TimeSpan _patience;
     private readonly TimeProvider _time;
+    private readonly IVersionedSink? _sink;
     private long _passedAt;
+    private long _passedIn;
     private volatile bool _isTrusted;
     private volatile bool _hasPassed;
     private volatile bool _hasTimedOut;
@@ -27,7 +29,8 @@ internal sealed class ReadModelGate
     public ReadModelGate(ProjectionId projection, IProjectionSink sink, ProjectionHost host, ReadModelSite site)
     {
         (Projection, _host, _site, _patience, _time) = (projection, host, site, host.Context.Options.ReadModelWait, host.Context.Time);
-        Sampler = sink is IVersionedSink versioned ? new VersionSampler(versioned, projection, host.Context.Scheduler, _time) : null;
+        _sink = sink as IVersionedSink;
+        Sampler = _sink is null ? null : new VersionSampler(_sink, projection, host.Context.Scheduler, _time);
         IsShared = sink is IVersionedSink and ISupervisedSink;
         _judge = new ReadModelJudge(projection, site, IsShared);
         _announcement = new Announcement(s_trusted, _time);
@@ -41,10 +44,12 @@ internal sealed class ReadModelGate
     /// <summary>Whether all processes of the book use the same sink, so that any of them can fill the read model.</summary>
     public bool IsShared { get; }
 
+    private long Layout => _sink?.Layout ?? 0;
+
     /// <summary>Returns when the read model may be read.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up.</exception>
     public ValueTask PassAsync(CancellationToken cancellationToken) =>
-        _isTrusted && (Sampler is null
+        _isTrusted && Layout == Interlocked.Read(ref _passedIn) && (Sampler is null
             || _time.GetElapsedTime(Interlocked.Read(ref _passedAt)) < (Sampler.IsBusy ? s_trustedWhileRenewed : s_trusted))
             ? default
             : WaitAsync(cancellationToken);
@@ -87,11 +92,11 @@ internal sealed class ReadModelGate
     private async ValueTask<(VersionLag? Lag, VersionSurvey? First)> JudgeAsync(
         VersionSurvey? first, bool isLate, CancellationToken cancellationToken)
     {
-        var (began, runs) = (_time.GetTimestamp(), _host.RunsOf(Projection.Name));
+        var (began, layout, runs) = (_time.GetTimestamp(), Layout, _host.RunsOf(Projection.Name));
         if (_host.IsStopped || runs.Values.Any(run => run.Status.Code == ErrorCode.OtherBook))
             return default; // neither will ever catch up, and both are reported elsewhere
         if (Sampler is null)
-            return (_judge.LagOf(runs) ?? (runs.Count > 0 ? Pass(began, isLasting: true) : null), null);
+            return (_judge.LagOf(runs) ?? (runs.Count > 0 ? Pass(began, layout, isLasting: true) : null), null);
         if (await TrySurveyAsync(Sampler, cancellationToken).ConfigureAwait(false) is not { } now)
             return default;
         var lag = now.IsBorrowing ? _judge.BorrowedLagOf(now) : _judge.LagOf(runs, now, first ?? now, isFirst: !_hasPassed);
@@ -99,7 +104,7 @@ internal sealed class ReadModelGate
         if (lag is null && !_hasPassed && now is { IsBorrowing: false, HasRival: true } && !_announcement.IsNoticed && !isLate)
             return (s_unnoticed, null);
         _isTrusted &= lag is null;
-        return (lag ?? Pass(began, isLasting: !now.HasRival), first ?? now);
+        return (lag ?? Pass(began, layout, isLasting: !now.HasRival), first ?? now);
     }
 
     /// <summary>Null if the sink fails. The read then reports that itself, if the failure concerns the documents too.</summary>
@@ -115,8 +120,9 @@ internal sealed class ReadModelGate
         }
     }
 
-    private VersionLag? Pass(long judgedAt, bool isLasting)
+    private VersionLag? Pass(long judgedAt, long layout, bool isLasting)
     {
+        Interlocked.Exchange(ref _passedIn, layout);
         Interlocked.Exchange(ref _passedAt, judgedAt);
         (_isTrusted, _hasPassed, _hasTimedOut) = (isLasting, true, false);
         return null;

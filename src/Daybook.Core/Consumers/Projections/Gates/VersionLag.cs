@@ -3,7 +3,11 @@ namespace Daybook.Projections;
 /// <summary>The runner of a projection's current build on a partition, in this process.</summary>
 /// <param name="Status">Its status.</param>
 /// <param name="TakenOverAt">The end of the journal when this process became its owner; null if another process owns it.</param>
-internal sealed record LocalRun(ProjectionStatus Status, JournalOffset? TakenOverAt);
+internal sealed record LocalRun(ProjectionStatus Status, JournalOffset? TakenOverAt)
+{
+    /// <inheritdoc cref="AttachedBuild.IsRefilling"/>
+    public bool IsRefilling { get; init; }
+}
 
 /// <summary>How far a version is from being readable, from the least to the most.</summary>
 internal enum LagKind
@@ -47,6 +51,10 @@ internal readonly struct VersionPosition(PartitionId partition, VersionCheckpoin
 
     private bool IsOnItsWay => State is ProjectionState.Starting or ProjectionState.CatchingUp;
 
+    /// <summary>Whether the sink has lost the read model, so that the runner's state says nothing about it.</summary>
+    private bool IsLost => stored?.IsMissing == true
+        || (stored?.HasCaughtUp != true && (run?.IsRefilling == true || (stored?.Next ?? default) < run?.Status.Checkpoint));
+
     /// <summary>The rule for a sink that reports no checkpoints. It cannot tell whether a failing read model was complete once.</summary>
     public VersionLag? Lag() => !IsFollowing && (State is null || IsOnItsWay) ? Behind("is being built", run?.TakenOverAt) : null;
 
@@ -56,6 +64,8 @@ internal readonly struct VersionPosition(PartitionId partition, VersionCheckpoin
     /// <param name="vacancy">Null unless the partition's owner does not run it. It may then have been idle for a whole release.</param>
     public VersionLag? Lag(VersionSurvey others, bool isFirst, Vacancy? vacancy)
     {
+        if (IsLost)
+            return Behind("was lost in its database, and has not been rebuilt", null);
         if (!IsFollowing && stored?.HasCaughtUp != true)
             return Behind("is being built", run?.TakenOverAt);
         if (isFirst && (At < vacancy?.End || (IsOnItsWay && !IsFollowing)))

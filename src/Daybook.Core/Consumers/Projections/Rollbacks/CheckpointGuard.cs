@@ -21,6 +21,7 @@ internal sealed class CheckpointGuard(
     private CancellationTokenSource? _idle;
     private ProjectionStatus? _ended;
     private JournalOffset _checkpoint;
+    private JournalOffset _highest;
     private JournalOffset? _found;
     private int _rollbacks;
 
@@ -37,6 +38,16 @@ internal sealed class CheckpointGuard(
         {
             lock (_lock)
                 return Limit(_checkpoint);
+        }
+    }
+
+    /// <summary>The highest checkpoint that the runner has had.</summary>
+    public JournalOffset Highest
+    {
+        get
+        {
+            lock (_lock)
+                return _highest;
         }
     }
 
@@ -126,7 +137,10 @@ internal sealed class CheckpointGuard(
         var (before, isCompared) = (_checkpoint, input is RunnerInput.Started or RunnerInput.Applied);
         var lowest = input is RunnerInput.Started ? Limit(status.Checkpoint) : status.Checkpoint; // a start may refill what was lost
         lock (_lock)
+        {
             (_checkpoint, _found) = (status.Checkpoint, isCompared && _requested is null ? null : _found);
+            _highest = _checkpoint > _highest ? _checkpoint : _highest;
+        }
         if (lowest < before)
         {
             Interlocked.Increment(ref _rollbacks);

@@ -78,8 +78,11 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink, Scheduler scheduler, T
     /// <returns>False if the sink cannot read its checkpoints.</returns>
     private async ValueTask<bool> TryCompareAsync(CheckpointGuard[] guards, CancellationToken stop)
     {
+        // A checkpoint of 0 cannot go back, but its tables can be missing. A supervised sink repairs those itself.
+        var missing = sink is IVersionedSink versions and not ISupervisedSink ? versions.Missing.Select(each => each.Key).ToList() : [];
         // Taken before the query, so that a batch in between does not look like a loss.
-        var expected = guards.Select(guard => (Guard: guard, guard.Checkpoint)).Where(each => each.Checkpoint.Value > 0).ToList();
+        var expected = guards.Select(guard => (Guard: guard, guard.Checkpoint))
+            .Where(each => each.Checkpoint.Value > 0 || missing.Contains(each.Guard.Keys[0].Projection)).ToList();
         if (expected.Count == 0)
             return true;
         CheckpointKey[] keys = [.. expected.SelectMany(each => each.Guard.Keys)];
@@ -89,7 +92,7 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink, Scheduler scheduler, T
         foreach (var (guard, checkpoint) in expected)
         {
             var found = new JournalOffset(guard.Keys.Sum(_ => stored[next++].Value));
-            if (found < checkpoint)
+            if (found < checkpoint || checkpoint.Value == 0)
                 _ = guard.RecheckAsync(found);
         }
         return true;

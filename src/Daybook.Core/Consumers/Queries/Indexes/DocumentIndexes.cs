@@ -15,7 +15,8 @@ public sealed class DocumentIndexes<TDocument>
 
     internal DocumentIndexes(JsonSerializerOptions json) => _json = json;
 
-    internal IEnumerable<QueryIndex> Declared => _indexes.Select(index => new QueryIndex([.. index.Columns]));
+    internal IEnumerable<QueryIndex> Declared =>
+        _indexes.Where(index => index.Columns.Count > 0).Select(index => new QueryIndex([.. index.Columns]));
 
     /// <summary>Adds an index that starts with a property.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
@@ -34,7 +35,8 @@ public sealed class DocumentIndexes<TDocument>
         try
         {
             var columns = By(property).Columns;
-            columns[0] = columns[0] with { IsDescending = columns[0].Property.Kind is QueryValueKind.Instant or QueryValueKind.ClockTime };
+            if (columns is [{ Property.Kind: QueryValueKind.Instant or QueryValueKind.ClockTime } time])
+                columns[0] = time with { IsDescending = true };
         }
         catch (DaybookException unusable) when (unusable.Code == ErrorCode.InvalidArgument)
         {
@@ -77,7 +79,8 @@ public sealed class DocumentIndex<TDocument>
             throw Invalid(property, $"An index has at most {MaxColumns} properties.", null);
         try
         {
-            Columns.Add(new QuerySort(new QueryLambda(property, _json).ToIndexed(), isDescending));
+            if (new QueryLambda(property, _json).ToIndexed() is { } indexed)
+                Columns.Add(new QuerySort(indexed, isDescending));
             return this;
         }
         catch (ArgumentException unsupported)

@@ -7,6 +7,8 @@ namespace Daybook.Projections.Queries;
 [Experimental("DAYBOOK900")]
 public sealed class IndexUse
 {
+    private const int MaxSplitFilters = 1_000_000;
+
     private IndexUse(QueryPlan plan, QueryIndex index)
     {
         (Plan, Index) = (plan, index);
@@ -63,7 +65,10 @@ public sealed class IndexUse
         ArgumentNullException.ThrowIfNull(plan);
         int NarrowingOf(QueryPlan part) => indexes.Select(index => new IndexUse(part, index).Narrowing).DefaultIfEmpty().Max();
         var whole = NarrowingOf(plan);
-        foreach (var choice in plan.Choices.Where(choice => choice.Alternatives.Count > 0).OrderBy(choice => choice.Alternatives.Count))
+        // Each part gets the plan's filters. Values to exclude can be thousands, so their product with the parts is limited.
+        var choices = plan.Choices.Where(
+            choice => choice.Alternatives.Count > 0 && (long)choice.Alternatives.Count * plan.Filters.Count <= MaxSplitFilters);
+        foreach (var choice in choices.OrderBy(choice => choice.Alternatives.Count))
         {
             var rest = plan with { Choices = [.. plan.Choices.Where(other => !ReferenceEquals(other, choice))] };
             QueryPlan[] parts = [.. choice.Alternatives.Select(filters => rest with { Filters = [.. filters, .. plan.Filters] })];
