@@ -30,6 +30,6 @@ internal sealed class EventLines
     }
 
     private static string Text(RecordedEvent recorded) => string.Create(CultureInfo.InvariantCulture,
-        $"{recorded.Metadata.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff'Z'}  {recorded.Stream}@{recorded.Version}  {recorded.Type} " +
+        $"{recorded.Metadata.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss.ffffff'Z'}  {recorded.Stream}@{recorded.Version}  {recorded.Type} " +
         $" {BodyText.Of(recorded.Data.Span)}");
 }

@@ -43,7 +43,7 @@ internal static class OutcomeText
     }
 
     public static string Time(OutcomeReport outcome) =>
-        outcome.Time!.Value.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+        outcome.Time!.Value.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
 
     public static string Aggregates(OutcomeReport outcome) => (outcome.Aggregates, outcome.HasAllAggregates) switch
     {

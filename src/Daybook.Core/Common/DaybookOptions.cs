@@ -123,6 +123,9 @@ public sealed partial class DaybookOptions
     /// </summary>
     public TimeSpan? FinalizeUpgradeAfter { get; set; }
 
+    private const string ReadAsDays =
+        " In a setting, .NET reads '20' as 20 days and '24:00:00' as 24 days. Write '00:00:20' or '1.00:00:00'.";
+
     /// <summary>Checks every option.</summary>
     /// <exception cref="DaybookException">One is out of its range (<see cref="ErrorCode.InvalidArgument"/>);
     /// the message names it.</exception>
@@ -161,6 +164,7 @@ public sealed partial class DaybookOptions
     {
         if (value < least || value > greatest)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The option {nameof(DaybookOptions)}.{option} is {value}{unit}; it must be between {least} and {greatest}{unit}.");
+                $"The option {nameof(DaybookOptions)}.{option} is {value}{unit}; it must be between {least} and {greatest}{unit}." +
+                (unit == " ms" && value >= TimeSpan.MillisecondsPerDay ? ReadAsDays : ""));
     }
 }

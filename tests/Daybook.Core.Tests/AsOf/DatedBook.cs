@@ -30,6 +30,11 @@ internal sealed class DatedBook(LevelBook records) : TimeProvider, IAsyncDisposa
 
     public int CommandWindow { get; init; } = 10_000;
 
+    public int Partitions { get; init; } = 2;
+
+    /// <summary>Its stores, for use while it is closed.</summary>
+    public StoredBook Stores => new(new ForwardingLedgers(Store), records);
+
     public DateTimeOffset Now
     {
         get => new(Volatile.Read(ref _ticks), TimeSpan.Zero);
@@ -59,7 +64,7 @@ internal sealed class DatedBook(LevelBook records) : TimeProvider, IAsyncDisposa
         _refusesRuns = false;
         var builder = new DaybookBuilder().UseLedgers(_ => new(new Refusing(this))).UseCoordinator(_ => new(records))
             .AddHandlers(handlers ?? typeof(WalletHandlers))
-            .Configure(options => (options.Partitions, options.CommandWindow) = (2, CommandWindow))
+            .Configure(options => (options.Partitions, options.CommandWindow) = (Partitions, CommandWindow))
             .Configure(options => (options.FinalizeUpgradeAfter, options.HandlerTimeout) = (null, TimeSpan.FromHours(1)));
         builder.Setup.UseSeams(_ => new() { Limits = Limits });
         Book = await builder.OpenAsync(time: this);

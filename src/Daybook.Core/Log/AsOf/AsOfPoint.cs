@@ -14,7 +14,7 @@ internal readonly record struct AsOfPoint(long Time, long Horizon)
     public long? Version { get; init; }
 
     public static AsOfPoint At(DateTimeOffset time, DateTimeOffset now) =>
-        new(time.UtcTicks, Math.Max(time.UtcTicks, now.UtcTicks) + JournalClock.Tolerance.Ticks);
+        new(Microseconds.EndOf(time).UtcTicks, Math.Max(time.UtcTicks, now.UtcTicks) + JournalClock.Tolerance.Ticks);
 
     public static AsOfPoint Read(ref RecordDecoder decoder) => new(decoder.ReadVarint(), decoder.ReadVarint())
     {

@@ -7,7 +7,9 @@ namespace Daybook.Core.Log;
 /// <param name="journal">Its journal.</param>
 /// <param name="streams">Folds its streams.</param>
 /// <param name="index">Knows their snapshots.</param>
-internal sealed class AsOfReader(PartitionId partition, JournalReader journal, EventStreamReader streams, IMilestones index)
+/// <param name="deleted">Dates the deleted events whose times are unknown.</param>
+internal sealed class AsOfReader(
+    PartitionId partition, JournalReader journal, EventStreamReader streams, IMilestones index, DeletionTime deleted)
 {
     private const int PageEvents = 256;
     private const int PageBytes = 1024 * 1024;
@@ -20,7 +22,7 @@ internal sealed class AsOfReader(PartitionId partition, JournalReader journal, E
     {
         try
         {
-            var stretch = await StreamStretch.FindAsync(journal, index, stream, view, point.Start, cancellationToken).ConfigureAwait(false);
+            var stretch = await FindAsync(stream, view, point, cancellationToken).ConfigureAwait(false);
             var (version, state) = await FoldAsync(stretch, model, point, watch, cancellationToken).ConfigureAwait(false);
             return new PastState(version, state, view.Version);
         }
@@ -37,7 +39,7 @@ internal sealed class AsOfReader(PartitionId partition, JournalReader journal, E
     {
         try
         {
-            var stretch = await StreamStretch.FindAsync(journal, index, stream, view, point.Start, cancellationToken).ConfigureAwait(false);
+            var stretch = await FindAsync(stream, view, point, cancellationToken).ConfigureAwait(false);
             var (found, times) = (new List<DatedRecord>(), stretch.View.Times);
             await foreach (var slice in stretch.ReadAsync(journal, streams.Places, cancellationToken).ConfigureAwait(false))
             {
@@ -58,6 +60,9 @@ internal sealed class AsOfReader(PartitionId partition, JournalReader journal, E
     private static DaybookException Deleted(string stream, AsOfPoint point, DaybookException cause) => new(ErrorCode.Truncated,
         $"The state of '{stream}' as of {new DateTime(point.Time, DateTimeKind.Utc):O} needs events that were deleted. Choose a later " +
         $"time, or read it from a backup. {cause.Message}", cause);
+
+    private ValueTask<StreamStretch> FindAsync(string stream, StreamView view, AsOfPoint point, CancellationToken cancellationToken) =>
+        StreamStretch.FindAsync(journal, index, deleted, stream, view, point.Start, cancellationToken);
 
     /// <summary>Folds while it looks for the end. If the snapshot is not usable, it finds the end first and leaves the rest to the rules
     /// for outdated snapshots.</summary>

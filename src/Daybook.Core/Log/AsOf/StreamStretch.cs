@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
 
@@ -7,34 +8,65 @@ namespace Daybook.Core.Log;
 /// <param name="View">Its head, with the times of all its events.</param>
 /// <param name="Start">That milestone.</param>
 /// <param name="Next">The record of the next one, or else the stream's last.</param>
-internal sealed record StreamStretch(string Stream, StreamView View, Milestone Start, StreamMark Next)
+/// <param name="Time">That time.</param>
+internal sealed record StreamStretch(string Stream, StreamView View, Milestone Start, StreamMark Next, long Time)
 {
     /// <summary>Without a snapshot, a stream up to this length is read by its chain.</summary>
     private const int ShortStream = 16;
 
-    public static async ValueTask<StreamStretch> FindAsync(
-        JournalReader journal, IMilestones index, string stream, StreamView view, long time, CancellationToken cancellationToken)
+    public static async ValueTask<StreamStretch> FindAsync(JournalReader journal, IMilestones index, DeletionTime deleted, string stream,
+        StreamView view, long time, CancellationToken cancellationToken)
     {
+        var last = view.SnapshotVersion == view.Version ? view.Last : Location.None;
         IReadOnlyList<Milestone>? near = view.Times.Undated > 0 ? null
             : view.Snapshot.IsNone ? []
-            : view.Times.Latest <= time ? [new Milestone(view.Times.Latest, view.SnapshotVersion, default, view.Snapshot)]
+            : view.Times.Latest <= time ? [new Milestone(view.Times.Latest, view.SnapshotVersion, last, view.Snapshot)]
             : await index.NearAsync(stream, time, cancellationToken).ConfigureAwait(false);
-        if (near is null)
-        {
-            var survey = await StreamSurvey.RunAsync(journal, stream, view, cancellationToken).ConfigureAwait(false);
-            if (survey.Undated > 0)
-                await index.KeepAsync(stream, survey, cancellationToken).ConfigureAwait(false);
-            (near, view) = (survey.Milestones, view with { Times = survey.Times });
-        }
+        if (near is not null && Among(near, stream, view, time) is var indexed
+            && !await indexed.MayBeDatedEarlyAsync(journal, cancellationToken).ConfigureAwait(false))
+            return indexed;
+        var survey = await StreamSurvey.RunAsync(journal, deleted, stream, view, cancellationToken).ConfigureAwait(false);
+        if (survey.Undated > 0)
+            await index.KeepAsync(stream, survey, cancellationToken).ConfigureAwait(false);
+        return Among(survey.Milestones, stream, view with { Times = survey.Times }, time);
+    }
+
+    /// <summary>Its records, oldest first.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: some were deleted, and may be dated after the time.
+    /// </exception>
+    public IAsyncEnumerable<StreamSlice> ReadAsync(JournalReader journal, IStreamPlaces? places, CancellationToken cancellationToken) =>
+        FollowAsync(journal, places, cancellationToken).Select(slice => !Placeholder.Is(slice) || View.Times.Latest <= Time ? slice
+            : throw new DaybookException(ErrorCode.Truncated,
+                $"The events up to version {slice.LastVersion} were truncated before the book was re-partitioned."));
+
+    private static StreamStretch Among(IReadOnlyList<Milestone> near, string stream, StreamView view, long time)
+    {
         var known = near.Where(each => each.Version <= view.Version).ToList();
         var start = known.Where(each => each.Latest <= time).MaxBy(each => each.Version) ?? Milestone.Start;
         var next = known.Where(each => each.Version > start.Version && !each.Last.IsNone).MinBy(each => each.Version);
-        return new(stream, view, start, next is null ? new(view.Last, view.Version) : new(next.Last, next.Version));
+        return new(stream, view, start, next is null ? new(view.Last, view.Version) : new(next.Last, next.Version), time);
     }
 
-    /// <summary>Its records, oldest first. Those up to the next milestone are few or close together, so following their chain costs
-    /// less than looking up their places.</summary>
-    public async IAsyncEnumerable<StreamSlice> ReadAsync(
+    /// <summary>Release 0.3.0 gave a placeholder the time of the record before it, a pending timer, and has stored that in the index.
+    /// </summary>
+    private async ValueTask<bool> MayBeDatedEarlyAsync(JournalReader journal, CancellationToken cancellationToken)
+    {
+        if (Start.Last.IsNone || journal.Manifest.States.Value == 0)
+            return false;
+        try
+        {
+            var slice = await new RecordReader(journal).ReadSliceAsync(Start.Last, Stream, cancellationToken).ConfigureAwait(false);
+            return Placeholder.Is(slice) && slice.FirstVersion > 1 && Placeholder.LatestOf(slice) is null;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The records up to the next milestone are few or close together, so following their chain costs less than looking up their
+    /// places.</summary>
+    private async IAsyncEnumerable<StreamSlice> FollowAsync(
         JournalReader journal, IStreamPlaces? places, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var from = Start.Version + 1;

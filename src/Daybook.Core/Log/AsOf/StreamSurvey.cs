@@ -6,19 +6,16 @@ namespace Daybook.Core.Log;
 /// <summary>The times and snapshots of a stream that the index does not know them of, found by following its whole chain.</summary>
 /// <param name="Undated">The <see cref="StreamTimes.Undated"/> that the stream had.</param>
 /// <param name="Early">The times of the events up to that version.</param>
-/// <param name="Times">The times of all events. Those that were truncated count as no later than the first that is left.</param>
+/// <param name="Times">The times of all events. Truncated ones count with the latest time that they can have.</param>
 /// <param name="Milestones">Oldest first.</param>
 internal sealed record StreamSurvey(long Undated, StreamTimes Early, StreamTimes Times, IReadOnlyList<Milestone> Milestones)
 {
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: none of its records is left.</exception>
     public static async ValueTask<StreamSurvey> RunAsync(
-        JournalReader journal, string stream, StreamView view, CancellationToken cancellationToken)
+        JournalReader journal, DeletionTime deleted, string stream, StreamView view, CancellationToken cancellationToken)
     {
-        var walk = new Walk(journal, stream, view);
+        var walk = new Walk(journal, deleted, stream, view);
         await walk.RunAsync(cancellationToken).ConfigureAwait(false);
-        if (walk.FirstTime == 0)
-            throw new DaybookException(ErrorCode.Truncated, $"All events of stream '{stream}' were deleted, so their times are unknown.");
-        var (times, early, milestones) = (StreamTimes.Of(walk.FirstTime), StreamTimes.Of(walk.FirstTime), new List<Milestone>());
+        var (times, early, milestones) = (default(StreamTimes), default(StreamTimes), new List<Milestone>());
         foreach (var (end, snapshot, own) in walk.Stretches)
         {
             times = own.After(times);
@@ -33,18 +30,18 @@ internal sealed record StreamSurvey(long Undated, StreamTimes Early, StreamTimes
     private readonly record struct Stretch(StreamMark End, Location Snapshot, StreamTimes Times);
 
     /// <summary>A snapshot is nearly always in the entry of its last event, so the walk sees it without another read.</summary>
-    private sealed class Walk(JournalReader journal, string stream, StreamView view)
+    private sealed class Walk(JournalReader journal, DeletionTime deleted, string stream, StreamView view)
     {
         private readonly RecordReader _records = new(journal);
         private readonly byte[] _name = Encoding.UTF8.GetBytes(stream);
         private readonly Dictionary<long, Location> _snapshots = new() { [view.SnapshotVersion] = view.Snapshot };
         private (LedgerId Ledger, uint Entry)? _searched;
 
+        /// <summary>The time of the record after the current one; null at the end of the stream.</summary>
+        private long? _next;
+
         /// <summary>Oldest first.</summary>
         public Stack<Stretch> Stretches { get; } = [];
-
-        /// <summary>The time of the oldest record that is left; 0 if there is none.</summary>
-        public long FirstTime { get; private set; }
 
         public async ValueTask RunAsync(CancellationToken cancellationToken)
         {
@@ -55,26 +52,36 @@ internal sealed record StreamSurvey(long Undated, StreamTimes Early, StreamTimes
                 {
                     NoteSnapshots(await _records.EntryAsync(mark.At, cancellationToken).ConfigureAwait(false));
                     var slice = await _records.ReadSliceAsync(mark.At, stream, cancellationToken).ConfigureAwait(false);
-                    Add(mark, slice.LastVersion == mark.Version ? slice.Metadata.Time.UtcTicks : throw StreamChain.Misplaced(mark, slice));
+                    if (slice.LastVersion != mark.Version)
+                        throw StreamChain.Misplaced(mark, slice);
+                    Add(mark, !Placeholder.Is(slice) ? slice.Metadata.Time.UtcTicks
+                        : Placeholder.LatestOf(slice) ?? await BoundAsync(mark, cancellationToken).ConfigureAwait(false));
                     mark = slice.Before;
                 }
             }
             catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
             {
-                Add(mark, time: 0);
+                Add(mark, await BoundAsync(mark, cancellationToken).ConfigureAwait(false));
             }
         }
 
-        /// <summary>A record that stands for deleted events has the time 0.</summary>
+        /// <summary>Deleted events whose times were not kept count as no later than the next record, or than their deletion. The
+        /// difference matters only for a snapshot right after them.</summary>
+        private async ValueTask<long> BoundAsync(StreamMark mark, CancellationToken cancellationToken)
+        {
+            if (_next is { } next && !_snapshots.ContainsKey(mark.Version))
+                return next;
+            var bound = await deleted.FindAsync(cancellationToken).ConfigureAwait(false);
+            return _next is { } later ? Math.Min(later, bound) : Math.Max(view.Times.Latest, bound);
+        }
+
         private void Add(StreamMark mark, long time)
         {
             if (_snapshots.Remove(mark.Version, out var snapshot) || mark.Version == view.Times.Undated || Stretches.Count == 0)
                 Stretches.Push(new Stretch(mark, snapshot, default));
-            if (time == 0)
-                return;
             var later = Stretches.Pop();
             Stretches.Push(later with { Times = later.Times.After(StreamTimes.Of(time)) });
-            FirstTime = time;
+            _next = time;
         }
 
         private void NoteSnapshots(JournalEntry entry)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Core.Common;
 using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
@@ -55,7 +56,7 @@ internal sealed record BookCut(
         var readers = Readers(ledgers);
         var earlier = new EarlierCut(readers, Ends) { Taken = taken };
         var ends = position is null
-            ? await earlier.AtAsync(time!.Value, cancellationToken).ConfigureAwait(false)
+            ? await earlier.AtAsync(Microseconds.EndOf(time!.Value), cancellationToken).ConfigureAwait(false)
             : await earlier.AtAsync(position, cancellationToken).ConfigureAwait(false);
         if (ends.All(end => end.Value == 0))
             throw new DaybookException(ErrorCode.InvalidArgument,

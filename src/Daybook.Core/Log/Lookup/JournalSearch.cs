@@ -95,7 +95,7 @@ internal sealed class JournalSearch(PartitionId partition, JournalSummaries summ
         {
             var middle = low.Plus((high.Value - low.Value) / 2);
             var stamp = await summaries.Journal.ReadAsync(middle, high, cancellationToken).Select(entry => entry.FirstTime())
-                .FirstOrDefaultAsync(first => first is not null, cancellationToken).ConfigureAwait(false);
+                .FirstOrDefaultAsync(first => first?.UtcTicks > 0, cancellationToken).ConfigureAwait(false); // a placeholder has none
             (low, high) = stamp < time ? (middle, high) : (low, middle);
         }
         return low;

@@ -12,6 +12,7 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
 
     private readonly List<(PartitionId Partition, StreamHead Head, long Last)> _groups = [];
     private readonly List<PartitionId> _partitions = [];
+    private readonly TruncatedTimes _truncated = new();
     private long _number;
 
     /// <summary>Whether first events of streams may be missing. Otherwise a stream that lacks some is damaged.</summary>
@@ -31,6 +32,14 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
                 .ConfigureAwait(false);
         }
     }
+
+    /// <summary>Looks up the times of the events that streams lack. Call it after <see cref="ResolveAsync"/>.</summary>
+    /// <param name="index">The stream index of their old partition.</param>
+    /// <param name="needs">The versions that the next records need their streams to have, in the order of the records.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public ValueTask DateGapsAsync(
+        OpenHeads index, IEnumerable<(string Stream, long Version)> needs, CancellationToken cancellationToken) =>
+        _truncated.LoadAsync(index, needs.DistinctBy(need => need.Stream).Where(IsGap), cancellationToken);
 
     /// <summary>Finds out where the groups of a record go.</summary>
     public void Route(EventGroups groups)
@@ -92,7 +101,10 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
     }
 
     /// <summary>Pads a truncated stream up to a version, with events that count as expired.</summary>
-    public StreamHead Fill(ReadOnlySpan<byte> stream, long version)
+    /// <param name="stream">The stream.</param>
+    /// <param name="version">The version.</param>
+    /// <param name="latest">A time that none of them is dated after, if the caller knows one.</param>
+    public StreamHead Fill(ReadOnlySpan<byte> stream, long version, long? latest = null)
     {
         var journal = journals[map.Of(stream).Value];
         var head = journal.State.Streams.GetOrAdd(stream);
@@ -101,7 +113,7 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
             var count = (int)Math.Min(version - head.Version, MostMissing);
             var transaction = new TransactionId(journal.Partition, default, ++_number);
             var (at, encoder) = journal.Begin(RecordKind.Prepared, EntryFeatures.None);
-            RecordBodies.WritePrepared(encoder, transaction, new CommandHeader(new CommandId(Guid.AllBitsSet), 0, CommandOptions.None, 0),
+            RecordBodies.WritePrepared(encoder, transaction, Placeholder.HeaderOf(latest ?? _truncated.UpTo(head.Name, version)),
                 groups: 1);
             journal.WriteGroup(head, count, new byte[count * StoredEvent.LeastBytes], hasExpired: true);
             journal.Complete();
@@ -109,4 +121,7 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
         }
         return head;
     }
+
+    private bool IsGap((string Stream, long Version) need) =>
+        need.Version > (journals[map.Of(new StreamId(need.Stream)).Value].State.Streams.Find(need.Stream)?.Version ?? 0);
 }

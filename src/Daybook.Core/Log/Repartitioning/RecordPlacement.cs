@@ -39,6 +39,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     {
         await notes.LoadAsync(() => _placed.KeysIn(from).Concat(_own.KeysIn(from)), cancellationToken).ConfigureAwait(false);
         await _routing.ResolveAsync(() => StreamsIn(from.Entry, from.Partition), cancellationToken).ConfigureAwait(false);
+        if (from.IsTruncated)
+            await _routing.DateGapsAsync(from.Index, NeedsOf(from.Entry, from.Partition), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Looks up the notes of some kept outcomes. Call it before they are placed.</summary>
@@ -102,7 +104,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
         foreach (var (name, head) in streams)
         {
             if (!PartitionMap.IsOwnStream(Encoding.UTF8.GetBytes(name)))
-                _routing.Fill(Encoding.UTF8.GetBytes(name), head.Version);
+                _routing.Fill(Encoding.UTF8.GetBytes(name), head.Version, head.Times.Latest > 0 ? head.Times.Latest : null);
             else if (from.IsUnchecked && !_wholeOwnStreams.Contains(from.Partition))
                 throw NotAdopted(from.Partition); // the events that are gone may have ended timers
         }
@@ -112,34 +114,43 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     /// so those without a decision are aborted (invariant T4). The others may follow each other on a stream.</summary>
     public async ValueTask EndAsync(CancellationToken cancellationToken)
     {
-        await _routing.ResolveAsync(() => _prepared.Values.SelectMany(StreamsIn), cancellationToken).ConfigureAwait(false);
+        await _routing.ResolveAsync(() => _prepared.Values.SelectMany(NeedsOf).Select(need => need.Stream), cancellationToken)
+            .ConfigureAwait(false);
         foreach (var (_, prepared) in _prepared.Where(each => _decided.Contains(each.Key.Transaction)).OrderBy(each => each.Value.Order))
             Commit(prepared.Body, prepared.Features);
         _prepared.Clear();
     }
 
-    private List<string> StreamsIn(JournalEntry entry, PartitionId partition)
+    private IEnumerable<string> StreamsIn(JournalEntry entry, PartitionId partition) =>
+        NeedsOf(entry, partition).Select(need => need.Stream);
+
+    /// <summary>The streams of an entry's records, each with the version that it must have before the record is placed.</summary>
+    private List<(string Stream, long Version)> NeedsOf(JournalEntry entry, PartitionId partition)
     {
-        var names = new List<string>();
+        var needs = new List<(string, long)>();
         for (var cursor = entry.Records; cursor.MoveNext();)
         {
             var record = cursor.Read();
-            AddStreams(record.Groups, names);
+            AddNeeds(record.Groups, needs);
             if (record.IsSnapshot)
-                names.Add(Encoding.UTF8.GetString(record.Snapshot.Stream));
+                needs.Add((Encoding.UTF8.GetString(record.Snapshot.Stream), record.Snapshot.Version));
             if (record.Step == TransactionStep.Committed && _prepared.TryGetValue((partition, record.Transaction), out var prepared))
-                names.AddRange(StreamsIn(prepared));
+                needs.AddRange(NeedsOf(prepared));
         }
-        return names;
+        return needs;
     }
 
-    private static List<string> StreamsIn(Pending prepared) => AddStreams(new JournalRecord(RecordKind.Prepared, prepared.Body).Groups, []);
+    private static List<(string Stream, long Version)> NeedsOf(Pending prepared) =>
+        AddNeeds(new JournalRecord(RecordKind.Prepared, prepared.Body).Groups, []);
 
-    private static List<string> AddStreams(EventGroups groups, List<string> names)
+    private static List<(string, long)> AddNeeds(EventGroups groups, List<(string, long)> needs)
     {
         while (groups.Left > 0)
-            names.Add(Encoding.UTF8.GetString(groups.Next().Stream));
-        return names;
+        {
+            var group = groups.Next();
+            needs.Add((Encoding.UTF8.GetString(group.Stream), group.FirstVersion - 1));
+        }
+        return needs;
     }
 
     private void Place(SourceJournal from, RecordCursor cursor, EntryFeatures features)

@@ -58,6 +58,9 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     /// <summary>Whether its runs of heads show records that were not taken yet.</summary>
     public bool HasLaterHeads => Heads?.End > Next;
 
+    /// <summary>Its runs of heads, which may become newer at any time.</summary>
+    public OpenHeads Index => field ??= new(ledgers, () => Heads, memory) { Reload = RefreshAsync };
+
     /// <summary>The runs count once a conversion is complete. Until then, the recovery point has all heads.</summary>
     private HeadIndex? Heads => _reader?.Manifest is { HeadsEnd.Value: > 0 } manifest ? manifest.Heads : null;
 

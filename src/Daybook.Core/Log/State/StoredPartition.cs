@@ -25,7 +25,7 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
     public EventStreamReader Reader { get; }
 
     /// <summary>Reads single streams as of a time.</summary>
-    public AsOfReader AsOf => field ??= new(Id, _journal, Reader, this);
+    public AsOfReader AsOf => field ??= new(Id, _journal, Reader, this, new DeletionTime(_journal, TimeProvider.System.GetUtcNow()));
 
     /// <summary>The transactions that it voted yes for and has not resolved, oldest first.</summary>
     public IReadOnlyCollection<PreparedTransaction> Prepared => _state.Prepared.Values;

@@ -16,6 +16,7 @@ internal sealed class OwnerReads(
     PartitionId partition, Journal journal, OpenRuns runs, HeadWorker heads, PartitionServices services, Action<PartitionInput> post,
     CancellationToken ended)
 {
+    private readonly DeletionTime _deleted = new(journal.Reader, services.Time.GetUtcNow());
     private StateLoader? _states;
 
     /// <summary>Lists the streams.</summary>
@@ -29,7 +30,7 @@ internal sealed class OwnerReads(
     };
 
     /// <summary>Single streams as of a time.</summary>
-    public AsOfReader AsOf => field ??= new(partition, journal.Reader, Streams, new OwnerMilestones(heads, post));
+    public AsOfReader AsOf => field ??= new(partition, journal.Reader, Streams, new OwnerMilestones(heads, post), _deleted);
 
     /// <inheritdoc cref="AsOfReader.FoldAsync(string, StreamView, AggregateModel, AsOfPoint, FoldWatch?, CancellationToken)"/>
     public async Task<PastState> FoldAsync(

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Daybook.Coordination;
+using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -209,7 +210,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         if (_failure is null)
         {
             _deadlines.BeginTurn(new Instant(clock));
-            _machine.BeginTurn(_services.Time.GetUtcNow().UtcTicks, clock, _output);
+            _machine.BeginTurn(Microseconds.Now(_services.Time), clock, _output);
             _machine.Prefetch(_mailbox.Next, MostInputs);
         }
         for (var taken = 0; taken < MostInputs && _mailbox.Take() is { } input; taken++)

@@ -29,8 +29,10 @@ internal static class StreamListing
             return null;
         try
         {
-            return head.Time != 0 ? new DateTimeOffset(head.Time, TimeSpan.Zero)
-                : (await records.ReadSliceAsync(head.Last, name, cancellationToken).ConfigureAwait(false)).Metadata.Time;
+            if (head.Time != 0)
+                return new DateTimeOffset(head.Time, TimeSpan.Zero);
+            var last = await records.ReadSliceAsync(head.Last, name, cancellationToken).ConfigureAwait(false);
+            return Placeholder.Is(last) ? null : last.Metadata.Time;
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
         {
