@@ -7,7 +7,8 @@ namespace Daybook;
 /// <summary>Replaces fields of stored events. It works in every process of a book, and in a tenant's scope.</summary>
 public static class RedactionExtensions
 {
-    /// <summary>Checks a redaction and reports what it would change, without changing anything.</summary>
+    /// <summary>Checks a redaction, and reports what it would change and what would keep an old value. It reads the whole book, and
+    /// changes nothing.</summary>
     /// <inheritdoc cref="RedactAsync" path="/param"/>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an event or field does not exist, the events could not
     /// be read or folded afterwards, or a unique value would change. <see cref="ErrorCode.Truncated"/>: an event was deleted.</exception>
@@ -48,7 +49,13 @@ public static class RedactionExtensions
         return Local(report, scope);
     }
 
-    private static RedactionReport Local(RedactionReport report, TenantScope scope) => new(
-        [.. report.Streams.Select(each => each with { Stream = scope.Local(each.Stream) })],
-        [.. report.Remains.Select(place => place.Replace(scope.Prefix, "", StringComparison.Ordinal))]);
+    private static RedactionReport Local(RedactionReport report, TenantScope scope) => report with
+    {
+        Streams = [.. report.Streams.Select(each => each with { Stream = scope.Local(each.Stream) })],
+        OtherChanges = Local(report.OtherChanges, scope),
+        Remains = Local(report.Remains, scope),
+    };
+
+    private static string[] Local(IEnumerable<string> sentences, TenantScope scope) =>
+        [.. sentences.Select(sentence => sentence.Replace(scope.Prefix, "", StringComparison.Ordinal))];
 }

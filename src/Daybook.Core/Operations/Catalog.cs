@@ -69,5 +69,6 @@ internal static class Catalog
         OwnerQueries.Register(PlaceRemovalQuery.Number, PlaceRemovalQuery.Read);
         OwnerQueries.Register(RemovalsQuery.Number, RemovalsQuery.Read);
         OwnerQueries.Register(OutcomePartitionQuery.Number, OutcomePartitionQuery.Read);
+        OwnerQueries.Register(SurveyQuery.Number, SurveyQuery.Read);
     }
 }

@@ -70,7 +70,13 @@ public sealed class RedactionTests
               Commands of timers that change too: 1.
             merchant/inn, version 1: /card
               No state changes.
+            Also changed: Results of commands: 7.
+            Also changed: Rejections: 1.
+            Also changed: Dead letters and parked events: 1.
             Not changed: Version 2 of 'merchant/inn' has an old value in a field that is not named.
+            Not changed: Version 1 of 'payer/bob' has an old value in a field that is not named.
+            Not changed: Version 2 of 'payer/bob' is a timer with an old value, which it sends if it is pending.
+            Not changed: The stored state of 'payer/bob' has an old value.
             """, report.ToString());
         Assert.Equal((true, false), (report.ChangesState, harmless.ChangesState));
         Assert.Equal(before, await cards.BodyAsync("payer/ann"));

@@ -8,7 +8,7 @@ internal static class RemovalKinds
 {
     public static Removal For(RemovalOrder order, RemovalContext context) => order.Kind switch
     {
-        RedactionPlan.Kind => new PartitionRedaction(RedactionPlan.Of(order), order.Book, context),
+        RedactionPlan.Kind => new PartitionRedaction(RedactionPlan.Parse(order.Content), context),
         JournalRemoval.Kind => ((TenantDesk)context.Host.Local.Tenants).RemovalFor(order, context),
         _ => throw new DaybookException(ErrorCode.NewerFormat,
             $"This version does not know removals of the kind '{order.Kind}'. Run the version that started it."),

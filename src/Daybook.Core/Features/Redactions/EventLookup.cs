@@ -15,7 +15,7 @@ internal static class EventLookup
             .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false) is { } found && found.Version.Value == version ? found : null;
 }
 
-/// <summary>Finds the partition that has the outcome of an event's command.</summary>
+/// <summary>Finds the partition that has the outcome of an event's command. Only 0.3.0 asks, when it plans a redaction.</summary>
 /// <param name="position">The position of the event.</param>
 internal sealed class OutcomePartitionQuery(Position position) : RpcRequest<PartitionId>(Number, position.Partition)
 {

@@ -15,6 +15,9 @@ internal sealed record JsonToken(string[] Path, JsonTokenType Token, string Text
 {
     public bool IsValue => Token != JsonTokenType.PropertyName;
 
+    /// <summary>Whether it says how to read the data: a name, metadata of the serializer, a shape stamp, or ciphertext.</summary>
+    public bool IsStructure => !IsValue || Path is [.., "$type" or "$id" or "$ref" or "daybook.shape"] || Path.Contains(SealedBody.Member);
+
     /// <summary>The name of the member that has it, directly or in an array.</summary>
     public string Member => Path.LastOrDefault(name => !name.All(char.IsAsciiDigit)) ?? "";
 

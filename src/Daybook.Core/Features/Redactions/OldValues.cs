@@ -1,22 +1,19 @@
-using System.Buffers.Binary;
-using System.Runtime.InteropServices;
-using System.Security.Cryptography;
+using System.Buffers;
 using System.Text.Json;
 
 namespace Daybook.Core.Features;
 
-/// <summary>A replaced value, without the value itself.</summary>
-/// <param name="Member">The name of its field.</param>
-/// <param name="IsNumber">False for a string.</param>
-/// <param name="Length">The length of its text.</param>
-/// <param name="Digest">A salted hash of its text.</param>
-/// <param name="Replacement">The JSON that replaces it.</param>
-internal sealed record OldValue(string Member, bool IsNumber, int Length, long Digest, string Replacement)
+/// <summary>Which old values are replaced in a place. The closer it is to the redacted events, the less likely a coincidence is.</summary>
+internal enum Reach
 {
-    private const int LongText = 8, LongNumber = 12;
+    /// <summary>Values of at least 12 characters that are not a single word.</summary>
+    Distinctive,
 
-    /// <summary>Whether it is too long to occur elsewhere by chance.</summary>
-    internal bool IsLong => Length >= (IsNumber ? LongNumber : LongText);
+    /// <summary>All long values.</summary>
+    Long,
+
+    /// <summary>Short values too, in members of the same name.</summary>
+    All,
 }
 
 /// <summary>Recognizes replaced values where they were copied to, even when the events no longer have them.</summary>
@@ -24,74 +21,74 @@ internal sealed record OldValue(string Member, bool IsNumber, int Length, long D
 /// <param name="Values">The values, longest first.</param>
 internal sealed record OldValues(Guid Salt, IReadOnlyList<OldValue> Values)
 {
+    private static readonly SearchValues<char> s_letters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
+
+    private IEnumerable<OldValue> Long => Values.Where(value => value.IsLong);
+
     /// <param name="salt">A random value.</param>
     /// <param name="replaced">The values, each with the JSON that replaces it.</param>
     public static OldValues Of(Guid salt, IEnumerable<(JsonToken Token, string Replacement)> replaced) => new(salt,
     [
         .. replaced.Where(each => each.Token is { Token: JsonTokenType.String or JsonTokenType.Number, Text.Length: > 0 })
-            .Select(each => new OldValue(each.Token.Member, each.Token.Token == JsonTokenType.Number, each.Token.Text.Length,
-                DigestOf(salt, each.Token.Text), each.Replacement))
-            .Distinct().OrderByDescending(value => value.Length),
+            .Select(each => OldValue.Of(salt, each.Token, each.Replacement)).Distinct().OrderByDescending(value => value.Length),
     ]);
 
     /// <summary>Whether a text contains a long value.</summary>
-    public bool AreIn(string? text) => text is not null && Values.Any(value => value.IsLong && IndexOf(value, text, 0) >= 0);
+    public bool AreIn(string? text) => text is not null && Long.Any(value => value.IndexIn(text, 0, Salt) >= 0);
 
-    /// <summary>A text with the long values in it replaced.</summary>
-    public string Mask(string text)
+    /// <summary>The same for a part of JSON. A name that only contains one as part of a longer word does not count.</summary>
+    public bool AreIn(JsonToken token) => token.IsValue ? AreIn(token.Text) : Mask(token.Text, Reach.Long) != token.Text;
+
+    /// <summary>A text for a report or an error, without any long value.</summary>
+    public string Hide(string text) => Replace(text, static (_, _) => true);
+
+    /// <summary>A text with the long values in it replaced. One that is not distinctive must not be part of a longer word or number.
+    /// </summary>
+    public string Mask(string text, Reach reach) => Replace(text, (whole, found) => IsDistinctive(whole.AsSpan(found))
+        || (reach >= Reach.Long && !IsLetterOrDigit(whole, found.Start.Value - 1) && !IsLetterOrDigit(whole, found.End.Value)));
+
+    /// <summary>JSON that is not encrypted, with the old values in it replaced.</summary>
+    /// <returns>Null if nothing changes.</returns>
+    public byte[]? Mask(ReadOnlySpan<byte> json, Reach reach) => JsonValues.Replace(json, token => ReplacementOf(token, reach));
+
+    /// <summary>The JSON that replaces a token; null if it stays. Names and the structure never change, and a number only as a whole.
+    /// </summary>
+    public string? ReplacementOf(JsonToken token, Reach reach)
     {
-        foreach (var value in Values.Where(value => value.IsLong))
+        if (token.IsStructure || token.Token is not (JsonTokenType.String or JsonTokenType.Number))
+            return null;
+        var isNumber = token.Token == JsonTokenType.Number;
+        foreach (var value in Values.Where(value => value.Length == token.Text.Length && value.IndexIn(token.Text, 0, Salt) == 0))
         {
-            for (var at = IndexOf(value, text, 0); at >= 0;)
+            if (value.IsNumber == isNumber && Reaches(value, token, reach))
+                return value.Replacement;
+            if (isNumber && IsDistinctive(token.Text)) // a card number may be a string in the event and a number elsewhere
+                return "0";
+        }
+        return !isNumber && Mask(token.Text, reach) is var masked && masked != token.Text ? JsonValues.Quote(masked) : null;
+    }
+
+    private static bool Reaches(OldValue value, JsonToken token, Reach reach) => IsDistinctive(token.Text)
+        || (reach >= Reach.Long && value.IsLong)
+        || (reach == Reach.All && value.Member.Equals(token.Member, StringComparison.OrdinalIgnoreCase));
+
+    private static bool IsDistinctive(ReadOnlySpan<char> value) =>
+        value.Length >= OldValue.LongNumber && value.ContainsAnyExcept(s_letters);
+
+    private static bool IsLetterOrDigit(string text, int at) => (uint)at < text.Length && char.IsAsciiLetterOrDigit(text[at]);
+
+    private string Replace(string text, Func<string, Range, bool> isWanted)
+    {
+        foreach (var value in Long)
+        {
+            for (var at = value.IndexIn(text, 0, Salt); at >= 0;)
             {
-                var replacement = JsonValues.TextOf(value.Replacement);
-                text = string.Concat(text.AsSpan(0, at), replacement, text.AsSpan(at + value.Length));
-                at = IndexOf(value, text, at + replacement.Length);
+                var replacement = isWanted(text, at..(at + value.Length)) ? JsonValues.TextOf(value.Replacement) : null;
+                if (replacement is not null)
+                    text = string.Concat(text.AsSpan(0, at), replacement, text.AsSpan(at + value.Length));
+                at = value.IndexIn(text, at + (replacement?.Length ?? 1), Salt);
             }
         }
         return text;
-    }
-
-    /// <summary>JSON with the long values in it replaced.</summary>
-    /// <param name="json">The JSON.</param>
-    /// <param name="alsoShort">Whether to replace a short value too, in a member of the same name.</param>
-    /// <param name="below">The name of a member outside of which nothing changes; null for none.</param>
-    /// <returns>Null if nothing changes.</returns>
-    public byte[]? Mask(ReadOnlySpan<byte> json, bool alsoShort, string? below = null) =>
-        Values.Any(value => alsoShort || value.IsLong)
-            ? JsonValues.Replace(json, token => below is null || token.Path.Contains(below) ? ReplacementOf(token, alsoShort) : null)
-            : null;
-
-    private static long DigestOf(Guid salt, ReadOnlySpan<char> text)
-    {
-        Span<byte> hash = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(MemoryMarshal.AsBytes(new ReadOnlySpan<Guid>(in salt)), MemoryMarshal.AsBytes(text), hash);
-        return BinaryPrimitives.ReadInt64LittleEndian(hash);
-    }
-
-    private string? ReplacementOf(JsonToken token, bool alsoShort)
-    {
-        var whole = Values.FirstOrDefault(value => token.Token == (value.IsNumber ? JsonTokenType.Number : JsonTokenType.String)
-            && (value.IsLong || (alsoShort && value.Member.Equals(token.Member, StringComparison.OrdinalIgnoreCase)))
-            && value.Length == token.Text.Length && IndexOf(value, token.Text, 0) == 0);
-        if (whole is not null)
-            return whole.Replacement;
-        if (token.Token == JsonTokenType.Number) // a card number may be a string in the event and a number elsewhere
-            return Values.Any(value => value.IsLong && value.Length == token.Text.Length && IndexOf(value, token.Text, 0) == 0)
-                ? "0"
-                : null;
-        return token.Token is JsonTokenType.String or JsonTokenType.PropertyName && Mask(token.Text) is var masked && masked != token.Text
-            ? JsonValues.Quote(masked)
-            : null;
-    }
-
-    private int IndexOf(OldValue value, string text, int from)
-    {
-        for (var at = from; at + value.Length <= text.Length; at++)
-        {
-            if (DigestOf(Salt, text.AsSpan(at, value.Length)) == value.Digest)
-                return at;
-        }
-        return -1;
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Core.Log;
@@ -18,58 +17,35 @@ internal sealed record RedactionPlan(
 {
     public const string Kind = "redaction";
 
-    /// <summary>The partitions that have the streams, or the outcomes of their commands. In a copy of the book, whose partitions
-    /// may differ, all are searched.</summary>
+    /// <summary>All partitions of the book. An owner that runs 0.3.0 skips any that is not listed.</summary>
     public IReadOnlyList<int> Partitions { get; init; } = [];
 
     /// <summary>The tenant of the streams; null for none.</summary>
     public string? Tenant { get; init; }
 
-    public static RedactionPlan Of(RemovalOrder order) => JsonSerializer.Deserialize(order.Content, RedactionJson.Default.RedactionPlan)!;
+    public static RedactionPlan Parse(string json) => JsonSerializer.Deserialize(json, RedactionJson.Default.RedactionPlan)!;
+
+    public string ToJson() => JsonSerializer.Serialize(this, RedactionJson.Default.RedactionPlan);
 
     /// <summary>Redactions of one stream's events have the same id, so that all partitions do them in the same order.</summary>
-    public RemovalOrder ToOrder() =>
-        new($"{Kind}-{NameBasedId.Of(Kind, Streams[0]):N}", Kind, JsonSerializer.Serialize(this, RedactionJson.Default.RedactionPlan));
+    public RemovalOrder ToOrder() => new($"{Kind}-{NameBasedId.Of(Kind, Streams[0]):N}", Kind, ToJson());
 
     public bool HasCommand(Guid id) => Events.Any(patch => patch.Command == id);
 
     /// <summary>The body of an event after the redaction; null if it stays as it is.</summary>
-    public byte[]? Redact(string stream, long version, CommandId command, string type, ReadOnlySpan<byte> body)
-    {
-        if (Events.FirstOrDefault(each => each.Version == version && each.Command == command.Value && each.Stream == stream) is { } patch)
-            return patch.Type == type ? patch.Apply(body) : null;
-        return EngineEvents.OfTimers.Contains(type) ? RedactTimer(stream, command, body) : null;
-    }
+    public byte[]? Redact(string stream, long version, CommandId command, string type, ReadOnlySpan<byte> body) =>
+        Events.FirstOrDefault(each => (each.Version, each.Command, each.Stream, each.Type) == (version, command.Value, stream, type))
+            ?.Apply(body);
 
     /// <summary>An event after the redaction.</summary>
     public RecordedEvent Redact(RecordedEvent e) =>
         Redact(e.Stream.Value, e.Version.Value, e.Metadata.CommandId, e.Type, e.Data.Span) is { } body ? e with { Data = body } : e;
 
-    /// <summary>The body of a timer's command after the redaction; null if it stays as it is.</summary>
-    public byte[]? Redact(StoredCommand command, long version) =>
-        Guid.TryParse(command.CausationId, out var cause) && HasScheduled(command.Id, version, cause)
-            ? Old.Mask(command.Body, HasCommand(cause))
-            : null;
-
-    /// <summary>Whether one of the streams has scheduled a command. Its id follows from the stream, the version and its cause.</summary>
-    private bool HasScheduled(Guid command, long version, Guid cause) => Streams.Any(stream => command == TimerTable.CommandIdOf(
-        new(new(stream), new(version), default, EngineEvents.Scheduled, default, new() { CommandId = new(cause), Time = default })));
-
-    private byte[]? RedactTimer(string stream, CommandId command, ReadOnlySpan<byte> body)
-    {
-        if (Streams.Contains(stream))
-            return Old.Mask(body, HasCommand(command.Value), below: "body");
-
-        // The partition's own stream has copies of commands, for timers that have failed or were redacted before.
-        if (body.IndexOf("\"causationId\""u8) < 0 || JsonValues.Read(body) is not { } tokens)
-            return null;
-        return Guid.TryParse(Find("id"), out var id) && long.TryParse(Find("version"), CultureInfo.InvariantCulture, out var version)
-            && Guid.TryParse(Find("causationId"), out var cause) && HasScheduled(id, version, cause)
-            ? Old.Mask(body, HasCommand(cause), below: "body")
-            : null;
-
-        string? Find(string name) => tokens.Find(token => token.IsValue && token.Member == name && !token.Path.Contains("body"))?.Text;
-    }
+    /// <summary>The new values in the command of a timer that the request has named, by their pointers in it; null for other timers.
+    /// </summary>
+    public Dictionary<string, string>? FieldsOfTimer(long version, Guid cause) =>
+        Events.FirstOrDefault(each => each.Version == version && each.Command == cause && each.Type == EngineEvents.Scheduled)
+            ?.Fields.ToDictionary(each => each.Key[Math.Max(0, each.Key.IndexOf('/', 1))..], each => each.Value);
 }
 
 /// <summary>One stored copy of an event, and its new values.</summary>

@@ -4,15 +4,20 @@ namespace Daybook;
 
 /// <summary>What a redaction changes. It never contains the old values.</summary>
 /// <param name="Streams">The streams that store the events. It is empty if the fields already have the new values.</param>
-/// <param name="Remains">Other places in those streams where an old value was found and stays, each as a sentence.</param>
+/// <param name="Remains">The places where an old value was found and stays, each as a sentence. All of the tenant's data in the
+/// book is searched.</param>
 public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IReadOnlyList<string> Remains)
 {
+    /// <summary>What else changes, each as a sentence: results, rejections, dead letters, and timers of other streams.</summary>
+    public IReadOnlyList<string> OtherChanges { get; init; } = [];
+
     /// <summary>Whether the current state of any aggregate changes.</summary>
     public bool ChangesState => Streams.Any(stream => stream.ChangedMembers.Count > 0);
 
     /// <summary>The report as lines of text.</summary>
     public override string ToString() => Streams is not { Count: > 0 } ? "The fields already have these values."
-        : string.Join('\n', Streams.SelectMany(stream => stream.Describe()).Concat(Remains.Select(place => $"Not changed: {place}")));
+        : string.Join('\n', Streams.SelectMany(stream => stream.Describe())
+            .Concat(OtherChanges.Select(place => $"Also changed: {place}")).Concat(Remains.Select(place => $"Not changed: {place}")));
 }
 
 /// <summary>What a redaction changes in one stream.</summary>

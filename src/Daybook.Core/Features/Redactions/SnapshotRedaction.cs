@@ -30,7 +30,7 @@ internal sealed class SnapshotRedaction(RedactionPlan plan, RemovalContext conte
     {
         if (version >= _first && await TryFoldAsync(view, version, cancellationToken).ConfigureAwait(false) is { } folded)
             return folded;
-        return version >= _first && plan.Old.Mask(stored.State.Span, alsoShort: true) is { } masked ? stored with { State = masked }
+        return version >= _first && plan.Old.Mask(stored.State.Span, Reach.All) is { } masked ? stored with { State = masked }
             : stored;
     }
 

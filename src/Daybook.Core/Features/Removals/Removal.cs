@@ -7,13 +7,16 @@ namespace Daybook.Core.Features;
 /// repeated, by this instance or by that of a later owner.</summary>
 internal abstract class Removal : IRecordEditor, IStaleStates
 {
-    /// <summary>False if the partition has nothing to remove.</summary>
-    public virtual bool IsNeeded => true;
+    /// <summary>The partitions with states from which commands can still copy the data. The others are edited after those states are
+    /// replaced, or a transaction could store the data again in a partition that has finished.</summary>
+    public virtual IEnumerable<PartitionId> Sources => [];
 
     /// <summary>Runs before any record is edited.</summary>
     public virtual ValueTask BeginAsync(CancellationToken cancellationToken) => default;
 
     public virtual ValueTask PrepareAsync(JournalEntry entry, CancellationToken cancellationToken) => default;
+
+    public virtual ValueTask PrepareAsync(RunBlock outcomes, CancellationToken cancellationToken) => default;
 
     /// <summary>Edits the records of the journal, the carried timers, and the outcomes in the command index.</summary>
     /// <inheritdoc/>

@@ -26,8 +26,9 @@ internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, P
         var progress = await store.ProgressAsync(order, cancellationToken).ConfigureAwait(false);
         var owned = host.Partitions.Map.All.Where(host.Local.Router.Owns).ToList();
         foreach (var partition in owned.Where(each => progress[each.Value].Step < RemovalStep.Purge))
-            progress[partition.Value] = await EditAsync(store, order, partition, progress[partition.Value], cancellationToken)
-                .ConfigureAwait(false);
+            progress[partition.Value] = await EditAsync(store, order, partition, progress, cancellationToken).ConfigureAwait(false);
+        foreach (var partition in owned.FindAll(each => _runs.GetValueOrDefault(each) is { IsWaiting: true } run && run.Order == order))
+            progress[partition.Value] = await EditAsync(store, order, partition, progress, cancellationToken).ConfigureAwait(false);
         var purging = owned.FindAll(each => progress[each.Value].Step == RemovalStep.Purge);
         var error = purging is [var first, ..] ? await TryAsync(order, first, PurgeAsync, cancellationToken).ConfigureAwait(false) : null;
         foreach (var partition in purging)
@@ -49,8 +50,9 @@ internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, P
     }
 
     private async ValueTask<RemovalProgress> EditAsync(
-        RemovalStore store, RemovalOrder order, PartitionId partition, RemovalProgress progress, CancellationToken cancellationToken)
+        RemovalStore store, RemovalOrder order, PartitionId partition, RemovalProgress[] all, CancellationToken cancellationToken)
     {
+        var progress = all[partition.Value];
         if (_runs.GetValueOrDefault(partition) is { } other && other.Order != order)
         {
             // One at a time, so that they do not restart the partition in turns.
@@ -69,7 +71,7 @@ internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, P
         return progress;
 
         ValueTask RunAsync(CancellationToken token) =>
-            (_runs.GetValueOrDefault(partition) ?? (_runs[partition] = newRun(order, partition))).RunAsync(progress, token);
+            (_runs.GetValueOrDefault(partition) ?? (_runs[partition] = newRun(order, partition))).RunAsync(all, token);
     }
 
     /// <summary>An order that waits for one that is stuck reports its error.</summary>

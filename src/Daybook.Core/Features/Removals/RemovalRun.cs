@@ -10,6 +10,8 @@ namespace Daybook.Core.Features;
 /// earlier owner may have derived from the old records. Until that is done, the new owner does not trust the affected stored states, so it
 /// cannot spread them. After a crash or a change of owner, the steps continue from the stored progress with another restart.
 /// </summary>
+/// <remarks>That happens once the other <see cref="Removal.Sources"/> have new states. Until then a source takes a first round that only
+/// replaces its own, and any other partition waits.</remarks>
 /// <param name="order">The order.</param>
 /// <param name="removal">What it removes here.</param>
 /// <param name="context">The partition.</param>
@@ -26,6 +28,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     private Epoch? _lastTrusting; // the last owner here that may have loaded stale states
     private long _rested;
     private int _failures;
+    private bool _isLastRound, _hasBegun;
 
     public RemovalOrder Order => order;
 
@@ -38,20 +41,24 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     /// <inheritdoc cref="RemovalWorker.AfterRewrite"/>
     public required Func<PartitionOwner, CancellationToken, ValueTask> AfterRewrite { get; init; }
 
-    public async ValueTask RunAsync(RemovalProgress stored, CancellationToken cancellationToken)
+    /// <summary>Whether it waits for the states of another partition.</summary>
+    public bool IsWaiting { get; private set; }
+
+    /// <param name="all">The stored progress of all partitions.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public async ValueTask RunAsync(RemovalProgress[] all, CancellationToken cancellationToken)
     {
-        Progress = stored;
-        if (!removal.IsNeeded)
-            await SaveAsync(Progress with { Step = RemovalStep.Done }, cancellationToken).ConfigureAwait(false);
-        if (Progress.Step == RemovalStep.Journal)
-            await AsOwnerAsync(context.Owner, EditJournalAsync, cancellationToken).ConfigureAwait(false);
-        if (Progress.Step != RemovalStep.Derived)
-            return;
-        context.Host.Services.Stale[context.Partition] = removal;
-        var owner = context.Owner;
-        if (owner.Journal.Epoch <= (_lastTrusting ??= owner.Journal.Epoch))
-            owner = await context.RestartAsync(cancellationToken).ConfigureAwait(false);
-        await AsOwnerAsync(owner, EditDerivedAsync, cancellationToken).ConfigureAwait(false);
+        Progress = all[context.Partition.Value];
+        var pending = removal.Sources.Where(each => all[each.Value] is { Step: < RemovalStep.Purge, HasNewStates: false }).ToList();
+        var isLastRound = pending.TrueForAll(each => each == context.Partition);
+        if (isLastRound != _isLastRound)
+            (_isLastRound, _lastTrusting) = (isLastRound, null);
+        IsWaiting = !isLastRound && !pending.Contains(context.Partition);
+        if (!IsWaiting)
+            await TakeRoundAsync(cancellationToken).ConfigureAwait(false);
+        else if (!_hasBegun || Progress.Error is not null)
+            await AsOwnerAsync(context.Owner, BeginAsync, cancellationToken).ConfigureAwait(false);
+        IsWaiting = !isLastRound;
     }
 
     /// <param name="error">Why it failed; null if it succeeded.</param>
@@ -71,11 +78,32 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
         await step(owner, owning.Token).ConfigureAwait(false);
     }
 
-    private async ValueTask EditJournalAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    private async ValueTask TakeRoundAsync(CancellationToken cancellationToken)
+    {
+        if (Progress.Step == RemovalStep.Journal)
+            await AsOwnerAsync(context.Owner, EditJournalAsync, cancellationToken).ConfigureAwait(false);
+        if (Progress.Step != RemovalStep.Derived)
+            return;
+        context.Host.Services.Stale[context.Partition] = removal;
+        var owner = context.Owner;
+        if (owner.Journal.Epoch <= (_lastTrusting ??= owner.Journal.Epoch))
+            owner = await context.RestartAsync(cancellationToken).ConfigureAwait(false);
+        await AsOwnerAsync(owner, EditDerivedAsync, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask BeginAsync(PartitionOwner owner, CancellationToken cancellationToken)
     {
         if (owner.Journal.Manifest.WritesAt < BookLevels.V03)
             throw new DaybookException(ErrorCode.Unavailable, $"Partition {owner.Id} has not been raised to level {BookLevels.V03} yet.");
         await removal.BeginAsync(cancellationToken).ConfigureAwait(false);
+        if (IsWaiting && Progress.Error is not null)
+            await SaveAsync(Progress, cancellationToken).ConfigureAwait(false);
+        _hasBegun = true;
+    }
+
+    private async ValueTask EditJournalAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    {
+        await BeginAsync(owner, cancellationToken).ConfigureAwait(false);
         var rolled = new ReadRequest(owner.OwnStream, null); // a roll holds all later requests back
         owner.Post(new LedgerAged());
         owner.Post(rolled);
@@ -88,6 +116,11 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     {
         await EditLedgersAsync(owner, cancellationToken).ConfigureAwait(false);
         await EditHeadsAsync(owner, cancellationToken).ConfigureAwait(false);
+        if (!_isLastRound)
+        {
+            await SaveAsync(Progress with { Step = RemovalStep.Journal, HasNewStates = true }, cancellationToken).ConfigureAwait(false);
+            return;
+        }
         await owner.Index.EditOutcomesAsync(removal, cancellationToken).ConfigureAwait(false); // waits for a truncation
         await new TimerLedgerEdit(owner.Journal, removal).RunAsync(cancellationToken).ConfigureAwait(false);
         await removal.EndAsync(cancellationToken).ConfigureAwait(false);

@@ -47,6 +47,8 @@ internal sealed partial class RemovalWorker : IRemovals, IAsyncDisposable
     /// </summary>
     public Func<PartitionOwner, CancellationToken, ValueTask> AfterRewrite { get; set; } = static (_, _) => default;
 
+    public RemovalHost Host => _host;
+
     /// <summary>Why an order makes no progress here; null if none is stuck.</summary>
     public string? Trouble { get; private set; }
 

@@ -12,7 +12,10 @@ internal sealed class OutcomeRunEdit(OpenRun open, IRecordEditor editor)
     {
         var (count, isChanged) = (0L, false);
         await foreach (var block in open.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
+        {
+            await editor.PrepareAsync(block, cancellationToken).ConfigureAwait(false);
             count += Edit(block, ref isChanged).Count;
+        }
         return isChanged ? new RunSize(open.Run.From, count, open.Run.Layout.Bytes / open.Run.Layout.Count * count) : null;
     }
 
@@ -21,6 +24,7 @@ internal sealed class OutcomeRunEdit(OpenRun open, IRecordEditor editor)
         var isChanged = false;
         await foreach (var block in open.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
         {
+            await editor.PrepareAsync(block, cancellationToken).ConfigureAwait(false);
             foreach (var item in Edit(block, ref isChanged))
                 writer.Add(item);
             if (writer.IsBusy)

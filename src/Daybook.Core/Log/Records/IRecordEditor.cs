@@ -8,6 +8,9 @@ internal interface IRecordEditor
     /// <summary>Loads what is needed to edit the records of a journal entry. Entries mostly come in order.</summary>
     ValueTask PrepareAsync(JournalEntry entry, CancellationToken cancellationToken);
 
+    /// <summary>The same for the <see cref="KeptOutcome"/>s in a block of the command index.</summary>
+    ValueTask PrepareAsync(RunBlock outcomes, CancellationToken cancellationToken) => default;
+
     /// <summary>Writes the kind and the body that replace those of a record. The length may differ.</summary>
     /// <returns>False if the record stays as it is. What was written is then ignored.</returns>
     bool TryEdit(in JournalRecord record, RecordEncoder edited);

@@ -35,6 +35,10 @@ internal sealed record RemovalProgress(
     Guid Token, RemovalStep Step = RemovalStep.Journal, long Next = 0, long End = 0, string? Error = null)
 {
     public int Format { get; set; } = RemovalOrder.NewestFormat;
+
+    /// <summary>Whether its states were replaced in a first round, for which the other partitions wait.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasNewStates { get; init; }
 }
 
 /// <summary>The steps of a removal in one partition. The names are stored.</summary>

@@ -16,6 +16,7 @@ internal sealed class TimerLedgerEdit(Journal journal, IRecordEditor editor)
         var (count, isChanged) = (0L, false);
         await foreach (var entry in TimerLedger.ReadAsync(journal.Reader, manifest, cancellationToken).ConfigureAwait(false))
         {
+            await editor.PrepareAsync(entry, cancellationToken).ConfigureAwait(false);
             using var edited = Edit(entry, default, ref isChanged);
             count += edited.Count;
         }
@@ -37,6 +38,7 @@ internal sealed class TimerLedgerEdit(Journal journal, IRecordEditor editor)
         var (next, isChanged) = (default(JournalOffset), false);
         await foreach (var entry in TimerLedger.ReadAsync(journal.Reader, manifest, cancellationToken).ConfigureAwait(false))
         {
+            await editor.PrepareAsync(entry, cancellationToken).ConfigureAwait(false);
             using var edited = Edit(entry, next, ref isChanged);
             if (edited.Count == 0)
                 continue;

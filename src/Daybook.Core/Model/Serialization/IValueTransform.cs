@@ -19,6 +19,14 @@ internal interface IValueTransform
     /// <param name="stream">The stream.</param>
     void SealCommands(ArraySegment<object> events, List<(int Index, object Command)> scheduled, StreamId stream);
 
+    /// <summary>Notes that an event was folded into a state with a <see cref="FoldDependency"/>.</summary>
+    /// <param name="model">The model of the state.</param>
+    /// <param name="stream">Its stream.</param>
+    /// <param name="before">The state before, as it is kept.</param>
+    /// <param name="after">The state after.</param>
+    /// <param name="written">The event in the form in which it is written.</param>
+    void Folded(AggregateModel model, StreamId stream, object? before, object? after, object written);
+
     /// <returns>The <see cref="EventData"/> to record for the result, or the text to record for the detail of a rejection; null to record
     /// the outcome as it is.</returns>
     object? SealOutcome(in DecidedCommand decided);
@@ -52,6 +60,9 @@ internal readonly ref struct DecidedCommand
     public required object? Command { get; init; }
 
     public required Decision Decision { get; init; }
+
+    /// <summary>The level at which its record is written.</summary>
+    public required Version Level { get; init; }
 
     /// <summary>The serialized result, if there is one.</summary>
     public required EventData? Result { get; init; }

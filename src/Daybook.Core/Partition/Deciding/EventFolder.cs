@@ -19,10 +19,13 @@ internal sealed class EventFolder(bool checks)
         {
             var emitted = Taken(target.Model.Codec, events[i]);
             var given = (events[i] as TaggedEvent)?.Event ?? events[i];
+            var earlier = state;
             var isFolded = Fold(target, ref state, isKnown, given, emitted.Read, emitted.ChangesState);
             if (events[i] is ScheduledCommand timer && target.Model.Codec.Transforms)
                 (timers ??= []).Add((i, timer.Command));
             events[i] = target.Model.Codec.Seal(emitted.Written, target.Stream);
+            if (target.Model.Dependency is not null)
+                target.Model.Codec.Transform.Folded(target.Model, target.Stream, earlier, state, events[i]);
             isCreated |= state is not null;
             if (!isFolded) // after sealing, whose rejection of a value takes precedence
                 CheckCreation(target, emitted, ref isCreated);

@@ -26,6 +26,38 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
     public static List<string> PlainSubjects(PersonalType type, object value, ReadOnlySpan<byte> body, StreamId stream) =>
         SealedBody.Is(body) ? [] : BySubject(type, value, body, stream, []).ConvertAll(found => found.Subject);
 
+    /// <summary>The text in the personal members of a body that is not encrypted, with its subject.</summary>
+    /// <exception cref="DaybookException">The value names no subject (<see cref="ErrorCode.HandlerFailed"/>).</exception>
+    public static List<(string Subject, string Text)> TextsBySubject(
+        PersonalType type, object value, ReadOnlySpan<byte> body, StreamId stream)
+    {
+        var texts = new List<(string, string)>();
+        foreach (var (subject, members) in BySubject(type, value, body, stream, []))
+        {
+            foreach (var member in members)
+                texts.AddRange(JsonTexts.In([(byte)'{', .. body[member], (byte)'}']).Select(text => (subject, text)));
+        }
+        return texts;
+    }
+
+    /// <summary>The keys under which to encrypt something, including erased ones.</summary>
+    /// <exception cref="KeysNeededException">A key is not loaded.</exception>
+    public List<SubjectKey> KeysToWrite(List<string> subjects)
+    {
+        if (keys is null)
+            throw NoStore();
+        if (subjects.FindAll(subject => keys.Find(subject) is not { IsThere: true } && !keys.IsLost(subject)) is { Count: > 0 } missing)
+            throw new KeysNeededException(keys, missing, isWriting: true);
+        return subjects.ConvertAll(subject =>
+            KeyOf(subject) is var key && (key.ForgottenAt is not null || !keys.IsLost(subject)) ? key : throw SubjectErrors.Lost(subject));
+    }
+
+    /// <summary>Decrypts a value that needs the keys of several subjects.</summary>
+    /// <returns>Null if one of them was forgotten.</returns>
+    public byte[]? Open(SharedValue shared) =>
+        shared.Subjects.Any(subject => keys?.Find(subject)?.ForgottenAt is not null) ? null
+            : shared.Decrypt([.. shared.Subjects.Select(KeyOf)]);
+
     /// <summary>Decrypts a body. The members of forgotten subjects get their replacements.</summary>
     /// <param name="eventType">The name that was authenticated with them.</param>
     /// <param name="personal">Names the personal members; null if the type has no marks any more.</param>
@@ -115,19 +147,12 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
     private List<(string, byte[])> Encrypt(PersonalType type, ReadOnlySpan<byte> body,
         List<(string Subject, List<Range> Members)> bySubject)
     {
-        if (keys is null)
-            throw NoStore();
-        if (bySubject.FindAll(personal => keys.Find(personal.Subject) is not { IsThere: true } && !keys.IsLost(personal.Subject))
-            is { Count: > 0 } missing)
-            throw new KeysNeededException(keys, missing.ConvertAll(personal => personal.Subject), isWriting: true);
         var encrypted = new List<(string, byte[])>(bySubject.Count);
-        foreach (var (subject, members) in bySubject)
+        foreach (var ((subject, members), key) in bySubject.Zip(KeysToWrite(bySubject.ConvertAll(personal => personal.Subject))))
         {
-            var (key, content) = (KeyOf(subject), new ArrayBufferWriter<byte>());
+            var content = new ArrayBufferWriter<byte>();
             if (key.ForgottenAt is not null)
                 throw new ForgottenSubjectException(subject, type.Type);
-            if (keys.IsLost(subject))
-                throw SubjectErrors.Lost(subject);
             foreach (var member in members)
                 Add(content, body[member]);
             encrypted.Add((subject, SealedData.Encrypt(key.Key.Span, SealedPart.ContextOf(type.Name, subject), content.WrittenSpan)));

@@ -14,6 +14,9 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
 
     public SubjectKeyRing? Keys => keys;
 
+    /// <summary>Whose text the states in memory have.</summary>
+    public StateSubjects States => LazyInitializer.EnsureInitialized(ref field, () => new(SubjectTextsOf));
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no key store.</exception>
     public SubjectKeyRing RequiredKeys => keys ?? throw new DaybookException(ErrorCode.InvalidArgument,
         "The book has no store for the keys of data subjects; choose one with UseSubjectKeys.");
@@ -66,6 +69,12 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
         }
     }
 
+    public void Folded(AggregateModel model, StreamId stream, object? before, object? after, object written)
+    {
+        if (after is not null)
+            States.Folded(model, stream, before, after, ((written as TaggedEvent)?.Event ?? written) as EventData?);
+    }
+
     public object? SealOutcome(in DecidedCommand decided) => PersonalOutcomes.Seal(this, decided);
 
     public bool IsSealed(ReadOnlySpan<byte> json, bool orInside = false) => orInside ? SealedBody.IndexIn(json) >= 0 : SealedBody.Is(json);
@@ -96,12 +105,15 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
             : [];
 
     /// <summary>The text in the encrypted members of an event, as far as their keys are loaded.</summary>
-    public IEnumerable<string> TextsOf(EventData stored) =>
+    public IEnumerable<string> TextsOf(EventData stored) => SubjectTextsOf(stored).Select(each => each.Text);
+
+    /// <summary>The same with the subject of each text.</summary>
+    public IEnumerable<(string Subject, string Text)> SubjectTextsOf(EventData stored) =>
         from part in SealedPart.In(stored.Type, stored.Data.Span)
         let members = keys?.Find(part.Subject) is { Key.IsEmpty: false } key ? part.TryDecrypt(key) : null
         where members is not null
         from text in JsonTexts.In([(byte)'{', .. members, (byte)'}'])
-        select text;
+        select (part.Subject, text);
 
     public string Redact(RecordedEvent? recorded, string text)
     {

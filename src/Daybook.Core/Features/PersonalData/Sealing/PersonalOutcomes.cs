@@ -1,12 +1,14 @@
-using System.Buffers;
 using System.Text;
+using Daybook.Coordination;
 using Daybook.Core.Model;
+using Daybook.Subjects;
 
 namespace Daybook.Core.Features;
 
 /// <summary>
 /// Keeps personal data out of the record of a command's outcome. The marked members of a result are encrypted like those of an event. A
-/// result without marks and the detail of a rejection are encrypted as a whole if they quote text that may be personal.
+/// result without marks and the detail of a rejection are encrypted as a whole if they quote text that may be personal, so that
+/// forgetting anybody whom they quote erases them.
 /// </summary>
 internal static class PersonalOutcomes
 {
@@ -22,18 +24,18 @@ internal static class PersonalOutcomes
         var texts = JsonTexts.In(json.Span);
         var isWhole = result is { } declared && values.Wholes.Contains(declared.Type);
         var isMarked = result is not null && decision.Result is { } value && values.Has(value.GetType());
+        var inStates = QuotedSubjects.InStates(texts, personal, decided);
         // A result of an order may quote its customer, who is the one that gets forgotten.
-        var quoted = (isWhole || isMarked) && events.Length == 0 && !first.Model.HoldsPersonalData
-            ? QuotedAggregate(texts, decided.Targets, decided.States) : null;
-        var subject = quoted ?? SubjectOf(events, first.Stream);
+        var subject = (isWhole || isMarked) && events.Length == 0 && !first.Model.HoldsPersonalData && inStates is [var quoted, ..]
+            ? new StreamId(quoted.Subject)
+            : SubjectOf(events, first.Stream);
+        List<Quote> quotes = [.. QuotedSubjects.InMarked(texts, personal, decided.Command, events, subject), .. inStates];
+        if (isWhole)
+            quotes.Insert(0, new Quote(subject.Value, [], IsFromState: false));
+        var canShare = decided.Level >= BookLevels.V04;
         if (isMarked && !isWhole)
-            return result!.Value with { Data = values.Seal(decision.Result!, json, subject) };
-        var isPersonal = isWhole
-            || JsonTexts.Quotes(texts, values.TextsOf(decided.Command).Concat(events.SelectMany(personal.TextsOf)));
-        if ((isPersonal ? subject : QuotedAggregate(texts, decided.Targets, decided.States)) is not { } about)
-            return null;
-        // The state of a forgotten subject has no personal data left, so a quote from it can stay readable.
-        if ((values.SealWhole(json.Span, about) ?? (isPersonal ? PersonalValues.ErasedWhole : null)) is not { } stored)
+            return result!.Value with { Data = SealMarked(values, decision.Result!, json, subject, canShare ? quotes : []) };
+        if (SealWhole(values, json.Span, quotes, canShare, isDetail: result is null) is not { } stored)
             return null;
         return result is { } whole ? whole with { Data = stored } : Encoding.UTF8.GetString(stored);
     }
@@ -50,27 +52,49 @@ internal static class PersonalOutcomes
         return subjects.Count == 0 || subjects.Contains(aggregate.Value) ? aggregate : new StreamId(subjects[0]);
     }
 
-    private static StreamId? QuotedAggregate(List<string> texts, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    /// <summary>Encrypts the marked members, and then the whole result if those would not erase all that it quotes: a marked member has
+    /// the text of somebody else, or an unmarked one has marked text.</summary>
+    private static byte[] SealMarked(PersonalValues values, object result, ReadOnlyMemory<byte> json, StreamId subject, List<Quote> quotes)
     {
-        for (var i = 0; i < targets.Length && texts.Count > 0; i++)
+        var stored = values.Seal(result, json, subject);
+        var (marked, unmarked) = (values.SubjectTextsOf(result, subject), JsonTexts.In(json.Span));
+        marked.ForEach(each => unmarked.Remove(each.Text));
+        var others = quotes.FindAll(quote => quote.Texts.Exists(text =>
+            marked.Exists(each => JsonTexts.Quotes([each.Text], [text]) && !IsOf(each.Subject, text))
+            || (!quote.IsFromState && JsonTexts.Quotes(unmarked, [text]))));
+        return KeysOf(values, others) switch
         {
-            if (targets[i].Model.HoldsPersonalData && states[i].State is { } state && JsonTexts.Quotes(texts, TextsOf(targets[i], state)))
-                return targets[i].Stream;
-        }
-        return null;
+            null => PersonalValues.ErasedWhole,
+            [] => stored,
+            var keys => SharedValue.Encrypt(keys, stored),
+        };
+
+        bool IsOf(string owner, string text) => quotes.Exists(quote => quote.Subject == owner && quote.Texts.Contains(text));
     }
 
-    private static List<string> TextsOf(Target target, object kept)
+    /// <summary>Below level 0.4.0 a value has one subject. A detail then has asterisks for the text of the others.</summary>
+    /// <returns>Null if the value can stay readable.</returns>
+    private static byte[]? SealWhole(PersonalValues values, ReadOnlySpan<byte> json, List<Quote> quotes, bool canShare, bool isDetail)
     {
-        try
-        {
-            var json = new ArrayBufferWriter<byte>();
-            target.Model.Form.Write(kept, json);
-            return JsonTexts.In(json.WrittenSpan);
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            return []; // such states are never stored, so they need not be serializable
-        }
+        var named = quotes.FindAll(quote => !quote.IsFromState || quote.Texts.Count > 0);
+        if (KeysOf(values, named.Count > 0 ? named : [.. quotes.Take(1)]) is not { } keys)
+            return PersonalValues.ErasedWhole;
+        if (keys.Count == 0)
+            return null;
+        if (keys.Count > 1 && canShare)
+            return SharedValue.Encrypt(keys, json);
+        var others = named.Where(quote => keys.Skip(1).Any(key => key.Subject == quote.Subject)).SelectMany(quote => quote.Texts);
+        return values.SealWhole(isDetail ? JsonTexts.Redact(json, [.. others]) : json, new StreamId(keys[0].Subject))
+            ?? PersonalValues.ErasedWhole;
+    }
+
+    /// <summary>A state has no personal data of a forgotten subject left, so a quote from it needs no key.</summary>
+    /// <returns>Null if marked text belongs to a forgotten subject.</returns>
+    private static List<SubjectKey>? KeysOf(PersonalValues values, List<Quote> quotes)
+    {
+        var keys = values.KeysToWrite([.. quotes.Select(quote => quote.Subject).Distinct()]);
+        return keys.Exists(key => key.ForgottenAt is not null && quotes.Exists(quote => quote.Subject == key.Subject && !quote.IsFromState))
+            ? null
+            : keys.FindAll(key => key.ForgottenAt is null);
     }
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Frozen;
 using System.Text;
 using System.Text.Json;
+using Daybook.Subjects;
 
 namespace Daybook.Core.Features;
 
@@ -73,6 +74,9 @@ internal sealed class PersonalValues(
         }
     }
 
+    /// <inheritdoc cref="MemberCipher.KeysToWrite"/>
+    public List<SubjectKey> KeysToWrite(List<string> subjects) => _cipher.KeysToWrite(subjects);
+
     /// <summary>A stored value as the serializer wrote it, without what was erased.</summary>
     /// <param name="stored">What was stored, encrypted or not.</param>
     /// <param name="isType">Recognizes the type of the value.</param>
@@ -82,6 +86,11 @@ internal sealed class PersonalValues(
     {
         if (!SealedBody.Is(stored.Span))
             return stored.ToArray();
+        if (SharedValue.Read(stored.Span) is { } shared)
+        {
+            await keys.LoadMissingAsync(shared.Subjects, cancellationToken).ConfigureAwait(false);
+            return _cipher.Open(shared) is { } inner ? await OpenAsync(inner, isType, cancellationToken).ConfigureAwait(false) : null;
+        }
         await keys.LoadMissingAsync(SealedBody.Read(stored.Span, out _).Select(found => found.Subject), cancellationToken)
             .ConfigureAwait(false);
         var isWhole = IsSealedWhole(stored.Span);
@@ -135,6 +144,27 @@ internal sealed class PersonalValues(
         return texts;
     }
 
+    /// <summary>The same with the subject of each text.</summary>
+    /// <param name="value">A command or result.</param>
+    /// <param name="subject">Whom it is about if it names nobody.</param>
+    public List<(string Subject, string Text)> SubjectTextsOf(object? value, StreamId subject)
+    {
+        if (value is null || !_types.TryGetValue(value.GetType(), out var type))
+            return [];
+        try
+        {
+            var json = new ArrayBufferWriter<byte>();
+            serializer.Serialize(value, json);
+            return MemberCipher.TextsBySubject(type, value, json.WrittenSpan, subject);
+        }
+        catch (DaybookException)
+        {
+            return TextsOf(value).ConvertAll(text => (subject.Value, text));
+        }
+    }
+
+    public static bool IsSealedWhole(ReadOnlySpan<byte> stored) => SealedBody.Is(stored) && stored.EndsWith("""},"$whole":true}"""u8);
+
     private byte[] Seal(PersonalType type, object value, ReadOnlyMemory<byte> json, StreamId subject)
     {
         try
@@ -146,8 +176,6 @@ internal sealed class PersonalValues(
             return Erase(type, json.Span, []);
         }
     }
-
-    private static bool IsSealedWhole(ReadOnlySpan<byte> stored) => SealedBody.Is(stored) && stored.EndsWith("""},"$whole":true}"""u8);
 
     /// <summary>An object with its marked members erased. Their text is added to <paramref name="texts"/>.</summary>
     private static byte[] Erase(PersonalType type, ReadOnlySpan<byte> json, List<string> texts)

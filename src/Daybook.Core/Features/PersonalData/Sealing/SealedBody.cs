@@ -10,6 +10,9 @@ namespace Daybook.Core.Features;
 /// </summary>
 internal static class SealedBody
 {
+    /// <summary>The name of the member with the encrypted parts.</summary>
+    public const string Member = "$personal";
+
     private static ReadOnlySpan<byte> Start => "{\"$personal\":{"u8;
 
     public static bool Is(ReadOnlySpan<byte> body) => body.StartsWith(Start);

@@ -15,11 +15,14 @@ internal sealed record FieldChoice(RecordedEvent Event, List<(JsonToken Token, s
     /// fields.</exception>
     public static FieldChoice Of(RecordedEvent recorded, IReadOnlyList<RedactedField> fields)
     {
-        if (EngineEvents.Has(recorded.Type) || recorded.Type == DataSubjectForgotten.Type)
-            throw Refusal(recorded, "belongs to Daybook. Redact the application's event; timers that repeat its values change with it.");
+        var isTimer = recorded.Type == EngineEvents.Scheduled && fields.All(each => IsInCommand(each.Path));
+        if ((EngineEvents.Has(recorded.Type) && !isTimer) || recorded.Type == DataSubjectForgotten.Type)
+            throw Refusal(recorded, "belongs to Daybook. Redact the application's event; timers that repeat its values change with it. " +
+                "To redact only a timer, name a field of its command, such as 'body.note'.");
         var tokens = JsonValues.Read(recorded.Data.Span) ?? throw Refusal(recorded, "is not JSON, so its fields cannot be replaced.");
         var values = new List<(JsonToken, string)>();
-        foreach (var token in tokens.Where(token => token is { IsValue: true, Path: [not "$personal", ..] }))
+        foreach (var token in tokens.Where(token => token is { IsValue: true, Path: [not SealedBody.Member, ..] }
+            && !(isTimer && token.IsStructure)))
         {
             if (fields.LastOrDefault(each => Matches(each.Path, token.Path)) is { } named)
                 values.Add((token, ReplacementOf(token, named)));
@@ -43,6 +46,9 @@ internal sealed record FieldChoice(RecordedEvent Event, List<(JsonToken Token, s
     /// <summary>The patch for a stored copy of the event.</summary>
     public EventPatch PatchOf(RecordedEvent copy) => new(copy.Stream.Value, copy.Version.Value, copy.Metadata.CommandId.Value, copy.Type,
         Values.DistinctBy(value => value.Token.Pointer).ToDictionary(value => value.Token.Pointer, value => value.Replacement));
+
+    private static bool IsInCommand(string path) =>
+        path.StartsWith("body.", StringComparison.OrdinalIgnoreCase) || path.StartsWith("/body/", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A name that begins with <c>$</c> is metadata of the serializer, and matches only if it is spelled out.</summary>
     private static bool Matches(string path, string[] names)

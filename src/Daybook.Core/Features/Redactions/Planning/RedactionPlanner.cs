@@ -29,24 +29,24 @@ internal sealed class RedactionPlanner(
         if (old.AreIn(request.Reason) || old.AreIn(request.User) || request.Fields.Any(each => old.AreIn(each.Replacement)))
             throw new DaybookException(ErrorCode.InvalidArgument, "The reason and the replacements are stored, so they must not contain " +
                 "a value that is redacted.");
-        var surveys = await SurveyAsync(chosen, old, cancellationToken).ConfigureAwait(false);
+        var streams = await FindCopiesAsync(chosen, cancellationToken).ConfigureAwait(false);
         var copies = (
             from each in chosen
             from stream in StreamsOf(each.Event)
-            let copy = surveys[stream].CopyOf(each.Event, surveys[request.Stream.Value])
+            let copy = streams[stream].CopyOf(each.Event, streams[request.Stream.Value])
             where copy is not null && each.PatchOf(copy).Apply(copy.Data.Span) is not null
             select (Event: copy, Patch: each.PatchOf(copy))).ToList();
         if (copies.Count == 0)
             return (null, new RedactionReport([], []));
-        var plan = new RedactionPlan([.. surveys.Keys], copies.ConvertAll(copy => copy.Patch), old, request.Reason, request.User,
+        var plan = new RedactionPlan([.. streams.Keys], copies.ConvertAll(copy => copy.Patch), old, request.Reason, request.User,
             time.GetUtcNow())
         {
             Tenant = model.Codec.Reserved.ScopeOf(request.Stream).Tenant,
-            Partitions = await PartitionsAsync(surveys, cancellationToken).ConfigureAwait(false),
+            Partitions = [.. partitions.Map.All.Select(partition => partition.Value)],
         };
         if (!plan.ToOrder().Fits())
             throw new DaybookException(ErrorCode.TooLarge, "The redaction has too many events or fields. Split it into several.");
-        return (plan, await ReportAsync(plan, surveys, cancellationToken).ConfigureAwait(false));
+        return (plan, await ReportAsync(plan, cancellationToken).ConfigureAwait(false));
     }
 
     private static void Check(RedactionRequest request)
@@ -103,46 +103,42 @@ internal sealed class RedactionPlanner(
         }
     }
 
-    private async ValueTask<OrderedDictionary<string, StreamSurvey>> SurveyAsync(
-        List<FieldChoice> chosen, OldValues old, CancellationToken cancellationToken)
+    private async ValueTask<OrderedDictionary<string, StreamCopies>> FindCopiesAsync(
+        List<FieldChoice> chosen, CancellationToken cancellationToken)
     {
-        var surveys = new OrderedDictionary<string, StreamSurvey>(StringComparer.Ordinal);
+        var streams = new OrderedDictionary<string, StreamCopies>(StringComparer.Ordinal);
         foreach (var stream in chosen.SelectMany(each => StreamsOf(each.Event)).Distinct())
         {
-            surveys[stream] = new StreamSurvey(chosen, old);
-            await surveys[stream].ReadAsync(partitions, new StreamId(stream), cancellationToken).ConfigureAwait(false);
+            streams[stream] = new StreamCopies(chosen);
+            await streams[stream].ReadAsync(partitions, new StreamId(stream), cancellationToken).ConfigureAwait(false);
         }
-        return surveys;
+        return streams;
     }
 
-    /// <summary>Any command with events in the streams may repeat a value in its result, which its coordinator stores.</summary>
-    private async ValueTask<int[]> PartitionsAsync(OrderedDictionary<string, StreamSurvey> surveys, CancellationToken cancellationToken)
+    private async ValueTask<RedactionReport> ReportAsync(RedactionPlan plan, CancellationToken cancellationToken)
     {
-        if (surveys.Values.Any(survey => survey.Positions is null))
-            return [.. partitions.Map.All.Select(partition => partition.Value)];
-        var found = new SortedSet<int>(surveys.Keys.Select(stream => partitions.Map.Of(new StreamId(stream)).Value));
-        foreach (var position in surveys.Values.SelectMany(survey => survey.Positions!).TakeWhile(_ => found.Count < partitions.Map.Count))
-            found.Add((await partitions.QueryAsync(new OutcomePartitionQuery(position), cancellationToken).ConfigureAwait(false)).Value);
-        return [.. found];
-    }
-
-    private async ValueTask<RedactionReport> ReportAsync(
-        RedactionPlan plan, OrderedDictionary<string, StreamSurvey> surveys, CancellationToken cancellationToken)
-    {
-        var (streams, remains) = (new List<RedactedStream>(), new List<string>());
-        foreach (var (name, survey) in surveys)
+        var effects = new Dictionary<string, StateEffect>(StringComparer.Ordinal);
+        foreach (var name in plan.Streams)
         {
-            var (stream, patches) = (new StreamId(name), plan.Events.Where(patch => patch.Stream == name).ToList());
-            var effect = model.AggregateOf(stream) is { } aggregate ? new StateEffect(plan, stream, aggregate) : null;
-            if (effect is not null)
-            {
-                await FoldWatch.RunAsync(scheduler, time, handlerTimeout, watch => effect.RunAsync(partitions, watch, cancellationToken))
-                    .ConfigureAwait(false);
-            }
-            streams.Add(new(stream, patches.ConvertAll(patch => patch.Version),
-                [.. patches.SelectMany(patch => patch.Fields.Keys).Distinct()], effect?.ChangedMembers ?? []) { Timers = survey.Timers });
-            remains.AddRange([.. survey.Remains(plan, name), .. effect?.Remains ?? []]);
+            if (model.AggregateOf(new StreamId(name)) is not { } aggregate)
+                continue;
+            var effect = effects[name] = new StateEffect(plan, new StreamId(name), aggregate);
+            await FoldWatch.RunAsync(scheduler, time, handlerTimeout, watch => effect.RunAsync(partitions, watch, cancellationToken))
+                .ConfigureAwait(false);
         }
-        return new RedactionReport(streams, remains);
+        var survey = new BookSurvey(plan, partitions, scheduler, time);
+        await survey.RunAsync(cancellationToken).ConfigureAwait(false);
+        var streams =
+            from name in plan.Streams
+            let patches = plan.Events.Where(patch => patch.Stream == name).ToList()
+            select new RedactedStream(new StreamId(name), patches.ConvertAll(patch => patch.Version),
+                [.. patches.SelectMany(patch => patch.Fields.Keys).Distinct()], effects.GetValueOrDefault(name)?.ChangedMembers ?? [])
+            {
+                Timers = survey.TimersOf(name),
+            };
+        return new([.. streams], [.. survey.Remains, .. effects.Values.SelectMany(effect => effect.Remains).Select(plan.Old.Hide)])
+        {
+            OtherChanges = [.. survey.Changes],
+        };
     }
 }

@@ -67,8 +67,12 @@ internal sealed class StateEffect(RedactionPlan plan, StreamId stream, Aggregate
         try
         {
             var (_, state) = await partitions.ReadStateAsync(stream, model, null, cancellationToken).ConfigureAwait(false);
-            if (state is not null && plan.Old.Mask(model.Form.Serialized(state), alsoShort: true) is { } masked)
+            var stored = state is null ? [] : model.Form.Serialized(state).ToArray();
+            var masked = plan.Old.Mask(stored, Reach.All);
+            if (masked is not null)
                 Compare(state, Read(masked));
+            if (JsonValues.Read(masked ?? stored)?.Exists(plan.Old.AreIn) == true)
+                Remains.Add($"The stored state of '{stream}' keeps an old value in a name, or as part of a longer word.");
         }
         catch (DaybookException e) when (SnapshotRedaction.IsLasting(e))
         {
@@ -124,5 +128,5 @@ internal sealed class StateEffect(RedactionPlan plan, StreamId stream, Aggregate
         Array.Find(_unique, rule => rule.ValueOf(before, out _) != rule.ValueOf(after, out _));
 
     private DaybookException Unreadable(DaybookException why) => new(ErrorCode.InvalidArgument,
-        $"After the redaction, the state of '{stream}' could not be loaded. Choose another replacement. {plan.Old.Mask(why.Message)}");
+        $"After the redaction, the state of '{stream}' could not be loaded. Choose another replacement. {plan.Old.Hide(why.Message)}");
 }

@@ -1,0 +1,68 @@
+using Daybook.Core.Rpc;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Features;
+
+/// <summary>The dry run of a redaction in all partitions.</summary>
+internal sealed class BookSurvey(RedactionPlan plan, IPartitionClient partitions, Scheduler scheduler, TimeProvider time)
+{
+    private const int AtOnce = 4, Attempts = 8;
+
+    private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
+
+    private readonly Findings _findings = new();
+    private readonly List<PartitionId> _skipped = [];
+
+    /// <summary>The changes that are not in the plan's streams, as sentences.</summary>
+    public IEnumerable<string> Changes =>
+        _findings.All.Where(each => each.IsChanged && !plan.Streams.Contains(each.Where)).Select(Describe);
+
+    /// <summary>The places that keep an old value, as sentences.</summary>
+    public IEnumerable<string> Remains => _findings.All.Where(each => !each.IsChanged).Select(Describe).Concat(_skipped.Count == 0 ? [] :
+    [
+        $"Partition {string.Join(", ", _skipped)} was not searched, and its release leaves old values in timers and encrypted outcomes. " +
+        "Finish the rolling upgrade before you redact.",
+    ]);
+
+    /// <summary>How many timers of a stream change.</summary>
+    public int TimersOf(string stream) => (int)_findings.All
+        .Where(each => each is { IsChanged: true, Place: Place.Timer } && each.Where == stream)
+        .Sum(each => each.Versions.Count + each.More);
+
+    public async ValueTask RunAsync(CancellationToken cancellationToken)
+    {
+        var json = plan.ToJson();
+        foreach (var some in partitions.Map.All.Chunk(AtOnce))
+        {
+            var found = await Task.WhenAll(some.Select(each => AskAsync(new SurveyQuery(each, json), cancellationToken)))
+                .ConfigureAwait(false);
+            _findings.Add(found.SelectMany(each => each ?? []));
+            _skipped.AddRange(some.Where((_, i) => found[i] is null));
+        }
+    }
+
+    private string Describe(Finding finding) => plan.Old.Hide(FindingTexts.Of(finding));
+
+    /// <summary>Another removal may restart the partition meanwhile.</summary>
+    /// <returns>Null if the owner runs 0.3.0. That reports an unknown request as damaged, and only its message tells the two apart.
+    /// </returns>
+    private async Task<List<Finding>?> AskAsync(SurveyQuery query, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat
+                && e.Message.Contains("A request from another process ", StringComparison.Ordinal))
+            {
+                return null;
+            }
+            catch (DaybookException e) when (e.IsTransient && attempt < Attempts)
+            {
+                await scheduler.DelayAsync(s_pauses.After(attempt), scheduler.RunningClock(time), cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+}

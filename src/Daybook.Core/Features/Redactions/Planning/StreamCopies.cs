@@ -1,0 +1,48 @@
+using Daybook.Core.Rpc;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Reads a stream that stores chosen events, for its copies of them.</summary>
+/// <param name="chosen">The events, as they are stored in the stream that the request names.</param>
+internal sealed class StreamCopies(IReadOnlyList<FieldChoice> chosen)
+{
+    private readonly List<RecordedEvent> _alike = [];
+
+    public async ValueTask ReadAsync(IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var events = partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken);
+            await foreach (var recorded in events.ConfigureAwait(false))
+                Add(recorded);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            // It has no earlier events.
+        }
+        _alike.Reverse();
+    }
+
+    /// <summary>This stream's copy of an event. The events of one command have the same order in each of their streams.</summary>
+    /// <param name="recorded">The event.</param>
+    /// <param name="source">The copies in its stream.</param>
+    /// <returns>Null if it has expired here.</returns>
+    public RecordedEvent? CopyOf(RecordedEvent recorded, StreamCopies source)
+    {
+        // An import may have given a copy another command id, and 0.1.0 gave it another time.
+        Predicate<RecordedEvent> matches = other => AreAlike(recorded, other) && other.Metadata.CommandId == recorded.Metadata.CommandId;
+        if (!_alike.Exists(matches))
+            matches = other => AreAlike(recorded, other) && other.Metadata.Time == recorded.Metadata.Time;
+        return _alike.FindAll(matches).ElementAtOrDefault(source._alike.FindAll(matches).FindIndex(e => e.Version == recorded.Version));
+    }
+
+    private static bool AreAlike(RecordedEvent one, RecordedEvent other) =>
+        one.Type == other.Type && (one.Tags ?? []).SequenceEqual(other.Tags ?? []);
+
+    private void Add(RecordedEvent recorded)
+    {
+        var (id, time) = (recorded.Metadata.CommandId, recorded.Metadata.Time);
+        if (chosen.Any(each => each.Event.Metadata.CommandId == id || (each.Event.Metadata.Time == time && AreAlike(each.Event, recorded))))
+            _alike.Add(recorded);
+    }
+}

@@ -1,0 +1,58 @@
+using Daybook.Core.Common;
+using Daybook.Core.Rpc;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Has the owner of a partition run a <see cref="PartitionSurvey"/>.</summary>
+/// <param name="partition">The partition.</param>
+/// <param name="plan">The <see cref="RedactionPlan.ToJson"/>.</param>
+internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcRequest<List<Finding>>(Number, partition)
+{
+    public const RpcKind Number = (RpcKind)103;
+
+    public override bool MayBeSlow => true;
+
+    public static SurveyQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        encoder.WriteText(plan);
+    }
+
+    public override ValueTask<List<Finding>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.Router.Closing.EndsAsync(SurveyAsync, new RemovalContext(((RemovalWorker)owner.Removals).Host, Partition), cancellationToken);
+
+    public override List<Finding> ReadResponse(ref RecordDecoder decoder)
+    {
+        var findings = new List<Finding>();
+        for (var left = decoder.ReadCount(); left > 0; left--)
+        {
+            findings.Add(new((Place)decoder.ReadByte(), decoder.ReadByte() == 1, decoder.ReadText()) { More = decoder.ReadVarint() });
+            for (var versions = decoder.ReadCount(); versions > 0; versions--)
+                findings[^1].Add(decoder.ReadVarint());
+        }
+        return findings;
+    }
+
+    protected override void WriteResponse(RecordEncoder encoder, List<Finding> response)
+    {
+        encoder.WriteVarint(response.Count);
+        foreach (var finding in response)
+        {
+            encoder.WriteByte((byte)finding.Place);
+            encoder.WriteByte(finding.IsChanged ? (byte)1 : (byte)0);
+            encoder.WriteText(finding.Where);
+            encoder.WriteVarint(finding.More);
+            encoder.WriteVarint(finding.Versions.Count);
+            foreach (var version in finding.Versions)
+                encoder.WriteVarint(version);
+        }
+    }
+
+    private async ValueTask<List<Finding>> SurveyAsync(RemovalContext context, CancellationToken cancellationToken)
+    {
+        var survey = new PartitionSurvey(new RedactionScope(RedactionPlan.Parse(plan), context));
+        return [.. (await survey.RunAsync(context.Owner, cancellationToken).ConfigureAwait(false)).All];
+    }
+}

@@ -1,0 +1,37 @@
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Features;
+
+/// <summary>The records of a journal entry, or the kept outcomes in a block of the command index.</summary>
+internal sealed class StoredRecords
+{
+    private readonly List<(RecordKind Kind, ReadOnlyMemory<byte> Body)> _records = [];
+
+    public delegate void Visitor(in JournalRecord record);
+
+    public static StoredRecords Of(JournalEntry entry)
+    {
+        var all = new StoredRecords();
+        for (var cursor = entry.Records; cursor.MoveNext();)
+            all._records.Add((cursor.Kind, entry.Data.Slice(cursor.BodyStart, cursor.Body.Length)));
+        return all;
+    }
+
+    public static StoredRecords Of(RunBlock block, Func<JournalOffset, bool> isWanted)
+    {
+        var all = new StoredRecords();
+        while (block.TryRead(out var item))
+        {
+            if (!item.Value.IsEmpty && isWanted(item.Offset))
+                all._records.Add((KeptOutcome.KindOf(item.Value.Span), item.Value[^KeptOutcome.BodyOf(item.Value.Span).Length..]));
+        }
+        return all;
+    }
+
+    public StoredRecords Visit(Visitor visitor)
+    {
+        foreach (var (kind, body) in _records)
+            visitor(new JournalRecord(kind, body.Span));
+        return this;
+    }
+}
