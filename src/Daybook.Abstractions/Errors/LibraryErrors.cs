@@ -16,10 +16,13 @@ internal static class LibraryErrors
         "NATS.Client.Core.NatsNoRespondersException", "NATS.Client.Core.NatsNoReplyException", "NATS.Client.Core.NatsTimeoutException",
         "NATS.Client.Core.NatsConnectionFailedException", "NATS.Client.JetStream.NatsJSPublishNoResponseException",
         "NATS.Client.JetStream.NatsJSApiNoResponseException", "NATS.Client.JetStream.NatsJSTimeoutException",
+        "NATS.Client.JetStream.NatsJSConnectionException", "NATS.Client.Core.Internal.SocketClosedException",
         "DotPulsar.Exceptions.ServiceNotReadyException", "DotPulsar.Exceptions.TooManyRequestsException",
+        "DotPulsar.Exceptions.ChannelNotReadyException", "DotPulsar.Exceptions.PersistenceException",
+        "DotPulsar.Exceptions.ProducerBlockedQuotaExceededException",
         "MongoDB.Driver.MongoConnectionException", "MongoDB.Driver.MongoNotPrimaryException",
         "MongoDB.Driver.MongoNodeIsRecoveringException", "MongoDB.Driver.MongoExecutionTimeoutException",
-        "MongoDB.Driver.MongoWaitQueueFullException",
+        "MongoDB.Driver.MongoWaitQueueFullException", "MongoDB.Driver.MongoConnectionPoolPausedException",
         "Orleans.Runtime.SiloUnavailableException", "Orleans.Runtime.GatewayTooBusyException",
         "Orleans.Runtime.Messaging.ConnectionFailedException",
     };
@@ -60,22 +63,40 @@ internal static class LibraryErrors
         [Kept("Refit.ApiException, Refit")] = e => Http(Number(e, "StatusCode")),
         [Kept("Confluent.Kafka.KafkaException, Confluent.Kafka")] = Kafka,
         [Kept("RabbitMQ.Client.Exceptions.OperationInterruptedException, RabbitMQ.Client")] = RabbitMq,
-        [Kept("System.Net.Mail.SmtpException, System.Net.Mail")] = Smtp,
+        [Kept("RabbitMQ.Client.Exceptions.PublishException, RabbitMQ.Client")] =
+            e => Read(e, "IsReturn") is false, // not unroutable, but refused, as by a full queue
+        ["NATS.Client.Core.NatsException"] = e => Says(e, "can not connect uris"),
+        ["NATS.Client.Core.NatsServerException"] =
+            e => Says(e, "maximum connections", "maximum account active connections", "stale connection"),
+        [Kept("NATS.Client.JetStream.NatsJSApiException, NATS.Client.JetStream")] = JetStream,
+        [Kept("System.Net.Mail.SmtpException, System.Net.Mail")] = e => Smtp(e) ?? Says(e, "operation has timed out", "net_timeout"),
+        ["MailKit.ProtocolException"] = e => Says(e, "unexpectedly disconnected"),
         [Kept("MailKit.Net.Smtp.SmtpCommandException, MailKit")] = Smtp,
     };
 
-    private static bool? Http(int? status) => status is >= 100 and { } known ? TransientErrors.IsHttpStatus(known) : null;
+    /// <summary>After a status of success, reading the body has failed, so the inner exception decides.</summary>
+    private static bool? Http(int? status) => status is >= 300 and { } known ? TransientErrors.IsHttpStatus(known) : null;
+
+    /// <summary>For outages that have neither a type, a code nor an inner exception of their own.</summary>
+    private static bool? Says(Exception error, params string[] phrases) =>
+        Array.Exists(phrases, phrase => ExceptionText.Of(error).Contains(phrase, StringComparison.OrdinalIgnoreCase)) ? true : null;
 
     private static bool? Smtp(Exception error) => Number(error, "StatusCode") is >= 400 and { } status ? status < 500 : null;
 
-    private static bool? Aws(Exception error) =>
-        Read(error, "ErrorCode") is "Throttling" or "ThrottlingException" or "RequestThrottled" or "ProvisionedThroughputExceededException"
-            ? true
-            : Http(Number(error, "StatusCode"));
+    /// <summary>The codes are those that the SDK itself retries. Most come with status 400.</summary>
+    private static bool? Aws(Exception error) => Read(error, "Retryable") is not null || Read(error, "ErrorCode")
+        is "Throttling" or "ThrottlingException" or "ThrottledException" or "RequestThrottled" or "RequestThrottledException"
+        or "TooManyRequestsException" or "ProvisionedThroughputExceededException" or "TransactionInProgressException" or "SlowDown"
+        or "RequestLimitExceeded" or "BandwidthLimitExceeded" or "LimitExceededException" or "EC2ThrottledException"
+        or "PriorRequestNotComplete" or "RequestTimeout" or "RequestTimeoutException"
+        ? true
+        : Http(Number(error, "StatusCode"));
 
     /// <summary>The first word of the server's reply is its error code.</summary>
     private static bool? RedisReply(Exception error) =>
-        ExceptionText.Of(error).Split(' ')[0] is "LOADING" or "BUSY" or "TRYAGAIN" or "CLUSTERDOWN" or "MASTERDOWN" or "READONLY" or "OOM";
+        ExceptionText.Of(error).Split(' ')[0]
+            is "LOADING" or "BUSY" or "TRYAGAIN" or "CLUSTERDOWN" or "MASTERDOWN" or "READONLY" or "OOM" or "NOREPLICAS"
+        || Says(error, "max number of clients") is true;
 
     private static bool? SqlServer(Exception error) => Number(error, "Number") switch
     {
@@ -100,7 +121,17 @@ internal static class LibraryErrors
         return $"{Read(Read(error, "Error"), "Code")}" is "Local_Transport" or "Local_Resolve" or "Local_AllBrokersDown" or "Local_TimedOut"
             or "Local_MsgTimedOut" or "Local_TimedOutQueue" or "Local_QueueFull" or "RequestTimedOut" or "NetworkException"
             or "LeaderNotAvailable" or "NotLeaderForPartition" or "BrokerNotAvailable" or "GroupCoordinatorNotAvailable"
-            or "NotEnoughReplicas" or "NotEnoughReplicasAfterAppend";
+            or "NotEnoughReplicas" or "NotEnoughReplicasAfterAppend" or "ReplicaNotAvailable" or "KafkaStorageError" or "NotController"
+            or "NotCoordinatorForGroup" or "GroupLoadInProgress" or "GroupLoadInProress" or "RebalanceInProgress" or "FencedLeaderEpoch"
+            or "UnknownLeaderEpoch" or "PreferredLeaderNotAvailable" or "OffsetNotAvailable" or "ConcurrentTransactions"
+            or "ThrottlingQuotaExceeded" or "Local_IsrInsuff" or "Local_WaitCoord" or "Local_Retry";
+    }
+
+    /// <summary>JetStream uses the statuses of HTTP, but 500 for many permanent errors.</summary>
+    private static bool? JetStream(Exception error)
+    {
+        _ = Kept("NATS.Client.JetStream.Models.ApiError, NATS.Client.JetStream");
+        return Number(Read(error, "Error"), "Code") is 408 or 429 or 503;
     }
 
     /// <summary>The AMQP reply codes: none (the connection was lost), connection forced, resource error, internal error.</summary>
