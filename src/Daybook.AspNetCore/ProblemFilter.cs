@@ -1,4 +1,6 @@
 using Daybook.Terminals;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -31,11 +33,29 @@ internal static partial class ProblemFilter
         {
             if (e is DaybookException { IsTransient: false } error
                 && ProblemResult.StatusOf(error) >= StatusCodes.Status500InternalServerError)
-                LogFailed(TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(DaybookEndpoints))), e,
-                    invocation.HttpContext.Request.Path);
+                LogFailed(LoggerOf(services), e, invocation.HttpContext.Request.Path);
             return problem;
         }
+        catch (Exception e) when (IsUnansweredOutage(e, invocation.HttpContext))
+        {
+            LogOutage(LoggerOf(services), e, invocation.HttpContext.Request.Path);
+            return ProblemResult.OfOutage(e, showsCause: services.GetRequiredService<IHostEnvironment>().IsDevelopment());
+        }
     }
+
+    /// <summary>Whether a service that a preparation or behavior calls is down or late, the client still waits, and the application has no
+    /// handler for its own exceptions.</summary>
+    private static bool IsUnansweredOutage(Exception error, HttpContext context) =>
+        (error is OperationCanceledException || TransientErrors.IsOutage(error))
+        && error is not (ConnectionResetException or ConnectionAbortedException)
+        && !context.RequestAborted.IsCancellationRequested && !context.Response.HasStarted
+        && context.RequestServices.GetService<IExceptionHandler>() is null;
+
+    private static ILogger LoggerOf(IServiceProvider services) =>
+        TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(DaybookEndpoints)));
+
+    [LoggerMessage(1601, LogLevel.Warning, "The request to {Path} failed, because a service that it depends on is unavailable")]
+    private static partial void LogOutage(ILogger logger, Exception exception, string path);
 
     [LoggerMessage(2101, LogLevel.Error, "The request to {Path} failed")]
     private static partial void LogFailed(ILogger logger, Exception exception, string path);

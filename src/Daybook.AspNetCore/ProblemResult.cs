@@ -30,6 +30,13 @@ public static class ProblemResult
 
     internal static IResult Of(HttpProblemException e) => Problem(e.Status, e.Title, e.Message, ("field", e.Field));
 
+    /// <summary>The response to a transient error in the application's own code. A behavior may have failed after the decision.</summary>
+    internal static IResult OfOutage(Exception error, bool showsCause) => new Later(Problem(
+        StatusCodes.Status503ServiceUnavailable, "A service is unavailable",
+        "A service that the request depends on is unavailable or did not respond in time. Retry later. For a command, use the same " +
+        $"idempotency key.{(showsCause ? $" {ExceptionText.Of(error)}" : "")}",
+        ("code", nameof(ErrorCode.Unavailable))));
+
     /// <summary>The status of an error.</summary>
     internal static int StatusOf(DaybookException e) => e is InDoubtException ? StatusCodes.Status504GatewayTimeout : e.Code switch
     {

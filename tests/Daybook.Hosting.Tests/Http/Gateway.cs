@@ -80,6 +80,8 @@ internal sealed class Gateway : IAsyncDisposable
 
     public IServiceProvider Services => _app.Services;
 
+    public Uri Address => new(_app.Urls.Single());
+
     /// <summary>Starts an application.</summary>
     /// <param name="configure">Sets the options of the gateway.</param>
     /// <param name="conventions">What holds for all of its endpoints.</param>
