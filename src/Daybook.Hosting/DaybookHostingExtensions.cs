@@ -55,7 +55,9 @@ public static class DaybookHostingExtensions
                 $"and projections of a book into one call, or give a second book its own key: builder.{nameof(AddDaybook)}(\"stock\", …).");
         var book = new DaybookBuilder();
         configure(book);
-        services.AddSingleton<IHostedService>(provider => new HostedBook(provider.GetRequiredKeyedService<BookHost>(key)));
+        if (BuildTool.IsRunning)
+            book.Setup.Disconnect();
+        HostedBook.AddTo(services, provider => provider.GetRequiredKeyedService<BookHost>(key));
         book.Setup.RegisterBook(services, key, LoggerOf);
         AddHealthChecks(services, key);
         return builder;

@@ -19,7 +19,8 @@ internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILo
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _timer = time.CreateTimer(_ => Look(), null, s_interval, s_interval);
+        if (!BuildTool.IsRunning)
+            _timer ??= time.CreateTimer(_ => Look(), null, s_interval, s_interval);
         return Task.CompletedTask;
     }
 
@@ -29,7 +30,7 @@ internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILo
         return Task.CompletedTask;
     }
 
-    public void Dispose() => _timer?.Dispose();
+    public void Dispose() => Interlocked.Exchange(ref _timer, null)?.Dispose();
 
     private void Look()
     {

@@ -45,7 +45,7 @@ public static class ClientExtensions
         services.AddSingleton<ClusterNetwork>(provider => provider.GetRequiredService<SpreadNetwork>());
         services.AddGrainService<RouteService>(); // only a silo starts it
         OtherErrorsCodec.AddTo(services);
-        services.AddHostedService(provider => new HostedBook(provider.GetServices<BookHost>().First())); // AddDaybook may add another
+        HostedBook.AddTo(services, provider => provider.GetServices<BookHost>().First(), isClient: true); // AddDaybook may add another
         if (services.Any(service => service.ServiceType == typeof(ILocalSiloDetails)))
             SiloExtensions.StartBookFirst(services);
         GrainRegistration.Of(book)?.AddTo(services);

@@ -59,8 +59,7 @@ public static class ReplicaExtensions
     private static void AddSilo(IServiceCollection services, ReplicaOptions options)
     {
         services.AddSingleton(options);
-        services.AddOrleans(static _ => { });
-        DeferredSilo.Wrap(services);
+        DeferredSilo.AddTo(services);
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<EndpointOptions>>(provider =>
             new ConfigureOptions<EndpointOptions>(new ReplicaEndpoint(options, provider.GetRequiredService<IConfiguration>()).Configure)));
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<ClusterMembershipOptions>>(

@@ -1,6 +1,8 @@
+using Daybook.Hosting;
 using Daybook.Orleans.Caching;
 using Daybook.Orleans.Grains;
 using Daybook.Orleans.Partitions;
+using Daybook.Orleans.Replicas;
 using Daybook.Orleans.Routing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -32,6 +34,8 @@ public static class SiloExtensions
                     $"The book '{key}' cannot be spread over silos: a cluster has one book. Add it without a key, or keep it on one " +
                     "machine.");
             StartBookFirst(services);
+            if (BuildTool.IsRunning)
+                DeferredSilo.AddTo(services);
         });
         Spread(book);
         return book;
@@ -86,7 +90,7 @@ public static class SiloExtensions
         }
     }
 
-    /// <summary>A host stops its services in reverse order: the silo gives its partitions away before the book is closed.</summary>
+    /// <summary>The book opens and warms up before the silo joins its cluster and gets partitions.</summary>
     internal static void StartBookFirst(IServiceCollection services)
     {
         if (services.Any(service => service.ServiceType == typeof(BookStartsFirst)))

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Plugins;
 
@@ -10,7 +11,7 @@ internal sealed class LoadedPlugin : BookModule
 
     /// <exception cref="DaybookException">It is refused; the message names the folder and the reason.</exception>
     public LoadedPlugin(PluginPackage package, PluginHost host)
-        : base(package.Name, host.Options.FailuresBeforeQuarantine)
+        : base(package.Name, host.Options.FailuresBeforeQuarantine, host.Logging.CreateLogger<Book>(), host.Time)
     {
         (Package, _context) = (package, new PluginContext(package, host.Options.SharedAssemblies));
         _services = new PluginServices(Builder.Services, host);
@@ -18,12 +19,14 @@ internal sealed class LoadedPlugin : BookModule
         {
             Guarded(() =>
             {
-                Entry().Register(Builder);
+                Own(Entry()).Register(Builder);
+                Own(_services);
                 Declarations.Check(package.Manifest, this);
             });
         }
         catch
         {
+            _ = DisposeAsync().AsTask();
             _context.Unload();
             throw;
         }
@@ -35,8 +38,6 @@ internal sealed class LoadedPlugin : BookModule
     public PluginPackage? Previous { get; init; }
 
     protected override IServiceProvider Services => _services;
-
-    public override ValueTask DisposeAsync() => _services.DisposeAsync();
 
     public override WeakReference Unload()
     {

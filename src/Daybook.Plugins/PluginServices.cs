@@ -8,19 +8,11 @@ namespace Daybook.Plugins;
 /// <param name="host">What it may use of the host. It is not disposed with the container.</param>
 internal sealed class PluginServices(IServiceCollection own, PluginHost host) : IServiceProvider, IAsyncDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
     private readonly Lazy<ServiceProvider> _container = new(() => Make(own, host));
 
     public object? GetService(Type serviceType) => _container.Value.GetService(serviceType);
 
-    /// <summary>Disposes what it has made. That is code of others: an error there ends nothing else, and what does not end within seconds
-    /// is left behind.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (_container.IsValueCreated)
-            await _container.Value.DisposeAsync().AsTask().WaitAsync(s_patience,
-                host.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
+    public ValueTask DisposeAsync() => _container.IsValueCreated ? _container.Value.DisposeAsync() : default;
 
     private static ServiceProvider Make(IServiceCollection own, PluginHost host)
     {

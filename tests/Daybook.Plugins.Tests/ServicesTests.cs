@@ -45,6 +45,60 @@ public sealed class ServicesTests
             await _log.Reader.ReadAllAsync().Order().ToListAsync());
     }
 
+    [Fact]
+    public async Task Objects_of_a_plugin_are_disposed_once_when_it_is_replaced_or_the_book_closes()
+    {
+        using var folder = new PluginFolder();
+        WriteDisposable(folder, "1");
+        await using var services = new ServiceCollection().AddSingleton(_log).BuildServiceProvider();
+        await using var book = await new DaybookBuilder().UseMemory()
+            .AddPlugins(folder.Root, o => o.SharedServices.Add(typeof(Channel<string>))).OpenAsync(services);
+        WriteDisposable(folder, "2");
+
+        await book.GetPlugins().LoadAsync("other");
+        List<string> lines = [];
+        while (!lines.Contains("-Entry 1"))
+            lines.Add(await _log.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.DoesNotContain("-Passing 2", lines);
+        await book.DisposeAsync();
+        _log.Writer.Complete();
+        lines.AddRange(await _log.Reader.ReadAllAsync().ToListAsync());
+
+        Assert.Equal(6, lines.Distinct().Count(line => line[0] == '-'));
+        Assert.Equal(Of('+'), Of('-').Where(line => !line.StartsWith("Entry", StringComparison.Ordinal)));
+
+        IEnumerable<string> Of(char sign) => lines.Where(line => line[0] == sign).Select(line => line[1..]).Order();
+    }
+
+    private static void WriteDisposable(PluginFolder folder, string version) => folder.Write("other", version, $$"""
+        using System.Collections.Generic; using System.Threading; using System.Threading.Channels; using System.Threading.Tasks;
+        using Daybook.Projections;
+        namespace Plugin;
+        public sealed class Entry : IPlugin, IDisposable
+        {
+            public void Register(IPluginBuilder book) => book.AddBehavior<Passing>().AddProjection<Nothing, Seen>();
+            public void Dispose() => Logged.Log!.Writer.TryWrite("-Entry {{version}}");
+        }
+        public abstract class Logged : IDisposable
+        {
+            public static Channel<string>? Log;
+            protected Logged(Channel<string> log) => (Log = log).Writer.TryWrite($"+{GetType().Name} {{version}}");
+            public void Dispose() => Log!.Writer.TryWrite($"-{GetType().Name} {{version}}");
+        }
+        public sealed class Passing(Channel<string> log) : Logged(log), ICommandBehavior
+        {
+            public ValueTask<Outcome> HandleAsync(object c, CommandId id, CommandOptions o, NextBehavior next, CancellationToken t) =>
+                next(o);
+        }
+        public sealed record Seen(int Count);
+        [Projection("other")]
+        public sealed class Nothing(Channel<string> log) : Logged(log), IDocumentProjection<Seen>
+        {
+            public IEnumerable<string> KeysOf(ProjectedEvent e) => [];
+            public Seen? Apply(string key, Seen? seen, ProjectedEvent e) => seen;
+        }
+        """);
+
     /// <summary>A plugin whose behaviour waits for the gate, and then uses a service and a read model.</summary>
     private static void Write(PluginFolder folder, string name, string version) => folder.Write(name, version, $$"""
         using System.Collections.Generic; using System.Threading; using System.Threading.Channels; using System.Threading.Tasks;

@@ -19,10 +19,11 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     private static readonly TimeSpan s_drain = TimeSpan.FromSeconds(1);
 
     private readonly Lock _adopting = new();
+    private readonly AsyncLock _disposing;
     private readonly BookEngine _engine;
     private readonly BookClient _client;
 
-    internal Book(BookEngine engine) => (_engine, _client) = (engine, engine.Client);
+    internal Book(BookEngine engine) => (_engine, _client, _disposing) = (engine, engine.Client, new(engine.Plan.Scheduler));
 
     /// <inheritdoc/>
     public IEventStore Streams => field ??= new AmbientStreams(this);
@@ -195,13 +196,22 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>
     /// Stops all partitions, then the projections; requests under way are answered or refused, and decided transactions are
     /// completed. A handler, projection or reaction that does not return within a few seconds is left behind with its thread.
+    /// A concurrent call returns only when the book is closed.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
+        using var turn = await _disposing.EnterAsync().ConfigureAwait(false);
         await _engine.Local.CloseAsync(s_drain).ConfigureAwait(false);
         await _engine.Parts.DisposeAsync().ConfigureAwait(false);
+        await ReleaseObjectsAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Disposes of its plugins, behaviors and preparations.</summary>
+    internal async Task ReleaseObjectsAsync()
+    {
         if (Extension is not null)
             await Extension.DisposeAsync().ConfigureAwait(false);
+        await _client.Models.Objects.ReleaseAsync().ConfigureAwait(false);
     }
 
     /// <summary>Its plugins, if it has any.</summary>

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -7,36 +8,53 @@ namespace Daybook.Orleans.Replicas;
 
 /// <summary>
 /// Starts a replica's silo, which needs the book's store. While the book waits for an operator, the silo starts in the background, so
-/// that the host opens its ports and can report the stop.
+/// that the host opens its ports and can report the stop. Unless the application has added the silo itself, it follows the book: it starts
+/// at the first call of an earlier hosted service, and stops after all of them.
 /// </summary>
 internal sealed partial class DeferredSilo(
-    IHostedService silo, IBookHost host, IHostApplicationLifetime application, TimeProvider time, ILogger<DeferredSilo> log)
+    IHostedService silo, BookHost host, IHostApplicationLifetime application, TimeProvider time, ILogger<DeferredSilo> log)
     : IHostedService, IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(250);
 
     private readonly CancellationTokenSource _abort = new();
+    private readonly Lock _lock = new();
     private Task? _starting;
+    private Task? _stopping;
+    private bool _followsBook;
 
-    /// <summary>Wraps the hosted service that Orleans has registered.</summary>
-    public static void Wrap(IServiceCollection services)
+    /// <summary>Adds a silo unless the application has, and wraps its hosted service. Under a build tool, that service is removed, so that
+    /// the silo joins no cluster.</summary>
+    public static void AddTo(IServiceCollection services)
     {
+        var isApplications = services.Any(service => service.ServiceType == typeof(ILocalSiloDetails));
+        services.AddOrleans(static _ => { });
         var original = services.FirstOrDefault(service => service.ServiceType == typeof(IHostedService)
             && service.ImplementationType is { Name: "SiloHostedService" } type && type.Assembly == typeof(Silo).Assembly);
         if (original is null)
             return; // the application starts its silo in another way
-        services[services.IndexOf(original)] = ServiceDescriptor.Singleton<IHostedService, DeferredSilo>(provider =>
-            ActivatorUtilities.CreateInstance<DeferredSilo>(
-                provider, ActivatorUtilities.CreateInstance(provider, original.ImplementationType!)));
+        if (BuildTool.IsRunning)
+            services.Remove(original);
+        else
+            services[services.IndexOf(original)] = ServiceDescriptor.Singleton<IHostedService, DeferredSilo>(Create);
+
+        DeferredSilo Create(IServiceProvider provider)
+        {
+            var deferred = ActivatorUtilities.CreateInstance<DeferredSilo>(
+                provider, ActivatorUtilities.CreateInstance(provider, original.ImplementationType!));
+            if (!isApplications)
+                deferred.FollowBook();
+            return deferred;
+        }
     }
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         using var aborting = cancellationToken.Register(_abort.Cancel);
-        var starting = _starting = silo.StartAsync(_abort.Token);
+        var starting = StartSilo();
         while (!starting.IsCompleted)
         {
-            if (BookStop.AwaitsOperator(host.Node.Stop))
+            if (BookStop.AwaitsOperator(((IBookHost)host).Node.Stop))
             {
                 _ = FinishAsync(starting);
                 return;
@@ -46,8 +64,40 @@ internal sealed partial class DeferredSilo(
         await starting.ConfigureAwait(false);
     }
 
+    public Task StopAsync(CancellationToken cancellationToken)
+    {
+        host.NoteStopping(cancellationToken);
+        return _followsBook ? Task.CompletedTask : StopSilo(cancellationToken);
+    }
+
+    public void Dispose()
+    {
+        if (_starting is { IsCompleted: false })
+            _abort.Cancel();
+    }
+
+    private void FollowBook() => (_followsBook, host.FirstCall, host.BeforeStop) = (true, () => StartSilo(), StopSilo);
+
+    private Task StartSilo()
+    {
+        lock (_lock)
+            return _starting ??= StartSiloAsync();
+    }
+
+    private Task StopSilo(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+            return _stopping ??= StopSiloAsync(cancellationToken);
+    }
+
+    private async Task StartSiloAsync()
+    {
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // leaves the locks of the caller
+        await silo.StartAsync(_abort.Token).ConfigureAwait(false);
+    }
+
     /// <summary>Orleans cannot stop a silo that has not finished starting.</summary>
-    public async Task StopAsync(CancellationToken cancellationToken)
+    private async Task StopSiloAsync(CancellationToken cancellationToken)
     {
         if (_starting is { IsCompleted: false } starting)
         {
@@ -56,12 +106,6 @@ internal sealed partial class DeferredSilo(
         }
         if (_starting is { IsCompletedSuccessfully: true })
             await silo.StopAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    public void Dispose()
-    {
-        if (_starting is { IsCompleted: false })
-            _abort.Cancel();
     }
 
     private async Task FinishAsync(Task starting)

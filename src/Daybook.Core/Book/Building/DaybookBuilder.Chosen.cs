@@ -102,8 +102,8 @@ public sealed partial class DaybookBuilder
         return new ReadModelPlan
         {
             Sink = _sink ?? (_ => new(new MemoryProjections(json))),
-            Projections = (sink, time) =>
-                [.. projections.Open(sink, new(services, scheduler, time) { WrapReaction = Setup.WrapReaction, Models = models })],
+            Projections = (sink, time, owner) =>
+                [.. projections.Open(sink, new(services, scheduler, time, owner) { WrapReaction = Setup.WrapReaction, Models = models })],
             Options = _projectionOptions,
             Documents = projections.Documents,
             Names = [.. projections.Names.Select(each => each.Name)],

@@ -301,7 +301,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         _logging = logging = TerminalText.Escaping(logging);
         Setup.Deferred.Resolve(services);
         var seams = Setup.SeamsFor(services);
-        var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services, logging)) { Ambient = Ambient };
+        var objects = new InjectedObjects(services, logging) { Time = time ?? TimeProvider.System };
+        var models = new CurrentModel(seams.Model ?? _built ?? Build(), objects) { Ambient = Ambient };
         if (Setup.Extension is not null)
             (models.Now, models.MayChange) =
                 (Setup.Extension.Begin(services, logging ?? NullLoggerFactory.Instance, seams.Network is null), true);
@@ -324,11 +325,22 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             Seams = seams,
             Agree = Setup.Extension is null ? null : Setup.Extension.AgreeAsync,
         };
-        return BookFactory.Start(plan, book =>
+        return BookFactory.Start(plan, book => CreateObjects(book, models, hasContainer: services is not null));
+    }
+
+    /// <summary>If one object cannot be created, the book does not start, so the others are disposed here.</summary>
+    private void CreateObjects(Book book, CurrentModel models, bool hasContainer)
+    {
+        try
         {
-            if (services is not null)
+            if (hasContainer)
                 models.Objects.MakeAll(models.First.Injected);
             Setup.Extension?.Attach(book);
-        });
+        }
+        catch
+        {
+            _ = book.ReleaseObjectsAsync();
+            throw;
+        }
     }
 }

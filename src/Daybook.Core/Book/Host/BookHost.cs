@@ -7,7 +7,7 @@ namespace Daybook;
 /// The <see cref="IDaybook"/> that a container injects. It exists before the book does, so each call first waits for
 /// <see cref="ConnectedAsync"/>.
 /// </summary>
-internal abstract class BookHost : IDaybook, IBookHost
+internal abstract partial class BookHost : IDaybook, IBookHost
 {
     private volatile BookClient? _client;
 
@@ -29,11 +29,6 @@ internal abstract class BookHost : IDaybook, IBookHost
 
     /// <summary>Null while calls have to wait.</summary>
     protected BookClient? Client { get => _client; set => _client = value; }
-
-    /// <exception cref="DaybookException">The book cannot be opened, and waiting does not help.</exception>
-    public abstract Task StartAsync(CancellationToken cancellationToken);
-
-    public abstract Task StopAsync(CancellationToken cancellationToken);
 
     public abstract ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken);
 

@@ -3,6 +3,7 @@ using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Plugins;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
@@ -16,14 +17,18 @@ internal abstract class BookModule : IAsyncDisposable
     private readonly ModuleRegistrations _registrations = new();
     private readonly Dictionary<Type, HandlerQuarantine> _handlers = [];
     private readonly int _maxFailures;
+    private readonly OwnedObjects _owned;
+    private InjectedObjects? _injected;
     private ProjectionSet? _projections;
     private AmbientTenant? _ambient;
 
     /// <param name="name">The name that all versions share.</param>
     /// <param name="maxFailures">The number of consecutive failures after which a handler is quarantined.</param>
-    protected BookModule(string name, int maxFailures)
+    /// <param name="logger">Gets the failures to dispose of its objects.</param>
+    /// <param name="time">Limits the wait for that.</param>
+    protected BookModule(string name, int maxFailures, ILogger logger, TimeProvider time)
     {
-        (Name, _maxFailures) = (name, maxFailures);
+        (Name, _maxFailures, _owned) = (name, maxFailures, new OwnedObjects(logger, time));
         _registrations.Services.AddSingleton<Func<ReadModels>>(() => ReadModels);
         _registrations.Services.AddSingleton<Func<TenantScope>>(() => _ambient?.Scope ?? default);
     }
@@ -52,8 +57,13 @@ internal abstract class BookModule : IAsyncDisposable
     /// <summary>Creates its behaviors, preparations, projections and reactions.</summary>
     protected abstract IServiceProvider Services { get; }
 
-    /// <summary>Disposes of what <see cref="Services"/> has created.</summary>
-    public abstract ValueTask DisposeAsync();
+    /// <summary>Disposes of its behaviors and preparations, and then of what was passed to <see cref="Own"/>. Never throws.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_injected is { } injected)
+            await injected.ReleaseAsync(Services).ConfigureAwait(false);
+        await _owned.DisposeAsync().ConfigureAwait(false);
+    }
 
     /// <summary>Starts unloading its code.</summary>
     /// <returns>A reference that is alive until the code has left memory.</returns>
@@ -100,12 +110,11 @@ internal abstract class BookModule : IAsyncDisposable
     /// <exception cref="DaybookException">An object cannot be created.</exception>
     public void Prepare(Book book, BookModel model, Func<ProjectionRegistrations, IServiceProvider, ReadModelPlan> plan) => Guarded(() =>
     {
-        _ambient = book.Client.Models.Ambient;
-        book.Client.Models.Objects.MakeAll(model.Injected.Where(injected => injected.Own == Services));
+        (_ambient, _injected) = (book.Client.Models.Ambient, book.Client.Models.Objects);
+        _injected.MakeAll(model.Injected.Where(injected => injected.Own == Services));
         if (_registrations.Projections.Classes.Count == 0)
             return;
-        foreach (var projection in _registrations.Projections.Classes)
-            _ = new InjectedClass(projection, Services).Make(null);
+        _injected.MakeAll(_registrations.Projections.Classes.Select(type => new InjectedClass(type, Services, IsScoped: true)));
         _projections = book.NewProjections(plan(_registrations.Projections, Services));
     });
 
@@ -138,6 +147,10 @@ internal abstract class BookModule : IAsyncDisposable
         if (Interlocked.Exchange(ref _projections, null) is { } stopping)
             await book.Running.RemoveAsync(stopping).ConfigureAwait(false);
     }
+
+    /// <summary>Has an object disposed with the module, before those that were passed earlier.</summary>
+    protected T Own<T>(T part)
+        where T : class => _owned.Own(part);
 
     /// <summary>The reason to give for an exception from its code.</summary>
     protected abstract string Describe(Exception failure);

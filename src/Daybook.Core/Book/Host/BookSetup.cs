@@ -5,7 +5,9 @@ using System.Text.Json;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Memory;
 using Daybook.Projections;
+using Daybook.Projections.Memory;
 using Daybook.Reactions;
 using Daybook.Subjects;
 using Microsoft.Extensions.DependencyInjection;
@@ -86,6 +88,17 @@ internal sealed class BookSetup(DaybookBuilder builder)
         UseSeams(static _ => new());
         _services.Clear();
         Deferred = new();
+    }
+
+    /// <summary>Replaces the stores with memory, and leaves out everything that has an effect outside the process. The services stay
+    /// registered. For a program that a build tool runs only to inspect it.</summary>
+    public void Disconnect()
+    {
+        (Tiers, Extension) = (null, null);
+        UseSeams(static _ => new());
+        builder.Projections.KeepDocumentsOnly();
+        builder.UseMemory().UseSubjectKeys(new MemorySubjectKeyStore())
+            .UseProjectionSink(_ => new(new MemoryProjections(builder.DocumentJson)));
     }
 
     /// <summary>Has a cluster decide which partitions this process owns. Both functions get the services of the host, if any.</summary>

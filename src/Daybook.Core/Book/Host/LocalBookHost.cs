@@ -10,7 +10,7 @@ namespace Daybook;
 /// </summary>
 internal sealed partial class LocalBookHost(
     DaybookBuilder builder, IServiceProvider services, TimeProvider time, ILoggerFactory logging, ILogger logger)
-    : BookHost, IBookStatus, IPersonalData, IAsyncDisposable
+    : BookHost, IBookStatus, IPersonalData
 {
     private static readonly TimeSpan s_startTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(30);
@@ -18,12 +18,19 @@ internal sealed partial class LocalBookHost(
     private static readonly TimeSpan s_warmUpDelay = TimeSpan.FromSeconds(1);
     private static int s_isWarm;
 
-    private readonly CancellationTokenSource _stopping = new();
+    private BookClosing _stopping = new();
     private Book? _book;
     private Task _watching = Task.CompletedTask;
 
-    public override Book Local => Volatile.Read(ref _book)
-        ?? throw new DaybookException(ErrorCode.Closed, "The book is not open: the host has not started yet, or is stopping.");
+    public override Book Local
+    {
+        get
+        {
+            StartEarly();
+            return Volatile.Read(ref _book)
+                ?? throw new DaybookException(ErrorCode.Closed, "The book is not open: the host has not started yet, or is stopping.");
+        }
+    }
 
     public override ReservedKeys Reserved => builder.Reserved;
 
@@ -39,31 +46,10 @@ internal sealed partial class LocalBookHost(
 
     public ValueTask ReadyAsync(CancellationToken cancellationToken = default) => Local.ReadyAsync(cancellationToken);
 
-    public override async Task StartAsync(CancellationToken cancellationToken)
+    public override void NoteStopping(CancellationToken cancellationToken)
     {
-        if (!builder.Setup.Options.StandBy)
-        {
-            _book = await builder.OpenAsync(services, time, logging, cancellationToken).ConfigureAwait(false);
-            return;
-        }
-        var book = _book = builder.Start(services, time, logging);
-        await ReadyOrStandingByAsync(book, cancellationToken).ConfigureAwait(false);
-        // A silo gets partitions as soon as it joins the cluster, and each of them stalls until its code is compiled.
-        if (!book.Beginning.IsWhole)
-            await WarmUpAsync(book, cancellationToken).WaitAsync(s_openTimeout, time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _watching = WatchAsync(book, _stopping.Token);
-    }
-
-    /// <summary>Closes the book. If that takes longer than the host allows, its leases end with its session.</summary>
-    public override async Task StopAsync(CancellationToken cancellationToken)
-    {
-        var closing = DisposeAsync().AsTask();
-        var late = builder.Scheduler.DelayAsync(Timeout.InfiniteTimeSpan, time, cancellationToken);
-        if (await Task.WhenAny(closing, late).ConfigureAwait(false) == closing)
-            await closing.ConfigureAwait(false);
-        else
-            LogNotClosed(logger);
+        base.NoteStopping(cancellationToken);
+        Volatile.Read(ref _book)?.Running.Progress.NoteHostStopping();
     }
 
     public override async ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken) =>
@@ -83,20 +69,66 @@ internal sealed partial class LocalBookHost(
             yield return found;
     }
 
-    public async ValueTask DisposeAsync()
+    protected override void Open()
+    {
+        _stopping = new BookClosing();
+        var book = _book = builder.Start(services, time, logging);
+        if (ServicesResolved is { } resolved)
+            _ = ReportConsumersAsync(book, resolved);
+    }
+
+    protected override async Task FinishStartAsync(CancellationToken cancellationToken)
+    {
+        var (book, options) = (Local, builder.Setup.Options);
+        try
+        {
+            await (options.StandBy ? ReadyOrStandingByAsync(book, cancellationToken)
+                : book.Beginning.OwnedWithinAsync(options.OwnershipTimeout, builder.Scheduler, time, cancellationToken))
+                .ConfigureAwait(false);
+        }
+        catch
+        {
+            await DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+        ServicesResolved?.Invoke();
+        if (!options.StandBy)
+            return;
+        // A silo gets partitions as soon as it joins the cluster, and each of them stalls until its code is compiled.
+        if (!book.Beginning.IsWhole)
+            await WarmUpAsync(book, cancellationToken).WaitAsync(s_openTimeout, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _watching = WatchAsync(book, _stopping.Token);
+    }
+
+    protected override async Task CloseAsync()
     {
         if (Interlocked.Exchange(ref _book, null) is not { } book)
             return;
         Client = null;
-        await builder.Scheduler.CancelAsync(_stopping).ConfigureAwait(false);
+        await builder.Scheduler.YieldAsync().ConfigureAwait(false); // leaves the caller's lock
+        _stopping.Begin();
         await book.DisposeAsync().ConfigureAwait(false);
         await _watching.ConfigureAwait(false);
+    }
+
+    protected override void OnAbandoned() => LogNotClosed(logger);
+
+    /// <summary>Projections and reactions are created when their sink opens, which may be long after the start.</summary>
+    private static async Task ReportConsumersAsync(Book book, Action resolved)
+    {
+        Task opening = book.ReadModels.Opening.OpenedAsync().AsTask();
+        await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (opening.IsCompletedSuccessfully)
+            resolved();
     }
 
     /// <summary>Waits until the book is ready or stands by, or until the timeout.</summary>
     private async ValueTask<Book> OpenedAsync(CancellationToken cancellationToken)
     {
         var book = Local;
+        if (Client is null)
+            NoteCall();
         if (!book.Beginning.IsOver)
         {
             Task over = Task.WhenAny(book.Beginning.Ready, book.Beginning.StandingBy);
@@ -115,17 +147,8 @@ internal sealed partial class LocalBookHost(
         var ready = book.ReadyAsync(cancellationToken).AsTask();
         Task over = Task.WhenAny(ready, book.Beginning.StandingBy);
         await over.WaitAsync(s_startTimeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!ready.IsFaulted && !book.Beginning.HasFailed)
-            return;
-        try
-        {
+        if (ready.IsFaulted || book.Beginning.HasFailed)
             await ready.ConfigureAwait(false);
-        }
-        catch
-        {
-            await DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
     }
 
     /// <summary>Logs once that the book stands by and once that it is ready, and warms the process up.</summary>

@@ -12,7 +12,7 @@ namespace Daybook;
 internal sealed class RemoteBookHost(
     DaybookBuilder builder, IServiceProvider services, IPartitionNetwork network,
     Func<Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe, TimeProvider time, ILoggerFactory logging)
-    : BookHost, IDisposable
+    : BookHost
 {
     private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(1600));
 
@@ -27,10 +27,17 @@ internal sealed class RemoteBookHost(
 
     public override IPartitionNetwork Network => network;
 
-    public override ReadModels ReadModels => _readModels ?? throw BookClosing.Error("The host has not started yet.");
+    public override ReadModels ReadModels => OwnReadModels ?? throw BookClosing.Error("The host has not started yet.");
 
     /// <summary>Null if it has no projections, or has not started.</summary>
-    public ReadModels? OwnReadModels => _readModels;
+    public ReadModels? OwnReadModels
+    {
+        get
+        {
+            StartEarly();
+            return _readModels;
+        }
+    }
 
     public override ReservedKeys Reserved => builder.Reserved;
 
@@ -38,7 +45,19 @@ internal sealed class RemoteBookHost(
 
     public override ISupervisedSink? Builds => _readModels?.Builds;
 
-    public override Task StartAsync(CancellationToken cancellationToken)
+    public override async ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken)
+    {
+        if (Client is { } connected)
+            return connected;
+        _closing.Check();
+        StartEarly();
+        var late = builder.Scheduler.DelayAsync(builder.Setup.Options.RequestTimeout, time, cancellationToken);
+        await Task.WhenAny(_connected.WaitForAsync(() => Client is not null, cancellationToken).AsTask(), late).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        return Client ?? throw new DaybookException(ErrorCode.Unavailable, $"Not connected to a silo yet: {_why}. Nothing was written.");
+    }
+
+    protected override void Open()
     {
         if (builder.DocumentTypes.Count > 0)
         {
@@ -50,29 +69,18 @@ internal sealed class RemoteBookHost(
             _readModels.Opening.Start();
         }
         _connecting = ConnectAsync(_closing.Token);
-        return Task.CompletedTask;
     }
 
-    public override async Task StopAsync(CancellationToken cancellationToken)
+    protected override async Task CloseAsync()
     {
+        await builder.Scheduler.YieldAsync().ConfigureAwait(false); // leaves the caller's lock
         _closing.Begin();
-        await _connecting.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_readModels is { } models)
             await models.DisposeAsync().ConfigureAwait(false);
+        if (Client is { } client)
+            await client.Models.Objects.ReleaseAsync().ConfigureAwait(false);
     }
-
-    public override async ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken)
-    {
-        if (Client is { } connected)
-            return connected;
-        _closing.Check();
-        var late = builder.Scheduler.DelayAsync(builder.Setup.Options.RequestTimeout, time, cancellationToken);
-        await Task.WhenAny(_connected.WaitForAsync(() => Client is not null, cancellationToken).AsTask(), late).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        return Client ?? throw new DaybookException(ErrorCode.Unavailable, $"Not connected to a silo yet: {_why}. Nothing was written.");
-    }
-
-    public void Dispose() => _closing.Begin();
 
     private async Task ConnectAsync(CancellationToken stopping)
     {
@@ -83,7 +91,7 @@ internal sealed class RemoteBookHost(
             {
                 var options = builder.Setup.Options;
                 (var book, options.Partitions, options.Placement) = await describe().WaitAsync(stopping).ConfigureAwait(false);
-                var models = new CurrentModel(_model, new InjectedObjects(services)) { Ambient = Ambient };
+                var models = new CurrentModel(_model, new InjectedObjects(services) { Time = time }) { Ambient = Ambient };
                 Client = BookClient.Remote(models, book, network, _closing, options, builder.Scheduler, time, observedAs: "");
                 _connected.Raise();
             }

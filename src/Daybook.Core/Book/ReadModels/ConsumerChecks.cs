@@ -13,11 +13,12 @@ internal static class ConsumerChecks
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one can never run. The readiness has been
     /// told.</exception>
     public static async ValueTask<IReadOnlyList<OpenProjection>> MakeAsync(
-        ReadModelPlan plan, IProjectionSink sink, BookReadiness readiness, TimeProvider time, CancellationToken cancellationToken)
+        ReadModelPlan plan, IProjectionSink sink, OwnedObjects objects, BookReadiness readiness, TimeProvider time,
+        CancellationToken cancellationToken)
     {
         try
         {
-            var consumers = plan.Projections(sink, time);
+            var consumers = plan.Projections(sink, time, objects);
             if (!plan.MayRun)
                 return consumers;
             RequireEvents(consumers, plan.Decoder.Registered);

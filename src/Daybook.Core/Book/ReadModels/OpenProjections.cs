@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Microsoft.Extensions.Logging;
@@ -45,6 +46,7 @@ internal sealed record OpenProjections(
         var book = progress.Storage.Id;
         Sink.Bind(book);
         (Sink as ILevelAwareSink)?.Follow(() => progress.Level.Value);
+        Host.Context.Book = progress;
         Host.Claims!.IsBookLocal = progress.Storage.Ledgers.ListsLocally;
         foreach (var reaction in Reactions)
         {
@@ -96,7 +98,8 @@ internal sealed record OpenProjections(
         try
         {
             var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
-            var projections = await ConsumerChecks.MakeAsync(plan, sink, readiness, time, cancellationToken).ConfigureAwait(false);
+            var objects = parts.Own(new OwnedObjects(logging.CreateLogger<Book>(), time));
+            var projections = await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, cancellationToken).ConfigureAwait(false);
             foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffect>())
                 reaction.Logger = logging.CreateLogger<ProjectionHost>();
             var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)

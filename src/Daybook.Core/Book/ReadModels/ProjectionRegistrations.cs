@@ -13,7 +13,8 @@ namespace Daybook;
 /// <param name="Services">Supplies what their constructors need; null when there is no container.</param>
 /// <param name="Scheduler">The book's.</param>
 /// <param name="Time">The clock of the book.</param>
-internal sealed record ProjectionParts(IServiceProvider? Services, Scheduler Scheduler, TimeProvider Time)
+/// <param name="Owner">Disposes of them when their sink closes.</param>
+internal sealed record ProjectionParts(IServiceProvider? Services, Scheduler Scheduler, TimeProvider Time, OwnedObjects Owner)
 {
     /// <inheritdoc cref="BookSetup.WrapReaction"/>
     public Func<IReaction, IReaction>? WrapReaction { get; init; }
@@ -60,7 +61,7 @@ internal sealed partial class ProjectionRegistrations
         Services.Add(InjectedReadModel<TDocument>.Register);
         _all.Add(new Registration(typeof(TProjection), typeof(TDocument), ProjectionId.Of, (sink, parts) =>
         {
-            var projection = Make<TProjection>(parts.Services);
+            var projection = Make<TProjection>(parts);
             var (writer, model) = (Checked(sink.Writer(projection), projection, sink), sink.ReadModel(projection));
             return new OpenProjection(writer, typeof(TDocument), model)
             {
@@ -75,7 +76,7 @@ internal sealed partial class ProjectionRegistrations
         Func<IProjectionSink, TProjection, IProjectionWriter> open)
         where TProjection : class => _all.Add(new Registration(typeof(TProjection), null, ProjectionId.Of, (sink, parts) =>
         {
-            var projection = Make<TProjection>(parts.Services);
+            var projection = Make<TProjection>(parts);
             var writer = Checked(open(sink, projection), projection, sink);
             return new OpenProjection(writer, null, null)
             {
@@ -115,6 +116,9 @@ internal sealed partial class ProjectionRegistrations
         var classes = Classes;
         _all.RemoveAll(r => classes.Contains(r.Class) && r.Document is null && !r.Class.IsAssignableTo(typeof(IReaction)));
     }
+
+    /// <summary>Removes everything but the application's documents.</summary>
+    internal void KeepDocumentsOnly() => _all.RemoveAll(r => r.Document is null);
 
     /// <summary>Refuses what would mean two read models in one place.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names both classes.</exception>
@@ -158,8 +162,8 @@ internal sealed partial class ProjectionRegistrations
     {
         var id = ProjectionId.OfReaction(typeof(TReaction));
         var start = typeof(TReaction).GetCustomAttribute<ReactionAttribute>()!.Start;
-        IReaction reaction = isScoped ? new ScopedReaction(new InjectedClass(typeof(TReaction)), parts.Services)
-            : Make<TReaction>(parts.Services);
+        IReaction reaction = isScoped ? new ScopedReaction(new InjectedClass(typeof(TReaction)), parts.Services, parts.Owner)
+            : Make<TReaction>(parts);
         reaction = parts.WrapReaction?.Invoke(reaction) ?? reaction;
         return new RegisteredReaction(id, reaction, start, ProgressOf(id, sink), parts.Time, parts.Scheduler);
     }
@@ -170,8 +174,8 @@ internal sealed partial class ProjectionRegistrations
             $"The reaction '{id.Name}' needs a sink that stores its progress; {sink.GetType().Name} does not. Choose memory, SQLite or " +
             "PostgreSQL for read models.");
 
-    private static T Make<[DynamicallyAccessedMembers(InjectedClass.Needed)] T>(IServiceProvider? services)
-        where T : class => (T)new InjectedClass(typeof(T)).Make(services);
+    private static T Make<[DynamicallyAccessedMembers(InjectedClass.Needed)] T>(ProjectionParts parts)
+        where T : class => (T)new InjectedClass(typeof(T)).Make(parts.Services, parts.Owner);
 
     private sealed record Registration(Type Class, Type? Document, Func<Type, ProjectionId> IdOf,
         Func<IProjectionSink, ProjectionParts, OpenProjection?> Open, ReactionStart? Start = null);

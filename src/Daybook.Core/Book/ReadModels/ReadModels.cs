@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -10,8 +11,8 @@ internal sealed record ReadModelPlan
 {
     public required Func<CancellationToken, ValueTask<IProjectionSink>> Sink { get; init; }
 
-    /// <summary>Makes the projections on a sink.</summary>
-    public required Func<IProjectionSink, TimeProvider, IReadOnlyList<OpenProjection>> Projections { get; init; }
+    /// <summary>Makes the projections on a sink. The third argument takes the objects that must be disposed.</summary>
+    public required Func<IProjectionSink, TimeProvider, OwnedObjects, IReadOnlyList<OpenProjection>> Projections { get; init; }
 
     public required ProjectionOptions Options { get; init; }
 
@@ -116,7 +117,8 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
         try
         {
             var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
-            await ConsumerChecks.MakeAsync(plan, sink, readiness, time, cancellationToken).ConfigureAwait(false);
+            var objects = parts.Own(new OwnedObjects(logging.CreateLogger<Book>(), time));
+            await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException) when (readiness.Refusal is null)
         {

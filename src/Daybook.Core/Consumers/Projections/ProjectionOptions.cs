@@ -27,6 +27,14 @@ public sealed record ProjectionOptions
     /// about 45 s.</summary>
     public int AttemptsBeforeParking { get; init; } = 10;
 
+    /// <summary>How many times a parked projection, reaction or outlet is tried again without an operator. It never exceeds the limits of a
+    /// reaction's <c>RetryPolicy</c>, or repeats an event that has ended the process. From 0 to 100. Default 0.</summary>
+    public int RetriesAfterParking { get; init; }
+
+    /// <summary>The delay before the first of the <see cref="RetriesAfterParking"/>. Each further one is four times as long, up to a day.
+    /// From 2 ms to a day. Default 60 s.</summary>
+    public TimeSpan FirstParkedDelay { get; init; } = TimeSpan.FromMinutes(1);
+
     /// <summary>How long a projection may be starting or retrying before it counts as overdue, and fails the <c>progress</c> health
     /// check. Default 30 s.</summary>
     public TimeSpan OverdueAfter { get; init; } = TimeSpan.FromSeconds(30);
@@ -58,6 +66,9 @@ public sealed record ProjectionOptions
         Require(FirstRetryDelay > TimeSpan.Zero, nameof(FirstRetryDelay), "must be greater than zero");
         Require(MaxRetryDelay >= FirstRetryDelay, nameof(MaxRetryDelay), $"must not be shorter than {nameof(FirstRetryDelay)}");
         Require(AttemptsBeforeParking >= 1, nameof(AttemptsBeforeParking), "must be at least 1");
+        Require(RetriesAfterParking is >= 0 and <= 100, nameof(RetriesAfterParking), "must be from 0 to 100");
+        Require(FirstParkedDelay >= TimeSpan.FromMilliseconds(2) && FirstParkedDelay <= TimeSpan.FromDays(1), nameof(FirstParkedDelay),
+            "must be from 2 ms to a day");
         Require(OverdueAfter > TimeSpan.Zero, nameof(OverdueAfter), "must be greater than zero");
         Require(ReadModelWait >= TimeSpan.Zero && ReadModelWait <= TimeSpan.FromHours(1), nameof(ReadModelWait),
             "must be from zero to an hour");

@@ -10,6 +10,7 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
 {
     private readonly RunnerSetup _setup = source.Setup;
     private readonly RunnerStatus _status = source.Status;
+    private readonly RunnerRetries _retries = new(source);
     private volatile RoundMember? _member;
 
     public CheckpointGuard? Guard => _setup.Guard;
@@ -30,7 +31,12 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
     public Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
         source.WaitUntilReleasedAsync(position, cancellationToken);
 
-    public void Resume(Position? skip) => source.Resume(skip);
+    public void Resume(Position? skip)
+    {
+        if (skip is null && Status.State == ProjectionState.Parked)
+            _retries.NoteResumed();
+        source.Resume(skip);
+    }
 
     public void ResumeAfterTruncation() => _status.ResumeAfterTruncation();
 
@@ -59,8 +65,10 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
             if (step.Act != RunnerAct.Apply)
                 member?.Withdraw();
             _status.Publish(step);
+            _retries.Observe(input);
             Guard?.Observe(input, _status.Published);
         }
+        await _retries.EndAsync().ConfigureAwait(false);
         await source.EndAsync().ConfigureAwait(false);
         _status.End();
         Guard?.End(_status.Published);
@@ -114,7 +122,7 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
                 await _setup.Context.Scheduler.DelayAsync(step.Pause, _setup.Context.Time, stop).ConfigureAwait(false);
                 return new RunnerInput.Paused();
             default:
-                return await _status.ParkAsync(stop).ConfigureAwait(false);
+                return await _retries.ParkAsync(stop).ConfigureAwait(false);
         }
     }
 }

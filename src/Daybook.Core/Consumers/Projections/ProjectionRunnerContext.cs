@@ -1,3 +1,4 @@
+using Daybook.Reactions;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -7,7 +8,7 @@ namespace Daybook.Projections;
 internal sealed record ProjectionRunnerContext(
     IEventDecoder Decoder, ProjectionOptions Options, Scheduler Scheduler, TimeProvider Time, ILogger Logger)
 {
-    private readonly LeftBehind _leftBehind = new();
+    private readonly Shared _shared = new();
 
     /// <summary>Which events the projections get, by name. One that is not listed gets those of the application.</summary>
     internal IReadOnlyDictionary<string, EventAudience> Audiences { get; init; } = new Dictionary<string, EventAudience>();
@@ -21,19 +22,23 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Gets the results of claims; null if the host is not that of a book.</summary>
     internal SinkClaims? Claims { get; init; }
 
+    /// <summary>Keeps the retries of parked runners. Set before any runs; null if the host is not that of a book.</summary>
+    internal BookProgress? Book { get => _shared.Book; set => _shared.Book = value; }
+
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
-    internal bool HasLeftBehind => _leftBehind.Any;
+    internal bool HasLeftBehind => _shared.HasLeftBehind;
 
     /// <summary>Notes a runner that did not end.</summary>
     internal void LeaveBehind(ProjectionId projection, PartitionId partition, TimeSpan waited)
     {
-        _leftBehind.Any = true;
+        _shared.HasLeftBehind = true;
         Logger.LeftBehind(projection.Label, partition, waited.TotalSeconds);
     }
 
     /// <summary>Shared by the copies of a context.</summary>
-    private sealed class LeftBehind
+    private sealed class Shared
     {
-        internal volatile bool Any;
+        internal volatile bool HasLeftBehind;
+        internal volatile BookProgress? Book;
     }
 }

@@ -125,16 +125,19 @@ internal sealed class RunnerStatus
         }
     }
 
+    internal void ResumeIfParked()
+    {
+        lock (_lock)
+        {
+            if (_parked is not null)
+                Resume(null);
+        }
+    }
+
     internal async ValueTask<RunnerInput> ParkAsync(CancellationToken stop)
     {
         if (Guard is not null && !await Guard.WaitAsync(_resumed.WaitAsync, stop).ConfigureAwait(false))
-        {
-            lock (_lock)
-            {
-                if (_parked is not null)
-                    Resume(null);
-            }
-        }
+            ResumeIfParked();
         return new RunnerInput.Resumed(await _resumed.WaitAsync(stop).ConfigureAwait(false));
     }
 

@@ -13,6 +13,11 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
 
     private readonly StoredAttempts? _attempts = run.Effect.InBook is { } book ? new StoredAttempts(run, book) : null;
 
+    private bool HasLimit => policy is not { MaxAttempts: null, MaxDuration: null };
+
+    /// <summary>Retries after parking must stay within the policy's limits, however often the process restarts.</summary>
+    private bool CountsWhileParked => HasLimit && policy.Then == GiveUp.Park && run.Context.Options.RetriesAfterParking > 0;
+
     /// <summary>Whether an event is delivered. One that may end the process is, so that the reaction is asked within an attempt.</summary>
     public async ValueTask<bool> MayConcernAsync(ProjectedEvent projected) =>
         (_attempts is not null && await _attempts.DistrustsAsync(projected.Recorded).ConfigureAwait(false)) || caller.MayConcern(projected);
@@ -47,9 +52,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
             }
             catch (Exception error) when (!run.Ending.IsCancellationRequested)
             {
-                if (error is PoisonEventException)
-                    delivery.Resume();
-                if (await run.Obstacles.WaitAsync(delivery, error, recorded.Position.Offset).ConfigureAwait(false))
+                if (await WaitAsync(recorded, delivery, error).ConfigureAwait(false) == Resumption.Skipped)
                     break;
             }
         }
@@ -62,15 +65,34 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
 
     public ValueTask DisposeAsync() => _attempts?.DisposeAsync() ?? default;
 
+    private async ValueTask<Resumption> WaitAsync(RecordedEvent recorded, Delivery delivery, Exception error)
+    {
+        var resumption = await run.Obstacles.WaitAsync(delivery, error, recorded.Position.Offset, IsAllowedIn).ConfigureAwait(false);
+        if (error is not PoisonEventException)
+            return resumption;
+        if (resumption != Resumption.Due)
+            delivery.Resume();
+        else if (policy.Then == GiveUp.Park)
+            delivery.GaveUpWith = null; // otherwise only its dead letter is tried again
+        return resumption;
+
+        bool IsAllowedIn(TimeSpan delay) =>
+            policy.Then == GiveUp.DeadLetter ? delivery.GaveUpWith is not null || !delivery.HasCrashed
+                : !delivery.HasCrashed && !IsAtLimit(delivery, delay);
+    }
+
     /// <exception cref="RetryEventException">Call again after the delay.</exception>
-    /// <exception cref="PoisonEventException">Call again when an operator asks for it.</exception>
+    /// <exception cref="PoisonEventException">Call again when an operator asks for it, or a retry after parking is due.</exception>
     private async ValueTask TryAsync(ProjectedEvent projected, Delivery delivery)
     {
         if (delivery.GaveUpWith is null)
         {
             delivery.GaveUpWith = await AttemptAsync(projected, delivery).ConfigureAwait(false);
             delivery.Crashes = 0;
-            _attempts?.Forget(projected.Recorded); // a restart gives a parked event all its attempts again
+            if (delivery.GaveUpWith is not null && CountsWhileParked)
+                _attempts?.NoteFailure(projected.Recorded, delivery);
+            else
+                _attempts?.Forget(projected.Recorded); // a restart gives a parked event all its attempts again
         }
         if (delivery.GaveUpWith is { } error && !run.Context.Decoder.IsDeleted(projected.Recorded))
             await GiveUpAsync(projected.Recorded, delivery, error).ConfigureAwait(false);
@@ -91,10 +113,12 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
         catch (Exception error)
         {
             run.Ending.ThrowIfCancellationRequested(); // what fails because the run ends says nothing about the event
+            if (run.Effect.InBook is { IsHostStopping: true }) // nor does what fails because the host has stopped a service
+                await run.WaitForAsync(static () => false, run.Ending).ConfigureAwait(false);
             var isClosing = error is DaybookException { Code: ErrorCode.Closed };
             if (!caller.IsTransient(error) || (!isClosing && IsAtLimit(delivery)))
                 return error;
-            if (!isClosing && policy is not { MaxAttempts: null, MaxDuration: null })
+            if (!isClosing && HasLimit)
                 _attempts?.NoteFailure(projected.Recorded, delivery);
             throw Retry(projected.Recorded, delivery, error);
         }
@@ -137,8 +161,8 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
         }
     }
 
-    private bool IsAtLimit(Delivery delivery) =>
-        delivery.Attempts >= policy.MaxAttempts || delivery.Lasting(run.Context.Time) >= policy.MaxDuration;
+    private bool IsAtLimit(Delivery delivery, TimeSpan after = default) =>
+        delivery.Attempts >= policy.MaxAttempts || delivery.Lasting(run.Context.Time) + after >= policy.MaxDuration;
 
     private RetryEventException Retry(RecordedEvent recorded, Delivery delivery, Exception error) =>
         new(run.Effect.Id, recorded, ++delivery.Failures, policy, error);

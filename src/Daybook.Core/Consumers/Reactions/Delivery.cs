@@ -13,6 +13,9 @@ internal sealed class Delivery
     /// <summary>How many processes have ended during an attempt.</summary>
     public int Crashes { get; set; }
 
+    /// <summary>Whether the event has ever ended a process, even if a later attempt did not.</summary>
+    public bool HasCrashed { get; set; }
+
     /// <summary>Whether the event may have ended the last owner's process.</summary>
     public bool IsSuspect { get; set; }
 

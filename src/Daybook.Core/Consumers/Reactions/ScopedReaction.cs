@@ -6,9 +6,10 @@ namespace Daybook.Reactions;
 
 /// <summary>A reaction of which each event gets a new object. Questions go to one object that does not react,
 /// in a scope that lasts as long as the book.</summary>
-internal sealed class ScopedReaction(InjectedClass injected, IServiceProvider? services) : IReaction
+internal sealed class ScopedReaction(InjectedClass injected, IServiceProvider? services, OwnedObjects owner) : IReaction
 {
-    private readonly IReaction _asked = (IReaction)injected.Make(services?.CreateScope().ServiceProvider);
+    private readonly IReaction _asked =
+        (IReaction)injected.Make(services is null ? null : owner.Own(services.CreateAsyncScope()).ServiceProvider, owner);
 
     public TimeSpan Deadline => _asked.Deadline;
 
@@ -21,7 +22,7 @@ internal sealed class ScopedReaction(InjectedClass injected, IServiceProvider? s
     public bool IsTransient(Exception error) => _asked.IsTransient(error);
 
     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
-        await injected.UseNewAsync(services, async reaction =>
+        await injected.UseNewAsync(services, owner.Logger, async reaction =>
         {
             await ((IReaction)reaction).ReactAsync(context, cancellationToken).ConfigureAwait(false);
             return true;

@@ -21,6 +21,7 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
     private readonly CancellationTokenSource _closing = new();
     private readonly ConditionLog _failures = new(time);
     private ProgressSchedule? _schedule;
+    private volatile bool _isHostStopping;
 
     /// <summary>It is open whenever a partition is owned.</summary>
     public StoredBook Storage => storage.Value!;
@@ -37,6 +38,11 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
     public SuspectGate Suspects { get; } = new(scheduler, time);
 
     public DateTimeOffset Now => time.GetUtcNow();
+
+    /// <summary>Whether the host is stopping the services that were registered before the book, and closes the book next.</summary>
+    public bool IsHostStopping => _isHostStopping;
+
+    public void NoteHostStopping() => _isHostStopping = true;
 
     public ProgressRecorder Of(string reaction, PartitionId partition)
     {

@@ -26,6 +26,22 @@ internal sealed record Obstacle(
     /// <summary>The event that it has failed on; null if it is about no single event.</summary>
     public RecordedEvent? Recorded => (Error as RetryEventException)?.Recorded ?? (Error as PoisonEventException)?.Recorded;
 
+    /// <summary>Where the activity has last parked; null if it has not.</summary>
+    public ParkingSpot? Spot { get; set; }
+
     /// <summary>Whether an operator has asked to skip its event. Guarded by the lock of <see cref="Obstacles"/>.</summary>
     public bool IsSkipped { get; set; }
+}
+
+/// <summary>Why an activity continues after an obstacle.</summary>
+internal enum Resumption
+{
+    /// <summary>Its delay is over.</summary>
+    Due,
+
+    /// <summary>An operator has asked for a retry.</summary>
+    Retried,
+
+    /// <summary>An operator has had its event skipped. The progress knows that.</summary>
+    Skipped,
 }

@@ -14,6 +14,8 @@ internal sealed class Obstacles(EffectRun run, Random random)
     private readonly SortedSet<Obstacle> _shown = new(Obstacle.Order);
     private long _number;
 
+    public ParkedRetries Retries { get; } = new(run.Effect.Id, run.Feed.Partition, AttemptScope.Of(run), run.Context.Book);
+
     /// <summary>The first in <see cref="Obstacle.Order"/> that no operator has resumed; null if there is none.</summary>
     public Obstacle? Worst
     {
@@ -38,40 +40,47 @@ internal sealed class Obstacles(EffectRun run, Random random)
     /// <param name="activity">Identifies what has failed.</param>
     /// <param name="error">Its error.</param>
     /// <param name="offset">The record that it holds back.</param>
-    /// <returns>Whether an operator has had its event skipped. The progress knows that.</returns>
+    /// <param name="isAllowedIn">Whether the activity's own limits allow a retry after parking and a delay; null if it has none.</param>
     /// <exception cref="OperationCanceledException">The run ends.</exception>
-    public async ValueTask<bool> WaitAsync(object activity, Exception error, JournalOffset offset)
+    public async ValueTask<Resumption> WaitAsync(
+        object activity, Exception error, JournalOffset offset, Func<TimeSpan, bool>? isAllowedIn = null)
     {
         var (obstacle, delay) = Add(activity, error, offset);
+        Retries.NoteSurvived(obstacle.Spot);
         if (!obstacle.Resumed.IsSettled)
         {
             run.Log(obstacle.State, offset, error, obstacle.Recorded);
             run.Changed();
-            await ((Task)obstacle.Resumed.Task).WaitAsync(delay, run.Context.Time, run.Ending)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await run.Context.Scheduler.YieldAsync().ConfigureAwait(false); // leaves the thread of the timer
+            await PauseAsync(obstacle, delay, isAllowedIn).ConfigureAwait(false);
         }
         run.Ending.ThrowIfCancellationRequested();
         lock (_lock)
         {
             if (!obstacle.Resumed.IsSettled)
-                return false;
+                return Resumption.Due;
             _byActivity.Remove(activity); // an operator's retry starts the count again
         }
-        if (obstacle.IsSkipped)
-            run.Progress.Skip(obstacle.Recorded!);
-        return obstacle.IsSkipped;
+        Retries.Forget(obstacle.Spot);
+        if (!obstacle.IsSkipped)
+            return Resumption.Retried;
+        run.Progress.Skip(obstacle.Recorded!);
+        return Resumption.Skipped;
     }
 
     /// <summary>An activity has succeeded.</summary>
     public void Clear(object activity)
     {
+        Obstacle? obstacle;
         lock (_lock)
         {
-            if (!_byActivity.Remove(activity, out var obstacle))
+            if (!_byActivity.Remove(activity, out obstacle))
                 return;
             _shown.Remove(obstacle);
         }
+        if (activity is Delivery || run.Progress.Checkpoint > obstacle.Spot?.Offset)
+            Retries.Forget(obstacle.Spot);
+        else
+            Retries.NoteSurvived(obstacle.Spot); // a start that succeeds may still meet the same failure
         run.Changed();
     }
 
@@ -97,6 +106,19 @@ internal sealed class Obstacles(EffectRun run, Random random)
         return meant.Count > 0;
     }
 
+    private async ValueTask PauseAsync(Obstacle obstacle, TimeSpan delay, Func<TimeSpan, bool>? isAllowedIn)
+    {
+        Task resumed = obstacle.Resumed.Task;
+        if (obstacle.State == ProjectionState.Parked)
+        {
+            obstacle.Spot = ParkingSpot.Of(obstacle.Recorded?.Position.Offset ?? obstacle.Offset, obstacle.Recorded);
+            if (await Retries.WaitAsync(obstacle.Spot, obstacle.Error, resumed, isAllowedIn).ConfigureAwait(false))
+                return;
+        }
+        await resumed.WaitAsync(delay, run.Context.Time, run.Ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await run.Context.Scheduler.YieldAsync().ConfigureAwait(false); // leaves the thread of the timer
+    }
+
     private (Obstacle Obstacle, TimeSpan Delay) Add(object activity, Exception error, JournalOffset offset)
     {
         var (options, kind, retry) = (run.Context.Options, ProjectionFailures.Of(error), error as RetryEventException);
@@ -112,7 +134,7 @@ internal sealed class Obstacles(EffectRun run, Random random)
             var obstacle = new Obstacle(error, offset, state, retry?.Failures ?? (before?.Failures ?? 0) + 1,
                 before?.Since ?? run.Context.Time.GetTimestamp(), new Promise<bool>(run.Context.Scheduler))
             {
-                Number = ++_number, UnknownFailures = unknown,
+                Number = ++_number, UnknownFailures = unknown, Spot = before?.Spot,
             };
             _shown.Add(_byActivity[activity] = obstacle);
             return (obstacle, state != ProjectionState.Retrying ? Timeout.InfiniteTimeSpan

@@ -69,6 +69,7 @@ internal sealed class SideEffectRunner : IProjectionRunner
         await _run.Context.Scheduler.CancelAsync(ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await working.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _effect.DisposeAsync().ConfigureAwait(false);
+        await _run.Obstacles.Retries.EndAsync().ConfigureAwait(false);
         await _run.Progress.EndAsync().ConfigureAwait(false);
         _tail?.Dispose();
         _run.Effect.NoteStarted(_run.Feed.Partition);

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Model;
 
@@ -16,27 +17,49 @@ internal sealed record InjectedClass(
     public const DynamicallyAccessedMemberTypes Needed = DynamicallyAccessedMemberTypes.PublicConstructors;
 
     /// <summary>What the container has registered, else a new object whose constructor gets what it needs from the container.</summary>
+    /// <param name="services">The host's container; null if there is none.</param>
+    /// <param name="owner">Disposes of the object, unless it is the container's.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be made; the message names the class and the
     /// reason.</exception>
-    public object Make(IServiceProvider? services) => MakeFrom(Own ?? services, isForOneUse: false);
-
-    /// <summary>Calls a new object, whose scope ends with the call.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: creating it has met an outage, as when a service connects
-    /// to its server. Otherwise as <see cref="Make"/>.</exception>
-    public async ValueTask<T> UseNewAsync<T>(IServiceProvider? services, Func<object, ValueTask<T>> use)
+    public object Make(IServiceProvider? services, OwnedObjects owner)
     {
-        if ((Own ?? services) is not { } container)
-            return await use(MakeFrom(null, isForOneUse: true)).ConfigureAwait(false);
-        var scope = container.CreateAsyncScope();
-        await using var ending = scope.ConfigureAwait(false);
-        return await use(MakeFrom(scope.ServiceProvider, isForOneUse: true)).ConfigureAwait(false);
+        var (made, isOurs) = MakeFrom(Own ?? services, isForOneUse: false);
+        return isOurs ? owner.Own(made) : made;
     }
 
-    private object MakeFrom(IServiceProvider? services, bool isForOneUse)
+    /// <summary>Calls a new object. It and its scope end with the call.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: creating it has met an outage, as when a service connects
+    /// to its server. Otherwise as <see cref="Make"/>.</exception>
+    public async ValueTask<T> UseNewAsync<T>(IServiceProvider? services, ILogger logger, Func<object, ValueTask<T>> use)
+    {
+        if ((Own ?? services) is not { } container)
+            return await UseOnceAsync(null, logger, use).ConfigureAwait(false);
+        var scope = container.CreateAsyncScope();
+        await using var ending = scope.ConfigureAwait(false);
+        return await UseOnceAsync(scope.ServiceProvider, logger, use).ConfigureAwait(false);
+    }
+
+    private async ValueTask<T> UseOnceAsync<T>(IServiceProvider? services, ILogger logger, Func<object, ValueTask<T>> use)
+    {
+        var (made, isOurs) = MakeFrom(services, isForOneUse: true);
+        try
+        {
+            return await use(made).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (isOurs)
+                await OwnedObjects.ReleaseAsync(made, logger).ConfigureAwait(false);
+        }
+    }
+
+    private (object Made, bool IsOurs) MakeFrom(IServiceProvider? services, bool isForOneUse)
     {
         try
         {
-            return services is null ? Activator.CreateInstance(Type)! : ActivatorUtilities.GetServiceOrCreateInstance(services, Type);
+            return services is null ? (Activator.CreateInstance(Type)!, true)
+                : services.GetService(Type) is { } registered ? (registered, false)
+                : (ActivatorUtilities.CreateInstance(services, Type), true);
         }
         catch (Exception error) when (error is not DaybookException)
         {

@@ -11,7 +11,10 @@ namespace Daybook.Core.Model;
 /// <param name="logging">Where their failures are logged; null for the container's log.</param>
 internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory? logging = null)
 {
-    private readonly ConditionalWeakTable<object, ConcurrentDictionary<Type, object>> _made = [];
+    private readonly ConditionalWeakTable<object, Singletons> _made = [];
+
+    /// <summary>Limits the wait for their disposal.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Takes their failures that reach no caller.</summary>
     public ILogger Logger => field ??=
@@ -21,10 +24,11 @@ internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be made;
     /// the message names the class and the reason.</exception>
     public ValueTask<T> UseAsync<T>(InjectedClass injected, Func<object, ValueTask<T>> use) =>
-        injected.IsScoped ? injected.UseNewAsync(services, use) : use(Of(injected));
+        injected.IsScoped ? injected.UseNewAsync(services, Logger, use) : use(Of(injected));
 
-    private object Of(InjectedClass injected) =>
-        _made.GetOrCreateValue((object?)injected.Own ?? this).GetOrAdd(injected.Type, _ => injected.Make(services));
+    /// <summary>Disposes of the objects that were created for one container. Never throws.</summary>
+    /// <param name="own">The container of a plugin; null for the host's.</param>
+    public ValueTask ReleaseAsync(IServiceProvider? own = null) => SingletonsOf(own).Owner.DisposeAsync();
 
     /// <summary>Makes what a book will need, so that nothing fails later.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one cannot be made;
@@ -37,4 +41,16 @@ internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory
                 failed.GetAwaiter().GetResult();
         }
     }
+
+    private object Of(InjectedClass injected)
+    {
+        var (byType, owner) = SingletonsOf(injected.Own);
+        var made = byType.GetOrAdd(injected.Type, _ => injected.Make(services, owner));
+        return owner.IsDisposed && made is IDisposable or IAsyncDisposable ? throw BookClosing.Error() : made;
+    }
+
+    private Singletons SingletonsOf(IServiceProvider? own) =>
+        _made.GetOrAdd((object?)own ?? this, static (_, self) => new Singletons([], new OwnedObjects(self.Logger, self.Time)), this);
+
+    private sealed record Singletons(ConcurrentDictionary<Type, object> ByType, OwnedObjects Owner);
 }

@@ -8,7 +8,7 @@ namespace Daybook.Reactions;
 /// The <see cref="AttemptsState"/> of a run in memory, and its writes. Deliveries matter more than their counts, so a failure of the
 /// coordinator is only logged. Safe for many threads.
 /// </summary>
-internal sealed class AttemptTable(EffectRun run, BookProgress book)
+internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
 {
     /// <summary>The failures of so many events are kept. There is always room for those that have ended a process.</summary>
     private const int MostFailing = 64;
@@ -19,18 +19,26 @@ internal sealed class AttemptTable(EffectRun run, BookProgress book)
     private readonly Lock _lock = new();
     private readonly AsyncLock _turn = new(run.Context.Scheduler);
     private readonly Dictionary<string, EventAttempts> _events = new(StringComparer.Ordinal);
-    private readonly string _key = AttemptsState.KeyOf(run.Effect.Id.Name, run.Feed.Partition);
     private volatile bool _isLoaded;
     private bool _isMarked;
     private bool _isSaveDue;
     private long _changes;
     private long _saved;
 
-    /// <summary>Whether the level of the book allows the record.</summary>
-    public bool IsAllowed => book.Level.Value >= BookLevels.V03;
+    /// <summary>Whether the level of the book allows the record. Outside a book, the table is only in memory.</summary>
+    public bool IsAllowed => book?.Level.Value >= BookLevels.V03;
 
-    /// <summary>Whether the last owner's process ended while it delivered suspects. Known after <see cref="FindAsync"/>.</summary>
+    /// <summary>Whether the last owner's process ended while it delivered suspects. Known after <see cref="LoadOnceAsync"/>.</summary>
     public bool WasMarked { get; private set; }
+
+    public bool IsEmpty
+    {
+        get
+        {
+            lock (_lock)
+                return _events.Count == 0;
+        }
+    }
 
     private bool IsSaved
     {
@@ -41,16 +49,20 @@ internal sealed class AttemptTable(EffectRun run, BookProgress book)
         }
     }
 
-    /// <summary>What earlier owners have recorded of an event; null for nothing.</summary>
-    public async ValueTask<EventAttempts?> FindAsync(RecordedEvent recorded)
+    /// <summary>Adds what earlier owners have recorded.</summary>
+    public async ValueTask LoadOnceAsync()
     {
-        if (!_isLoaded)
-        {
-            using var turn = await _turn.EnterAsync(run.Ending).ConfigureAwait(false);
-            await book.TryAsync(() => LoadAsync(run.Ending), run.Ending).ConfigureAwait(false);
-        }
+        if (_isLoaded || book is null)
+            return;
+        using var turn = await _turn.EnterAsync(run.Ending()).ConfigureAwait(false);
+        await book.TryAsync(() => LoadAsync(run.Ending()), run.Ending()).ConfigureAwait(false);
+    }
+
+    /// <summary>The attempts at an event; null for none.</summary>
+    public EventAttempts? Find(string @event)
+    {
         lock (_lock)
-            return _events.Count == 0 ? null : _events.GetValueOrDefault(AttemptRecord.KeyOf(recorded));
+            return _events.GetValueOrDefault(@event);
     }
 
     /// <returns>Whether that is a change.</returns>
@@ -75,11 +87,11 @@ internal sealed class AttemptTable(EffectRun run, BookProgress book)
     }
 
     /// <returns>Whether the event had an entry.</returns>
-    public bool Remove(RecordedEvent recorded)
+    public bool Remove(string @event)
     {
         lock (_lock)
         {
-            if (_events.Count == 0 || !_events.Remove(AttemptRecord.KeyOf(recorded)))
+            if (!_events.Remove(@event))
                 return false;
             _changes++;
             return true;
@@ -90,7 +102,7 @@ internal sealed class AttemptTable(EffectRun run, BookProgress book)
     public async ValueTask SaveAsync(CancellationToken cancellationToken)
     {
         if (!IsSaved && IsAllowed)
-            await book.TryAsync(() => WriteAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+            await book!.TryAsync(() => WriteAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Writes in the background, at most once a second.</summary>
@@ -102,11 +114,11 @@ internal sealed class AttemptTable(EffectRun run, BookProgress book)
 
     private async Task SaveInBackgroundAsync()
     {
-        await SaveAsync(run.Ending).ConfigureAwait(false);
-        await run.Context.Scheduler.DelayAsync(s_pause, run.Context.Time, run.Ending)
+        await SaveAsync(run.Ending()).ConfigureAwait(false);
+        await run.Context.Scheduler.DelayAsync(s_pause, run.Context.Time, run.Ending())
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Volatile.Write(ref _isSaveDue, false);
-        if (!IsSaved && !run.Ending.IsCancellationRequested)
+        if (!IsSaved && !run.Ending().IsCancellationRequested)
             SaveSoon();
     }
 
@@ -114,8 +126,8 @@ internal sealed class AttemptTable(EffectRun run, BookProgress book)
     {
         if (_isLoaded)
             return;
-        var state = AttemptsState.TryParse(await book.Storage.Coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false));
-        var handled = run.Progress.Checkpoint.Value;
+        var state = AttemptsState.TryParse(await book!.Storage.Coordinator.ReadAsync(run.Key, cancellationToken).ConfigureAwait(false));
+        var handled = run.Checkpoint().Value;
         lock (_lock)
         {
             foreach (var each in state?.Events.Where(each => each.Offset >= handled) ?? [])
@@ -135,9 +147,9 @@ internal sealed class AttemptTable(EffectRun run, BookProgress book)
         lock (_lock)
         {
             List<EventAttempts> events = [.. _events.Values.OrderBy(each => each.Offset).TakeLast(MostStored)];
-            (state, changes) = (new AttemptsState { Epoch = run.Feed.Epoch.Value, IsMarked = _isMarked, Events = events }, _changes);
+            (state, changes) = (new AttemptsState { Epoch = run.Epoch.Value, IsMarked = _isMarked, Events = events }, _changes);
         }
-        await state.WriteAsync(book.Storage.Coordinator, _key, cancellationToken).ConfigureAwait(false);
+        await state.WriteAsync(book!.Storage.Coordinator, run.Key, cancellationToken).ConfigureAwait(false);
         lock (_lock)
             _saved = changes;
     }

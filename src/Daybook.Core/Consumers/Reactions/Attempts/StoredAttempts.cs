@@ -13,7 +13,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
     private static readonly TimeSpan s_suspicion = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
-    private readonly AttemptTable _table = new(run, book);
+    private readonly AttemptTable _table = new(AttemptScope.Of(run), book);
     private long? _firstDelivery;
     private int _suspects;
     private bool _hasPassedSuspects;
@@ -26,7 +26,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
     {
         if (!IsInherited(recorded))
             return false;
-        if (await _table.FindAsync(recorded).ConfigureAwait(false) is { Crashes: > 0 } || (_table.WasMarked && IsInTime))
+        if (await FindAsync(recorded).ConfigureAwait(false) is { Crashes: > 0 } || (_table.WasMarked && IsInTime))
             return true;
         lock (_lock)
         {
@@ -43,9 +43,10 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
     {
         if (!IsInherited(recorded))
             return;
-        if (await _table.FindAsync(recorded).ConfigureAwait(false) is { } found)
+        if (await FindAsync(recorded).ConfigureAwait(false) is { } found)
         {
             (delivery.Attempts, delivery.Failures, delivery.Crashes) = (found.Count, found.Count, found.Crashes);
+            delivery.HasCrashed = found.Crashes > 0;
             delivery.Earlier = book.Now > found.Since ? book.Now - found.Since : TimeSpan.Zero;
         }
         lock (_lock)
@@ -97,7 +98,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
     /// <summary>The reaction has handled the event, or has given up after an error.</summary>
     public void Forget(RecordedEvent recorded)
     {
-        if (_table.Remove(recorded))
+        if (!_table.IsEmpty && _table.Remove(AttemptRecord.KeyOf(recorded)))
             _table.SaveSoon();
     }
 
@@ -128,6 +129,12 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
     {
         _table.Mark(false);
         await book.BrieflyAsync(_table.SaveAsync(CancellationToken.None).AsTask()).ConfigureAwait(false);
+    }
+
+    private async ValueTask<EventAttempts?> FindAsync(RecordedEvent recorded)
+    {
+        await _table.LoadOnceAsync().ConfigureAwait(false);
+        return _table.IsEmpty ? null : _table.Find(AttemptRecord.KeyOf(recorded));
     }
 
     private bool IsInherited(RecordedEvent recorded) => recorded.Position.Offset < run.Feed.TakenOverAt && _table.IsAllowed;

@@ -14,7 +14,9 @@ builder.UseOrleans(silo => silo
     .UseDaybookClustering(zooKeeper)
     .Configure<ClusterOptions>(options => options.ClusterId = options.ServiceId = "App.1")
     .Configure<EndpointOptions>(builder.Configuration.GetSection("Silo")));
-builder.AddDaybook(book => book.UseBookKeeper(zooKeeper).AddHandlersFrom<Item>().AddReaction<Notifications>().OnSilos());
+builder.AddDaybook(book => book.UseBookKeeper(zooKeeper).AddHandlersFrom<Item>().AddReaction<Notifications>().OnSilos()
+    // A reaction or projection that parks on an unknown error is tried again after 1, 4, 16, 64 and 256 minutes.
+    .ConfigureProjections(options => options with { RetriesAfterParking = 5 }));
 
 // Validates bearer tokens from your identity provider. Set Authority and ValidAudience in the section Authentication:Schemes:Bearer.
 builder.Services.AddAuthentication().AddJwtBearer(options => options.TokenValidationParameters.ValidateAudience = true);

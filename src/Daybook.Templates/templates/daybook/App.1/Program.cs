@@ -22,6 +22,9 @@ builder.AddDaybook(book =>
     // Choose Daybook:Partitions before the first start: as many as the owner may ever have cores. With 1 or 2 cores, 2 is faster than 8.
     book.Configure(options => settings.Bind(options)).AddHandlersFrom<Item>().AddReaction<Notifications>();
 
+    // A reaction or projection that parks on an unknown error is tried again after 1, 4, 16, 64 and 256 minutes.
+    book.ConfigureProjections(options => options with { RetriesAfterParking = 5 });
+
     // For support and BI tools: select * from daybook.projection_events, or from projection_events in data/read-models.db
     book.AddEventsTable();
 });
