@@ -63,6 +63,8 @@ internal sealed class BillGenerator(int seed)
             o => !o.IsArchived, o => o.Rank == n + 3, o => o.Rank > n + 3, o => o.City != city, o => o.Remark == note,
             o => o.Twice < n * 20, o => o.City.StartsWith('O'), o => ids.Contains(o.Id), o => !ids.Contains(o.Id),
             o => ids.Contains(o.Rank), o => !ids.Contains(o.Twice), o => remarks.Contains(o.Remark), o => !remarks.Contains(o.Remark),
+            o => (ids.Contains(o.Id) && o.Rank > 4) || (ids.Contains(o.Id) && o.Twice < 30),
+            o => (o.Id == n && o.Rank > 4) || (o.Id == n + 4 && o.Rank < 5) || (o.Id == n + 8 && o.Twice < 20),
             o => o.Payment is Card, o => !(o.Payment is GoldCard), o => o.Payment is IChecked, o => (o.Payment as Voucher) == null,
             o => null != (o.Payment as Card), o => (Card?)o.Payment != null, o => (Card?)o.Payment == null,
             o => ((Card)o.Payment!).Amount > n, o => ((Card)o.Payment!).Number == n, o => ((Card)o.Payment!).Number != n,
