@@ -31,6 +31,9 @@ internal sealed class ExportContents : IDisposable
 
     public long Events { get; private set; }
 
+    /// <summary>How many expired or truncated events the file stands in for.</summary>
+    public long DeletedEvents { get; private set; }
+
     public long Streams { get; private set; }
 
     /// <summary>The coordination records of the exported book, with their line. Files that were joined have several sets.</summary>
@@ -86,21 +89,25 @@ internal sealed class ExportContents : IDisposable
     {
         var (e, partition) = (line.Event, line.Event.Position.Partition);
         var last = _streams[e.Stream.Value] ?? default;
-        var expected = last.Version + 1;
+        var versions = EventJson.VersionsOf(e);
+        var expected = versions == 0 ? Math.Min(last.Version, e.Version.Value) : last.Version + versions;
         var isOwn = EventJson.IsPartitionStream(e.Stream);
         _tags.Add(line);
         Own.Add(line);
+        if (line.IsRemains && (isOwn || line.Json is not { Transaction: not null, TransactionEvents: 1 }))
+            throw _file.ErrorAt(line.Number, $"A line of type '{e.Type}' must be a transaction of its own. Export the tenant again.");
         if (e.Version.Value != expected && !isOwn)
             throw _file.ErrorAt(line.Number, $"Stream '{e.Stream}' continues with version {e.Version}, but {expected} was expected. " + (
                 e.Version.Value < expected ? "Remove the repeated lines."
                 : "Export without filters, and with --copies if the book uses tags or unique values. If it has truncated or expired " +
-                    "events, use 'daybook backup' and 'restore'."));
-        _streams[e.Stream.Value] = new StreamEnd(expected, _commands.Add(line, expected == 1 ? null : last.Part));
+                    "events, use 'daybook backup' and 'restore', or export one tenant with --tenant."));
+        _streams[e.Stream.Value] = new StreamEnd(
+            last.Version + versions, _commands.Add(line, last.Version == 0 ? null : last.Part), last.HasGap || line.IsRemains);
         _usedPartitions = Math.Max(_usedPartitions, partition.Value + 1);
         if (_statedPartitions is null && line.Json.BookPartitions is { } stated)
             (_statedPartitions, _placement) = (stated, PlacementIn(line));
-        Events++;
-        Streams += expected == 1 ? 1 : 0;
+        (Events, DeletedEvents) = line.IsRemains ? (Events, DeletedEvents + versions) : (Events + 1, DeletedEvents);
+        Streams += last.Version == 0 ? 1 : 0;
         if (line.Json.BookRecords is { } records)
             Records.Add((line.Number, records));
         HasOnlyTenants &= isOwn
@@ -122,7 +129,7 @@ internal sealed class ExportContents : IDisposable
 
     private void Complete(bool allowsPartial)
     {
-        _tags.CheckComplete();
+        _tags.CheckComplete(stream => _streams[stream]?.HasGap == true);
         Own.Complete();
         _commands.Complete(allowsPartial);
         _tags.Dispose();
@@ -130,6 +137,6 @@ internal sealed class ExportContents : IDisposable
         CommandOrder.Sort(_file, _commands, _order);
     }
 
-    /// <summary>The last version of a stream so far, and the part that has it.</summary>
-    private readonly record struct StreamEnd(long Version, int Part);
+    /// <summary>The last version of a stream so far, the part that has it, and whether some of its events were deleted.</summary>
+    private readonly record struct StreamEnd(long Version, int Part, bool HasGap);
 }

@@ -12,6 +12,9 @@ namespace Daybook.Cli.Importing;
 internal sealed record ExportLine(LineRange Range, RecordedEvent Event, EventJson Json)
 {
     public long Number => Range.Number;
+
+    /// <summary>Whether it stands for deleted events, or is a snapshot that replaces them.</summary>
+    public bool IsRemains => Event.Type is EventJson.Gap or EventJson.Snapshot;
 }
 
 /// <summary>A file that <c>daybook export</c> wrote. It stays open, so that every pass reads the same file.</summary>
@@ -62,7 +65,7 @@ internal sealed class ExportFile(LineFile lines) : IDisposable
         { Transaction: not null, TransactionEvents: null or < 1 } => "\"transactionEvents\" is missing or less than 1.",
         { Timer: not (null or EventJson.PendingTimer or EventJson.EndedTimer) } => "\"timer\" must be \"pending\" or \"ended\".",
         _ when e.CommandId == Guid.Empty => "\"commandId\" is missing.",
-        _ when e.Time == default => "\"time\" is missing.",
+        _ when e.Time == default && e.Type is not (EventJson.Gap or EventJson.Snapshot) => "\"time\" is missing.",
         _ when e.Base64 is null == (e.Data.ValueKind == JsonValueKind.Undefined) => "The body must be in either \"data\" or \"base64\".",
         _ when e.Headers?.Values.Any(value => value is null) == true => "The values of \"headers\" must be strings.",
         _ => null,

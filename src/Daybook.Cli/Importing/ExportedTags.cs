@@ -25,13 +25,17 @@ internal sealed class ExportedTags(ExportFile file) : IDisposable
         _unbalanced[key] = seen.Lines.All(lines => lines == count) ? null : seen;
     }
 
+    /// <param name="hasGap">Whether the file says that events of a stream were deleted.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a stream lacks an event with its tag.</exception>
-    public void CheckComplete()
+    public void CheckComplete(Func<string, bool> hasGap)
     {
-        if (_unbalanced.InOrder().Select(each => (Seen?)each.Value).MinBy(each => each!.Value.Number) is not var (number, tags, lines))
-            return;
-        throw file.ErrorAt(number, $"Events with these tags are missing from stream '{tags[Array.IndexOf(lines, lines.Min())]}'. " +
-            "Export with --copies and without filters.");
+        var (number, stream) = _unbalanced.InOrder().Select(each => each.Value)
+            .SelectMany(seen => seen.Tags.Where((tag, i) => seen.Lines[i] < seen.Lines.Max() && !hasGap(tag)),
+                (seen, tag) => (seen.Number, tag))
+            .DefaultIfEmpty().MinBy(each => each.Number);
+        if (stream is not null)
+            throw file.ErrorAt(number,
+                $"Events with these tags are missing from stream '{stream}'. Export with --copies and without filters.");
     }
 
     public void Dispose() => _unbalanced.Dispose();

@@ -20,6 +20,9 @@ internal sealed class JsonLinesCommand
     private const string Reacts = "Warning: The file has events outside any tenant's scope, so the book's reactions and outlets will " +
         "handle all imported events as new ones.";
 
+    private const string Incomplete = "Warning: Some events of the file's streams had expired or were truncated. Their states and " +
+        "versions are kept, but the book's projections will be reported as incomplete until you run 'daybook projections accept'.";
+
     private readonly Option<string> _from = new("--from")
     {
         HelpName = "FILE", Required = true, Description = "The file from 'daybook export'.",
@@ -107,6 +110,8 @@ internal sealed class JsonLinesCommand
             meter => import.RunAsync(meter, cancellationToken)).ConfigureAwait(false);
         if (hasMixedShapes || (appended > 0 && contents.Records.Count == 0))
             await console.Error.WriteLineAsync(hasMixedShapes ? MixedShapes : NoShapes).ConfigureAwait(false);
+        if (contents.DeletedEvents > 0)
+            await console.Error.WriteLineAsync(Incomplete).ConfigureAwait(false);
         var (events, streams) = import.CopiesOwnStreams ? (contents.Events, contents.Streams)
             : (contents.Events - contents.Own.Events, contents.Streams - contents.Own.Streams);
         await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,

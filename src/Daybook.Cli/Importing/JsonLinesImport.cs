@@ -50,11 +50,15 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
     public async Task<long> CompareAsync(ProgressMeter meter, CancellationToken cancellationToken)
     {
         var events = await CountBookAsync(meter, cancellationToken).ConfigureAwait(false);
-        foreach (var (range, e, _) in events == 0 ? [] : file.Read(null, cancellationToken))
+        foreach (var line in events == 0 ? [] : file.Read(null, cancellationToken))
         {
+            var e = line.Event;
             meter.Add();
-            if (_present[e.Stream.Value] is { } found && e.Version.Value <= found.InBook.Events)
-                _present[e.Stream.Value] = new(found.InBook, Count(found.InFile, e), found.Line == 0 ? range.Number : found.Line);
+            if (_present[e.Stream.Value] is { } found && e.Version.Value - EventJson.VersionsOf(e) < found.Version)
+                _present[e.Stream.Value] = found with
+                {
+                    InFile = line.IsRemains ? found.InFile : Count(found.InFile, e), Line = found.Line == 0 ? line.Number : found.Line,
+                };
         }
         var different = _present.InOrder().Where(each => each.Value.Line > 0 && each.Value.InFile != each.Value.InBook);
         CopiesOwnStreams &= !different.Any(each => IsOwn(each.Key));
@@ -86,7 +90,8 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
         var events = 0L;
         await foreach (var e in (await stored.ConfigureAwait(false)).ConfigureAwait(false))
         {
-            _present[e.Stream.Value] = new(Count(_present[e.Stream.Value]?.InBook ?? default, e), InFile: default, Line: 0);
+            var tally = Count(_present[e.Stream.Value]?.InBook ?? default, e);
+            _present[e.Stream.Value] = new(tally, IsOwn(e.Stream.Value) ? tally.Events : e.Version.Value, InFile: default, Line: 0);
             _own.Note(e);
             meter.Add();
             events++;
@@ -98,12 +103,14 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
     {
         foreach (var parts in contents.Commands)
         {
-            var (events, transaction) = (new List<RecordedEvent>(), default(string));
-            foreach (var (_, e, json) in parts.SelectMany(part => file.Read(part, cancellationToken)))
+            var (events, transaction, isRemains) = (new List<RecordedEvent>(), default(string), false);
+            foreach (var line in parts.SelectMany(part => file.Read(part, cancellationToken)))
             {
-                meter.Add();
-                transaction = json.Transaction;
-                if (e.Version.Value > (_present[e.Stream.Value]?.InBook.Events ?? 0)) // the lines share their large metadata
+                (var e, transaction, isRemains) = (line.Event, line.Json.Transaction, line.IsRemains);
+                if (!isRemains)
+                    meter.Add();
+                // The book knows which remains it has. The lines share their large metadata.
+                if (isRemains || e.Version.Value > (_present[e.Stream.Value]?.Version ?? 0))
                     events.Add(events is [.., var last] && last.Position == e.Position ? e with { Metadata = last.Metadata } : e);
             }
             events.RemoveAll(e => !CopiesOwnStreams && EventJson.IsPartitionStream(e.Stream));
@@ -113,8 +120,8 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
             if (events is [var own] && EventJson.IsPartitionStream(own.Stream))
                 events[0] = own with { Version = default }; // the book may have truncated earlier events of its own
             _line = parts[0].Number;
-            yield return (events, CoordinatorOf(transaction));
-            (_line, _appended) = (0, _appended + events.Count);
+            yield return (events, isRemains ? null : CoordinatorOf(transaction));
+            (_line, _appended) = (0, _appended + (isRemains ? 0 : events.Count));
         }
     }
 
@@ -133,7 +140,8 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
 
     /// <summary>A stream that the book has.</summary>
     /// <param name="InBook">Its events there.</param>
+    /// <param name="Version">The version of the last of them.</param>
     /// <param name="InFile">As many events of the file, or all that it has.</param>
     /// <param name="Line">The first line of those; 0 for none.</param>
-    private readonly record struct PresentStream(StreamTally InBook, StreamTally InFile, long Line);
+    private readonly record struct PresentStream(StreamTally InBook, long Version, StreamTally InFile, long Line);
 }

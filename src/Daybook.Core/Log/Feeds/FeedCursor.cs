@@ -31,6 +31,12 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     /// <summary>Receives the shares of the entries whose events are read; null if nobody needs them.</summary>
     public List<RecordShare>? Shares { get; init; }
 
+    /// <summary>Receives the entries that are read; null if nobody needs them.</summary>
+    public List<JournalEntry>? Entries { get; init; }
+
+    /// <summary>Receives what is left of the events that have expired; null if nobody needs it.</summary>
+    public List<StreamSlice>? Expired { get; init; }
+
     /// <summary>Reads the next records.</summary>
     /// <param name="end">No record from here on is returned.</param>
     /// <param name="maxRecords">About the most records, and events; at least one entry's worth is returned.</param>
@@ -99,6 +105,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     {
         if (Shares is not null)
             RecordShare.Read(partition, entry, Shares);
+        Entries?.Add(entry);
         var offset = entry.Frame.First;
         foreach (var place in entry.Places())
         {
@@ -122,6 +129,8 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     private void Add(StreamSlice slice, List<RecordedEvent> events)
     {
         _lacksEvents |= slice.HasExpired;
+        if (slice.HasExpired)
+            Expired?.Add(slice);
         foreach (var recorded in slice.HasExpired ? [] : slice.Events(partition))
         {
             if (_withCopies || TagCopies.IsFirstOfCategory(recorded))

@@ -40,15 +40,16 @@ internal sealed record ImportedBranch(PartitionId Partition, CommandHeader Heade
         {
             var head = heads.GetOrAdd(events[0].Stream.Value);
             if (events[0].Version.Value != head.Version + 1 || events[^1].Version.Value != head.Version + events.Length)
-                throw new DaybookException(ErrorCode.VersionMismatch,
-                    $"Version {events[0].Version} of stream '{head.Name}' does not follow version {head.Version}, which the book has. " +
-                    "Import into a new book.");
+                throw Misplaced(events[0].Version.Value, head);
             var place = EventGroup.Begin(encoder, head.Name, head.Version + 1, events.Length, head.Last);
             foreach (var e in events)
                 Write(encoder, e);
             EventGroup.End(encoder, place);
         }
     }
+
+    public static DaybookException Misplaced(long version, StreamHead head) => new(ErrorCode.VersionMismatch,
+        $"Version {version} of stream '{head.Name}' does not follow version {head.Version}, which the book has. Import into a new book.");
 
     private static CommandHeader HeaderOf(EventMetadata metadata, ulong fingerprint, DateTimeOffset now)
     {

@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
 
@@ -8,6 +9,9 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
     /// <summary>An open entry of this size takes no more records.</summary>
     private const int EntryBytes = 32 * 1024;
 
+    /// <summary>Where events are missing in the open entry.</summary>
+    private readonly List<(int Start, int Length)> _gaps = [];
+    private bool _hasRemains;
     private EntryBuilder _entry = new(journal.Ledger, 0, journal.RecoveredNext, new RecordEncoder());
 
     public PartitionId Partition => partition;
@@ -35,6 +39,22 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
 
     /// <summary>Records a command whose events are all here.</summary>
     public void Accept(ImportedBranch branch) => Advance(branch, Write(RecordKind.Events, encoder => WriteCommand(encoder, branch)));
+
+    /// <summary>Records one of the <see cref="Remains"/> of deleted events, unless the stream is past it.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: it does not continue its stream.</exception>
+    public void Restore(ImportedBranch branch, RecordedEvent remains)
+    {
+        var (head, last, count) = (state.Streams.GetOrAdd(remains.Stream.Value), remains.Version.Value, Remains.VersionsOf(remains));
+        _hasRemains = true;
+        if (count > 0 ? head.Version >= last : head.SnapshotVersion > last)
+            return;
+        if (count > 0 ? head.Version != last - count : head.Version < last)
+            throw ImportedBranch.Misplaced(last - count + 1, head);
+        if (count > 0)
+            Advance(branch, Write(RecordKind.Events, encoder => WriteGap(encoder, branch, head, count)));
+        else
+            head.NoteSnapshot(last, Write(RecordKind.Snapshot, encoder => WriteSnapshot(encoder, remains)));
+    }
 
     /// <summary>Records only the id of a command, so that a retry which is sent to this partition does not run it again.</summary>
     public void Remember(ImportedBranch branch) =>
@@ -83,7 +103,9 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
             return null;
         using var sent = _entry;
         sent.Seal(journal.Epoch, journal.Manifest.WritesAt);
-        var bytes = sent.Bytes.ToArray();
+        var bytes = _gaps.Count == 0 ? sent.Bytes.ToArray()
+            : SparseEntry.Write(new JournalEntry(sent.Ledger, sent.Entry, new(journal.Epoch, sent.First, sent.Count), sent.Bytes), _gaps);
+        _gaps.Clear();
         _entry = new EntryBuilder(sent.Ledger, sent.Entry + 1, sent.Next, new RecordEncoder());
         LedgerBytes += bytes.Length;
         return (journal.AppendAsync(bytes), bytes.Length);
@@ -97,13 +119,37 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
         LedgerBytes = 0;
     }
 
-    public ValueTask CloseAsync(CancellationToken cancellationToken) => journal.CloseAsync(cancellationToken);
+    /// <summary>All records must be durable. No cut of the journal may end before the snapshots that replace deleted events.</summary>
+    public async ValueTask CloseAsync(CancellationToken cancellationToken)
+    {
+        if (_hasRemains)
+            await journal.ChangeAsync((manifest, _) => new(manifest with { States = _entry.Next }), cancellationToken)
+                .ConfigureAwait(false);
+        await journal.CloseAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     public ValueTask DisposeAsync()
     {
         _entry.Dispose();
         heads.Dispose();
         return journal.DisposeAsync();
+    }
+
+    private static void WriteSnapshot(RecordEncoder encoder, RecordedEvent remains)
+    {
+        var (fingerprint, bytes) = Remains.SnapshotIn(remains);
+        var place = SnapshotRecord.Begin(encoder, remains.Stream.Value, remains.Version.Value, fingerprint);
+        encoder.WriteRaw(bytes);
+        SnapshotRecord.End(encoder, place);
+    }
+
+    private void WriteGap(RecordEncoder encoder, ImportedBranch branch, StreamHead head, int count)
+    {
+        EventsRecord.Write(encoder, branch.Header, branch.Version, groups: 1);
+        var place = EventGroup.Begin(encoder, head.Name, head.Version + 1, count, head.Last);
+        _gaps.Add((encoder.Length, count * StoredEvent.LeastBytes));
+        encoder.WriteRaw(new byte[count * StoredEvent.LeastBytes]);
+        EventGroup.End(encoder, place);
     }
 
     private void WriteCommand(RecordEncoder encoder, ImportedBranch branch)

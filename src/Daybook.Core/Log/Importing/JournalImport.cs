@@ -59,7 +59,8 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     }
 
     /// <summary>Appends one command.</summary>
-    /// <param name="events">All its events, those of each stream in order. A single one with version 0 gets the next.</param>
+    /// <param name="events">All its events, those of each stream in order. A single one with version 0 gets the next. It may also
+    /// be one of the <see cref="Remains"/>.</param>
     /// <param name="coordinator">The partition that decided it; null if that is not known.</param>
     /// <param name="cancellationToken">Stops it between commands.</param>
     public async ValueTask AppendAsync(IReadOnlyList<RecordedEvent> events, PartitionId? coordinator, CancellationToken cancellationToken)
@@ -72,7 +73,9 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
         var branches = await DivideAsync(events, coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var branch in branches)
             await JournalOf(branch).ResolveAsync(branch.Streams.Select(each => each[0].Stream), cancellationToken).ConfigureAwait(false);
-        if (branches is [var only])
+        if (events is [var remains] && Remains.Are(remains))
+            JournalOf(branches[0]).Restore(branches[0], remains);
+        else if (branches is [var only])
             JournalOf(only).Accept(only);
         else
             await CommitAsync(branches[0], branches[1..]).ConfigureAwait(false);

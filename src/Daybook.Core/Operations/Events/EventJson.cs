@@ -77,6 +77,7 @@ internal sealed partial record EventJson(
     public static void Check(RecordedEvent e)
     {
         RequestCheck.Events([new EventData(e.Type, e.Data) { ContentType = e.ContentType }], int.MaxValue);
+        _ = VersionsOf(e);
         _ = RequestCheck.Command(e.Metadata.CommandId, new CommandOptions
         {
             CausationId = e.Metadata.CausationId, CorrelationId = e.Metadata.CorrelationId, Tenant = e.Metadata.Tenant,

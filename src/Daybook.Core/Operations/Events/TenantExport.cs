@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Projections;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Operations;
@@ -9,7 +10,7 @@ namespace Daybook.Core.Operations;
 /// <summary>
 /// Makes the lines of one tenant's export: its streams with their copies and claims, and the erasures of its data subjects. It reads only
 /// the partitions and ranges that may have them, and only once. A line needs facts that come later in the journals, so the events wait in
-/// a temporary file.
+/// a temporary file. Without a filter, it also has the <see cref="Remains"/> of deleted events.
 /// </summary>
 /// <param name="book">The book.</param>
 /// <param name="scope">The tenant.</param>
@@ -21,7 +22,8 @@ internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<Reco
 
     private readonly TimerStates _timers = new(before);
     private bool _hasEvents;
-    private bool _lacksEvents;
+    private bool _hasRemains;
+    private bool _isFiltered = before is not null;
 
     /// <param name="exported">What the first line says about the book.</param>
     /// <param name="only">The partition that has the whole tenant; null to read all.</param>
@@ -38,20 +40,24 @@ internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<Reco
         using var census = new TransactionCensus(withCopies: true) { SeesAllDecisions = isTruncated };
         using var waiting = new WaitingLines();
         foreach (var journal in journals)
-            await ReadAsync(journal.Partition, isTruncated, census, waiting, cancellationToken).ConfigureAwait(false);
+            await ReadAsync(journal, isTruncated, census, waiting, cancellationToken).ConfigureAwait(false);
         if (!_hasEvents)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The book has no events in the scope of tenant '{scope.Tenant}'. Check the name, which is case-sensitive. Commands that " +
                 "were sent outside a scope belong to no tenant, whatever their metadata says.");
-        if (isTruncated || _lacksEvents)
-            warn("Events were truncated or have expired, so the export may lack some of the tenant's. An import rejects such streams.");
+        if (_hasRemains && _isFiltered)
+            warn("Some of the tenant's events were truncated or have expired. An import rejects their streams, unless you export " +
+                "without filters.");
         if (!_timers.IsReadable)
             warn("The book's serializer does not write JSON, so the tool cannot tell which timers have fired. An import rejects them.");
-        foreach (var (index, (line, inRecord, share)) in waiting.Read().Index())
+        var lines = waiting.Read().Where(each => !_isFiltered || each.Line.Type is not (Remains.GapType or Remains.SnapshotType));
+        foreach (var (index, (line, inRecord, share)) in lines.Index())
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var whole = census.WithTransaction(line, share, inRecord) with
+            var whole = census.WithTransaction(line, share, inRecord);
+            whole = whole with
             {
+                LacksEvents = whole.LacksEvents && _isFiltered, // otherwise the gaps say what is missing
                 Timer = line.Type == EngineEvents.Scheduled ? _timers.StateOf(line.ToEvent()) : null,
             };
             yield return (index == 0 ? whole.Describing(exported) : whole).ToLine();
@@ -59,47 +65,90 @@ internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<Reco
     }
 
     private async Task ReadAsync(
-        PartitionId partition, bool isTruncated, TransactionCensus census, WaitingLines waiting, CancellationToken cancellationToken)
+        StoredJournal journal, bool isTruncated, TransactionCensus census, WaitingLines waiting, CancellationToken cancellationToken)
     {
-        var feed = await LedgerFeed.OpenAsync(
-            partition, book.Ledgers, book.Coordinator, Scheduler.ThreadPool, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-        var (range, shares) = (await feed.RangeAsync(cancellationToken).ConfigureAwait(false), new List<RecordShare>());
+        var remains = await journal.LacksEventsAsync(cancellationToken).ConfigureAwait(false)
+            ? await TenantRemains.OpenAsync(book, journal, scope, cancellationToken).ConfigureAwait(false)
+            : null;
+        var feed = await LedgerFeed.OpenAsync(journal.Partition, book.Ledgers, book.Coordinator, Scheduler.ThreadPool, TimeProvider.System,
+            cancellationToken).ConfigureAwait(false);
+        var range = await feed.RangeAsync(cancellationToken).ConfigureAwait(false);
         var own = RangeFilter.Of(null, null, scope.Tenant, RangeTraits.Notices | (isTruncated ? RangeTraits.Branches : RangeTraits.None))!;
         var withEnds = own.Or(s_ends);
-        var cursor = new FeedCursor(partition, feed.Reader, range.Start, new(feed.Reader) { Refresh = feed.RefreshAsync })
+        var cursor = new FeedCursor(journal.Partition, feed.Reader, range.Start, new(feed.Reader) { Refresh = feed.RefreshAsync })
         {
-            Shares = shares,
+            Shares = [], Entries = [], Expired = [],
         };
         await using var closing = cursor.ConfigureAwait(false);
-        for (; cursor.Next < range.End; shares.Clear())
+        while (cursor.Next < range.End)
         {
-            // One entry at a time, because the filter changes with the timers.
-            var filter = _timers.HasPending ? withEnds : own;
+            // One entry at a time, because the filter changes with the timers. Summaries do not know snapshots.
+            var filter = remains is not null ? null : _timers.HasPending ? withEnds : own;
             if (await cursor.ReadAsync(range.End, 1, withCopies: true, filter, cancellationToken).ConfigureAwait(false) is { } batch)
             {
-                census.Add(new SharePage(shares, batch.Next.Value, IsLast: false, isTruncated));
-                _lacksEvents |= batch.LacksEvents;
-                Add(batch.Events, shares.ToDictionary(share => share.Offset), waiting);
+                census.Add(new SharePage(cursor.Shares, batch.Next.Value, IsLast: false, isTruncated));
+                await AddAsync(batch, cursor, remains, waiting, cancellationToken).ConfigureAwait(false);
             }
             else if (!await cursor.WaitAsync(cancellationToken).ConfigureAwait(false))
             {
-                throw new DaybookException(ErrorCode.Unavailable, $"The journal of partition {partition} has changed. Export again.");
+                throw Changed(journal.Partition);
             }
         }
+        var rest = range.Start.Value > 0 ? remains?.RestAsync(new Position(journal.Partition, range.End), cancellationToken) : null;
+        await foreach (var line in (rest ?? AsyncEnumerable.Empty<RecordedEvent>()).ConfigureAwait(false))
+            AddAlone(line, waiting);
+        await RequireSameAsync(journal, cancellationToken).ConfigureAwait(false);
     }
 
-    private void Add(IReadOnlyList<RecordedEvent> events, Dictionary<long, RecordShare> shares, WaitingLines waiting)
+    /// <summary>Events that were deleted meanwhile may have their snapshots beyond the end that was read.</summary>
+    private async Task RequireSameAsync(StoredJournal before, CancellationToken cancellationToken)
     {
-        var inRecords = events.CountBy(recorded => recorded.Position.Offset.Value).ToDictionary();
-        foreach (var recorded in events)
+        var now = await book.ReadJournalAsync(before.Partition, cancellationToken).ConfigureAwait(false);
+        if (now?.Start != before.Start
+            || !(await RewrittenAsync(now).ConfigureAwait(false)).SequenceEqual(await RewrittenAsync(before).ConfigureAwait(false)))
+            throw Changed(before.Partition);
+
+        async Task<List<JournalLedger>> RewrittenAsync(StoredJournal journal) =>
+            [.. (await journal.ReadLedgersAsync(cancellationToken).ConfigureAwait(false)).Where(link => link.Rewritten is not null)];
+    }
+
+    private static DaybookException Changed(PartitionId partition) =>
+        new(ErrorCode.Unavailable, $"The journal of partition {partition} has changed. Export again.");
+
+    private async ValueTask AddAsync(
+        FeedBatch batch, FeedCursor cursor, TenantRemains? remains, WaitingLines waiting, CancellationToken cancellationToken)
+    {
+        var shares = cursor.Shares!.ToDictionary(share => share.Offset);
+        var found = remains is null ? batch.Events
+            : cursor.Expired!.SelectMany(remains.GapsOf).Concat(cursor.Entries!.SelectMany(remains.SnapshotsIn)).Concat(batch.Events);
+        foreach (var record in found.GroupBy(recorded => recorded.Position.Offset.Value).OrderBy(record => record.Key))
         {
-            var (isOwn, offset) = (scope.Contains(recorded.Stream), recorded.Position.Offset.Value);
-            _hasEvents |= isOwn;
-            if (isOwn || (_timers.HasPending && recorded.Type == EngineEvents.Ended))
-                _timers.Add(recorded);
-            if (isOwn ? matches(recorded) : IsErasure(recorded))
-                waiting.Add(new WaitingLine(EventJson.Of(recorded), inRecords[offset], shares.GetValueOrDefault(offset)));
+            foreach (var recorded in record.Where(each => remains is not null && scope.Contains(each.Stream)))
+                (await remains!.AddAsync(recorded, cancellationToken).ConfigureAwait(false)).ForEach(line => AddAlone(line, waiting));
+            var events = record.Where(each => !Remains.Are(each)).ToList();
+            events.ForEach(recorded => Add(recorded, events.Count, shares.GetValueOrDefault(record.Key), waiting));
         }
+        cursor.Shares!.Clear();
+        cursor.Entries!.Clear();
+        cursor.Expired!.Clear();
+    }
+
+    /// <summary>Adds a gap, a snapshot or a carried timer, which is a transaction of its own.</summary>
+    private void AddAlone(RecordedEvent line, WaitingLines waiting)
+    {
+        _hasRemains = true;
+        Add(line, inRecord: 1, share: null, waiting);
+    }
+
+    private void Add(RecordedEvent recorded, int inRecord, RecordShare? share, WaitingLines waiting)
+    {
+        var isOwn = scope.Contains(recorded.Stream);
+        var isWanted = isOwn ? matches(recorded) : IsErasure(recorded);
+        (_hasEvents, _isFiltered) = (_hasEvents || isOwn, _isFiltered || (isOwn && !isWanted));
+        if (isOwn || (_timers.HasPending && recorded.Type == EngineEvents.Ended))
+            _timers.Add(recorded);
+        if (isWanted)
+            waiting.Add(new WaitingLine(EventJson.Of(recorded), inRecord, share));
     }
 
     /// <summary>Erasures that 0.2.0 recorded have no tenant in their metadata.</summary>
