@@ -119,8 +119,7 @@ public sealed class TimeFormTests : IDisposable
     {
         Skip.If(OperatingSystem.IsWindows(), "Windows ignores the variable TZ.");
         var wrong = await MisreadAsync(
-            text => Task.FromResult<DateTimeOffset?>(DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) ? time : null),
-            TimeForms.All);
+            Caught(text => DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) ? time : null), TimeForms.All);
         Assert.Contains("'2031-03-05T17:04' is read as 2031-03-05T17:04:00.0000000+13:45", wrong);
     }
 

@@ -33,7 +33,8 @@ internal static class CopyCommands
                     "restore --side-effects-off'."),
             }).ConfigureAwait(false);
             await words.InvocationConfiguration.Output
-                .WriteLineAsync($"The copy is now a separate book with a new id. {SideEffectCommands.AreOff}{raised}").ConfigureAwait(false);
+                .WriteLineAsync($"The copy is now a separate book with a new id. {SideEffectCommands.AreOff}{raised}")
+                .ConfigureAwait(false);
 
             async Task NoteLevelAsync(ICoordinator records) =>
                 raised = LevelNotice.Of(await StoredBook.ReadLevelAsync(records, token).ConfigureAwait(false));

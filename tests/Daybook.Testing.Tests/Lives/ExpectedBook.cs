@@ -26,6 +26,8 @@ internal sealed record ExpectedBook
     /// <summary>The earlier states of this book that it can be restored to, oldest first.</summary>
     public ImmutableList<Moment> Moments { get; set; } = [];
 
+    public History History { get; set; } = History.Empty;
+
     /// <summary>The cards that were redacted, each with its replacement. A restore to an earlier time does not bring them back.</summary>
     public ImmutableDictionary<string, string> Redacted { get; set; } = [];
 
@@ -43,11 +45,14 @@ internal sealed record ExpectedBook
 
     public ExpectedBook Copy() => this with { Features = CopyOf(Features) };
 
-    public void AddMoment(DateTimeOffset time) => Moments = Moments.Add(new Moment(time, CopyOf(Features), Sent));
+    public void AddMoment(DateTimeOffset time) => Moments = Moments.Add(new Moment(time, CopyOf(Features), Sent, History));
 
     /// <summary>The model of a restore to an earlier moment. The application keeps its release.</summary>
-    public ExpectedBook At(Moment moment) =>
-        this with { Features = CopyOf(moment.Features), Sent = moment.Sent, Moments = Moments.FindAll(each => each.Time <= moment.Time) };
+    public ExpectedBook At(Moment moment) => this with
+    {
+        Features = CopyOf(moment.Features), Sent = moment.Sent, History = moment.History,
+        Moments = Moments.FindAll(each => each.Time <= moment.Time),
+    };
 
     private static Feature[] CopyOf(Feature[] features) => Array.ConvertAll(features, feature => feature.Copy());
 }
@@ -56,4 +61,4 @@ internal sealed record ExpectedBook
 internal sealed record SentCommand(object Command, CommandId Id, string Outcome);
 
 /// <summary>The model between two steps.</summary>
-internal sealed record Moment(DateTimeOffset Time, Feature[] Features, ImmutableList<SentCommand> Sent);
+internal sealed record Moment(DateTimeOffset Time, Feature[] Features, ImmutableList<SentCommand> Sent, History History);

@@ -20,6 +20,10 @@ internal static class FilterAudit
         new() { Category = "product", Types = ["life.stocked"] }, new() { Tenant = "northeast", Types = ["life.registered"] },
     ];
 
+    /// <summary>Their events have no tags and no upcasts.</summary>
+    private static readonly (string Category, string Type)[] s_plain =
+        [("alarm", "life.rang"), ("sensor", "life.measured"), ("alarm", "life.adjusted"), ("account", "life.moved")];
+
     public static async Task CompareAsync(Inspection inspection, IReadOnlyList<FeedBatch> kept, int step)
     {
         var book = inspection.Book;
@@ -33,11 +37,28 @@ internal static class FilterAudit
             var found = await book.Streams.ReadAllAsync(filter: filter).Select(each => each.Recorded).ToListAsync();
             inspection.Expect(Subject, $"of {selection}", Describe(expected), Describe(found));
         }
+        await CompareWithPlainScanAsync(inspection, kept, Scope.All[step % Scope.All.Count], s_plain[step % s_plain.Length]);
         await CompareTransactionsAsync(inspection, step % 2 == 0 ? "life.moved" : "life.measured");
 
         string Describe(IEnumerable<RecordedEvent> events) => string.Join(' ', events
             .Where(each => each.Position.Offset < ends.GetValueOrDefault(each.Position.Partition))
             .OrderBy(each => each.Position.Partition.Value).Select(each => $"{each.Stream}@{each.Version}"));
+    }
+
+    /// <summary>Reads as an application does in a scope, and selects the expected events without the engine's code.</summary>
+    private static async Task CompareWithPlainScanAsync(
+        Inspection inspection, IReadOnlyList<FeedBatch> kept, Scope scope, (string Category, string Type) wanted)
+    {
+        var prefix = $"{wanted.Category}/{(scope.Tenant is null ? "" : scope.Stored(""))}";
+        var expected = kept.SelectMany(batch => batch.Events)
+            .Where(each => each.Type == wanted.Type && each.Stream.Value.StartsWith(prefix, StringComparison.Ordinal));
+        var filter = new EventFilter { Category = wanted.Category, Types = [wanted.Type] };
+        var found = await scope.In(inspection.Book).Streams.ReadAllAsync(filter: filter)
+            .Select(each => each.Recorded).Where(each => !each.Type.StartsWith("daybook.", StringComparison.Ordinal)).ToListAsync();
+        inspection.In(scope).Expect(Subject, $"of {wanted}", Describe(expected), Describe(found));
+
+        static string Describe(IEnumerable<RecordedEvent> events) => string.Join(' ', events.OrderBy(each => each.Position.Partition.Value)
+            .Select(each => $"{each.Position}:{each.Stream.Value.Split('/')[^1]}@{each.Version}"));
     }
 
     /// <summary>Timers may add events between the two reads, so the filtered one comes last.</summary>

@@ -100,6 +100,9 @@ internal sealed class Inspection(Life life)
             GroupAudit.Compare(inspection, life.Deployment.Site.Layout.Groups, kept);
             await life.Followers.CompareAsync(inspection, kept);
             await new Levels(life).CompareAsync(inspection);
+            life.Expected.History = life.Expected.History.With(kept);
+            await ListingAudit.CompareAsync(inspection, life.Expected.History, kept, life.Begun);
+            await life.Past.CompareAsync(inspection, kept);
         }
         catch (DaybookException e)
         {

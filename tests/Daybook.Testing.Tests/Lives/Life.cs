@@ -23,6 +23,7 @@ internal sealed class Life
         Deployment = new Deployment(scheduler, application, groups, random, Log);
         Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease), IsFinalized = isFinalized };
         (Application, Clients, Rush) = (application, new Clients(this), new Rush(this));
+        Past = new AsOfAudit(this);
     }
 
     public Application Application { get; }
@@ -34,6 +35,8 @@ internal sealed class Life
     public Rush Rush { get; }
 
     public TransactionAudit Transactions => field ??= new(this);
+
+    public AsOfAudit Past { get; }
 
     public Followers Followers => field ??= new(this);
 

@@ -38,6 +38,13 @@ public sealed class LifeTests(ITestOutputHelper output)
         Operation.Truncate, Operation.DeleteTenant, Operation.RestoreAtTime, Operation.Repartition, Operation.DeleteTenant, Operation.Retry,
     ];
 
+    private static readonly Operation[] s_forgetting =
+    [
+        Operation.Work, Operation.Work, Operation.Import, Operation.Wait, Operation.Work, Operation.Truncate, Operation.Repartition,
+        Operation.Work, Operation.FinalizeUpgrade, Operation.Crash, Operation.Truncate, Operation.Work, Operation.Repartition,
+        Operation.Expire, Operation.Restore,
+    ];
+
     [Fact]
     public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(8, soak: 1_850), Step.OfShortLife);
 
@@ -55,6 +62,11 @@ public sealed class LifeTests(ITestOutputHelper output)
     [Fact]
     public void Lives_that_change_their_placement_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 150), seed =>
         [.. Step.OfScript(seed, s_regrouping), .. Step.OfShortLife(seed).Take(6)], expectsAllOperations: false);
+
+    /// <summary>Random lives seldom copy a book whose streams have lost all their events.</summary>
+    [Fact]
+    public void Lives_that_repartition_a_truncated_book_match_the_model() => Explore(
+        NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 150), seed => Step.OfScript(seed, s_forgetting), expectsAllOperations: false);
 
     /// <summary>Random lives seldom redact what was truncated, offloaded or copied.</summary>
     [Fact]

@@ -43,6 +43,8 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         {
             Script = [Operation.Work, Operation.Work, Operation.Restart],
         },
+        ["an as-of read cuts its time to milliseconds"] = new(Operation.Work, AsOfAudit.Subject, life =>
+            life.Past.Asked = time => time.AddTicks(-(time.Ticks % TimeSpan.TicksPerMillisecond))),
         ["an inline state is used after erasure"] = Inlining(Operation.Forget, "customer", aggregate => aggregate.Dependency = null),
         ["an inline state is used after a changed fold"] = Inlining(Operation.Deploy, "score", aggregate => aggregate.Fold = new(1)),
         ["a deletion skips a partition"] = During(Operation.DeleteTenant, Offboarding.Subject, FinishRemovalEarly) with
