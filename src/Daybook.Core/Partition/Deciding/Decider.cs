@@ -197,7 +197,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     {
         var (at, version) = (recorder.Events(request, head), head.Version + request.Count);
         Accept(request, at, version);
-        Advance(head, version, at, context.Now, model: null, state: null, isKnown: false);
+        Advance(head, version, at, request.Options.OriginalTime?.UtcTicks ?? context.Now, model: null, state: null, isKnown: false);
     }
 
     private void Record(WriteRequest request, object? result, StreamHead head, in StreamWrite write)
