@@ -25,6 +25,7 @@ internal sealed class HostedBook : IHostedLifecycleService
     /// <summary>Registers the hosted service of a book.</summary>
     public static void AddTo(IServiceCollection services, Func<IServiceProvider, BookHost> find, bool isClient = false)
     {
+        DurationWarning.AddTo(services);
         services.TryAddTransient<Closer>();
         services.AddSingleton<IHostedService>(provider => new HostedBook(find(provider), provider, isClient));
     }
