@@ -123,8 +123,7 @@ internal sealed class ExportFile(LineFile lines) : IDisposable
         }
         catch (JsonException error)
         {
-            var where = (error.Path is ['$', '.', .. var path] ? path : member) is { } name ? $" in \"{name}\"" : "";
-            throw ErrorAt(range.Number, $"Invalid JSON{where}. Each line must be one event, as 'daybook export' writes it.", cause: error);
+            throw ErrorAt(range.Number, LineProblem.Of(error, member, line), cause: error);
         }
         catch (DaybookException error)
         {

@@ -20,7 +20,9 @@ public sealed class JsonLinesTests : IDisposable
 
     [Theory]
     [InlineData("\"é\"}", "", "Invalid JSON in \"data\"")]
-    [InlineData("{", "[", "Invalid JSON. Each line must be one event")]
+    [InlineData("{", "[", "Invalid JSON. Each line must be one event, as 'daybook export' writes it. Convert an array with")]
+    [InlineData(":2,", ":2.0,", "\"version\" must be a whole number without a point")]
+    [InlineData("0b9f3a52-", "order-", "\"commandId\" must be a GUID")]
     [InlineData("2026-01-02", "soon", "\"time\" is 'soonT03:04:05Z', which is not a valid time. Use text in the form")]
     [InlineData("\"2026-01-02T03:04:05Z\"", "1767323045", "\"time\" is '1767323045', which is not a valid time")]
     [InlineData("\"2026-01-02T03:04:05Z\"", "null", "\"time\" is missing")]
