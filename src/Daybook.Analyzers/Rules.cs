@@ -61,6 +61,8 @@ internal static class Rules
         "DAYBOOK013", "Behaviors must declare whether they authorize",
         "Mark '{0}' with [Authorizes] if it decides who may send a command, and otherwise with [Authorizes(false)]");
 
+    public static readonly DiagnosticDescriptor Ineffective = Warning("DAYBOOK014", "Attributes must stand where they take effect", "{0}");
+
     private static DiagnosticDescriptor Error(string id, string title, string message) =>
         new(id, title, message, "Daybook", DiagnosticSeverity.Error, isEnabledByDefault: true, helpLinkUri: Page(id));
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
@@ -65,8 +66,31 @@ internal static class Symbols
     /// <summary>Whether something has an attribute of a name.</summary>
     public static bool Has(this ISymbol symbol, string attribute) => symbol.Marks(attribute).Any();
 
-    /// <summary>The attributes of a property, those of positional records included: there they stand on the parameter.</summary>
-    public static IEnumerable<AttributeData> MarksOf(IPropertySymbol property, string attribute) => property.Marks(attribute).Concat(
+    /// <summary>A type, its bases and its interfaces.</summary>
+    public static IEnumerable<INamedTypeSymbol> OwnersOf(ITypeSymbol type) => Inherited(type).Concat(type.AllInterfaces);
+
+    /// <summary>The properties and constructor parameters of a type, its bases and its interfaces, the nearest first.</summary>
+    public static IEnumerable<ISymbol> SitesOf(ITypeSymbol type) => OwnersOf(type).SelectMany(owner =>
+        owner.GetMembers().Where(member => member is IPropertySymbol { IsStatic: false })
+            .Concat(owner.InstanceConstructors.SelectMany(constructor => constructor.Parameters)));
+
+    /// <summary>All attributes of a type's member, the direct ones first: see PropertyMarks in Daybook.Core.</summary>
+    public static IEnumerable<AttributeData> MarksOf(ITypeSymbol type, IPropertySymbol property, string attribute) =>
+        DirectMarksOf(property, attribute)
+            .Union(SitesOf(type).Where(site => MarkRules.AreOneName(site.Name, property.Name)).SelectMany(site => site.Marks(attribute)));
+
+    /// <summary>Whether a type declares how a state of it is created.</summary>
+    public static bool CreatesItself(ITypeSymbol type) => type.GetMembers("Create").OfType<IMethodSymbol>().Any(method =>
+        method is { IsStatic: true, DeclaredAccessibility: Accessibility.Public, Parameters.Length: 1 }
+        && Inherited(method.ReturnType).Contains(type, SymbolEqualityComparer.Default));
+
+    /// <summary>The types in a state's assembly that derive from it, and are not states of their own.</summary>
+    public static IEnumerable<INamedTypeSymbol> VariantsOf(INamedTypeSymbol state) => state.IsSealed ? []
+        : In(state.ContainingAssembly.GlobalNamespace)
+            .Where(type => type is { IsAbstract: false, IsGenericType: false } && IsBase(state, type) && !CreatesItself(type));
+
+    /// <summary>The attributes on a property itself, and on a parameter of exactly its name and type.</summary>
+    public static IEnumerable<AttributeData> DirectMarksOf(IPropertySymbol property, string attribute) => property.Marks(attribute).Concat(
         property.ContainingType.InstanceConstructors.SelectMany(constructor => constructor.Parameters)
             .Where(parameter => parameter.Name == property.Name && SymbolEqualityComparer.Default.Equals(parameter.Type, property.Type))
             .SelectMany(parameter => parameter.Marks(attribute)));

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Daybook.Analyzers.Behaviors;
 using Daybook.Analyzers.Locks;
+using Daybook.Analyzers.Marks;
 using Daybook.Analyzers.Models;
 using Daybook.Analyzers.Names;
 using Daybook.Analyzers.Purity;
@@ -37,7 +38,7 @@ internal sealed class Code
         """;
 
     private static readonly DiagnosticAnalyzer[] s_analyzers = [new PurityAnalyzer(), new EventNameAnalyzer(), new StateAnalyzer(),
-        new EventLockAnalyzer(), new ModelAnalyzer(), new BehaviorAnalyzer()];
+        new EventLockAnalyzer(), new ModelAnalyzer(), new BehaviorAnalyzer(), new MarkAnalyzer()];
     private static readonly CodeFixProvider[] s_fixes = [new CommandContextFix(), new EventNameFix(), new EventLockFix(), new ModelFix()];
 
     private static readonly MetadataReference[] s_references =

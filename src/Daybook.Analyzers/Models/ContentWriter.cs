@@ -79,7 +79,7 @@ internal sealed class ContentWriter(Findings findings)
     }
 
     /// <summary>Whether a property holds a value of its own that a hash may reveal.</summary>
-    private static bool IsContent(IPropertySymbol property) => !Symbols.MarksOf(property, "PersonalDataAttribute").Any()
+    private static bool IsContent(IPropertySymbol property) => !Symbols.DirectMarksOf(property, "PersonalDataAttribute").Any()
         && (property.SetMethod is not null || property.GetMethod!.Has("CompilerGeneratedAttribute")
             || Symbols.FieldOf(property) is not null);
 

@@ -6,6 +6,9 @@ namespace Daybook.Analyzers.Models;
 /// <summary>Writes the registration of event types: see EventTypes and TagInspector in Daybook.Core.</summary>
 internal sealed class EventWriter(Findings findings, StoredTypes stored, KeyWriter keys)
 {
+    private const string TagMark = "TagAttribute";
+    private const string PersonalMark = "PersonalDataAttribute";
+
     private readonly HashSet<ITypeSymbol> _seen = new(SymbolEqualityComparer.Default);
 
     /// <summary>The events that were written.</summary>
@@ -31,46 +34,66 @@ internal sealed class EventWriter(Findings findings, StoredTypes stored, KeyWrit
     {
         if (!_seen.Add(type))
             return;
-        if (Symbols.PropertiesOf(type).FirstOrDefault(property => Symbols.MarksOf(property, "PersonalDataAttribute").Any()) is { } personal)
-            findings.Refuse(personal,
-                "encrypting personal data requires reflection; register this project with AddHandlersFrom<T>");
+        CheckPersonalData(type);
         var mark = type.Marks("EventTypeAttribute").First();
         var changesState = mark.NamedArguments.All(argument => argument.Key != "ChangesState" || argument.Value.Value is true);
         var name = SymbolDisplay.FormatLiteral(mark.ConstructorArguments[0].Value as string ?? "", quote: true);
-        var tags = string.Concat(TagsOf(type).Select(tag => $", {tag}"));
+        var tags = string.Concat(TagsOf(type).OfType<string>().Select(tag => $", {tag}"));
         findings.Write($"model.AddEvent<{Symbols.CodeOf(type)}>({name}, changesState: {Text(changesState)}, " +
             $"isIdentity: {Text(stored.AreIdentical(type))}{tags});");
     }
 
     /// <summary>The categories of the aggregates that an event is tagged with.</summary>
     public static IEnumerable<string> CategoriesOf(INamedTypeSymbol type) => Symbols.PropertiesOf(type)
-        .SelectMany(property => Symbols.MarksOf(property, "TagAttribute")
+        .SelectMany(property => Symbols.MarksOf(type, property, TagMark)
             .Select(mark => mark.ConstructorArguments[0].Value as string ?? StateWriter.Kebab(property.Name)))
-        .Concat(type.Marks("TagAttribute").Select(mark => mark.ConstructorArguments[0].Value).OfType<string>());
+        .Concat(Symbols.Inherited(type).SelectMany(each => each.Marks(TagMark)).Select(mark => mark.ConstructorArguments[0].Value)
+            .OfType<string>());
 
-    private IEnumerable<string> TagsOf(INamedTypeSymbol type)
+    private void CheckPersonalData(INamedTypeSymbol type)
+    {
+        const string Cure = "encrypting personal data requires reflection; register this project with AddHandlersFrom<T>";
+        if (Symbols.PropertiesOf(type).FirstOrDefault(each => Symbols.DirectMarksOf(each, PersonalMark).Any()) is { } personal)
+            findings.Refuse(personal, Cure);
+        else if (Symbols.SitesOf(type).Any(site => site.Has(PersonalMark)))
+            findings.Warn(type, $"[PersonalData] in '{Symbols.NameOf(type)}' has no effect in a trimmed program: {Cure}.",
+                unlessReflected: true);
+    }
+
+    private IEnumerable<string?> TagsOf(INamedTypeSymbol type)
     {
         foreach (var property in Symbols.PropertiesOf(type))
         {
-            foreach (var mark in Symbols.MarksOf(property, "TagAttribute"))
+            foreach (var mark in Symbols.MarksOf(type, property, TagMark))
             {
-                if (mark.ConstructorArguments[1].Values.Length > 0)
-                    findings.Refuse(property, "its [Tag] names properties; put it on the event itself, or leave them out");
-                yield return Tag(type, mark.ConstructorArguments[0].Value as string ?? StateWriter.Kebab(property.Name), [property]);
+                yield return Symbols.DirectMarksOf(property, TagMark).Contains(mark) ? TagOn(type, property, mark)
+                    : findings.Leniently(property, "Tag", () => $"{TagOn(type, property, mark)}.Indirect()");
             }
         }
-        foreach (var mark in type.Marks("TagAttribute"))
-        {
-            var names = mark.ConstructorArguments[1].Values.Select(value => value.Value as string).ToArray();
-            var properties = names.Select(name => Symbols.PropertiesOf(type).FirstOrDefault(property => property.Name == name))
-                .OfType<IPropertySymbol>().ToArray();
-            if (mark.ConstructorArguments[0].Value is string category && properties.Length == names.Length && names.Length > 0)
-                yield return Tag(type, category, properties);
-            else
-                findings.Refuse(type,
-                    "its own [Tag] does not name a category and public properties; write [Tag(\"category\", \"Property\", …)], or mark " +
-                    "the property");
-        }
+        foreach (var mark in type.Marks(TagMark))
+            yield return TagOn(type, mark);
+        foreach (var mark in Symbols.Inherited(type).Skip(1).SelectMany(each => each.Marks(TagMark)))
+            yield return findings.Leniently(type, "Tag", () => $"{TagOn(type, mark)}.Indirect()");
+    }
+
+    private string TagOn(INamedTypeSymbol type, IPropertySymbol property, AttributeData mark)
+    {
+        if (mark.ConstructorArguments[1].Values.Length > 0)
+            findings.Refuse(property, "its [Tag] names properties; put it on the event itself, or leave them out");
+        return Tag(type, mark.ConstructorArguments[0].Value as string ?? StateWriter.Kebab(property.Name), [property]);
+    }
+
+    private string? TagOn(INamedTypeSymbol type, AttributeData mark)
+    {
+        var names = mark.ConstructorArguments[1].Values.Select(value => value.Value as string).ToArray();
+        var properties = names.Select(name => Symbols.PropertiesOf(type).FirstOrDefault(property => property.Name == name))
+            .OfType<IPropertySymbol>().ToArray();
+        if (mark.ConstructorArguments[0].Value is string category && properties.Length == names.Length && names.Length > 0)
+            return Tag(type, category, properties);
+        findings.Refuse(type,
+            "its own [Tag] does not name a category and public properties; write [Tag(\"category\", \"Property\", …)], or mark " +
+            "the property");
+        return null;
     }
 
     private string Tag(INamedTypeSymbol type, string category, IPropertySymbol[] properties)

@@ -10,7 +10,8 @@ namespace Daybook.Analyzers.Models;
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class ModelAnalyzer : DiagnosticAnalyzer
 {
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.Unusable, Rules.Unwritten, Rules.NoModel];
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
+        [Rules.Unusable, Rules.Unwritten, Rules.NoModel, Rules.Ineffective];
 
     public override void Initialize(AnalysisContext context)
     {

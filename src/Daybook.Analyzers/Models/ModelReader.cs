@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Daybook.Analyzers.Marks;
 using Microsoft.CodeAnalysis;
 
 namespace Daybook.Analyzers.Models;
@@ -39,7 +40,21 @@ internal static class ModelReader
         foreach (var type in types.Where(IsPreparation))
             findings.Write($"model.AddPreparation<{Symbols.CodeOf(type)}>();");
         CheckJson(model, findings, events.All.Concat(states.All).Concat(handlers.Written).Concat(types.SelectMany(DocumentsOf)));
+        WarnOfMarks(findings, compilation, handlers.Written);
         return findings;
+    }
+
+    /// <summary>The book repeats what <see cref="MarkAnalyzer"/> reports.</summary>
+    private static void WarnOfMarks(Findings findings, Compilation compilation, IEnumerable<ITypeSymbol> values)
+    {
+        if (Conventions.Of(compilation) is not { } conventions)
+            return;
+        var marks = new IneffectiveMarks(compilation, conventions);
+        foreach (var (_, warning) in Symbols.In(compilation.Assembly.GlobalNamespace).SelectMany(marks.In))
+            findings.WarnAtStart(warning);
+        foreach (var type in values.Where(type => Symbols.SitesOf(type).Any(site => site.Has("PersonalDataAttribute"))))
+            findings.WarnAtStart($"[PersonalData] in '{Symbols.NameOf(type)}' does not encrypt timers, results or prepared values in a " +
+                "trimmed program, because that requires reflection.", unlessReflected: true);
     }
 
     private static bool IsPreparation(INamedTypeSymbol type) =>

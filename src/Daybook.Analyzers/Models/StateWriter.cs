@@ -44,13 +44,23 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
     private static string Event(IMethodSymbol fold) => $"({Symbols.CodeOf(fold.Parameters[0].Type)})e";
 
     private string Unique(INamedTypeSymbol state) => string.Concat(
-        from property in Symbols.PropertiesOf(state)
-        from mark in Symbols.MarksOf(property, "UniqueAttribute").Take(1)
-        let reason = mark.ConstructorArguments.FirstOrDefault().Value as string ?? "not-unique"
-        let name = mark.NamedArguments.FirstOrDefault(argument => argument.Key == "Name").Value.Value as string
-        select $", new global::Daybook.Generated.ModelUnique<{Symbols.CodeOf(state)}>(\"{property.Name}\", new " +
-            $"global::Daybook.UniqueAttribute(\"{reason}\")"
-            + $"{(name is null ? "" : $" {{ Name = \"{name}\" }}")}, {keys.Of(state, [property])})");
+        from type in Symbols.VariantsOf(state).Prepend(state)
+        from property in Symbols.PropertiesOf(type)
+        from mark in Symbols.MarksOf(type, property, "UniqueAttribute").Take(1)
+        let isOwn = SymbolEqualityComparer.Default.Equals(type, state)
+        select isOwn && Symbols.DirectMarksOf(property, "UniqueAttribute").Any() ? Unique(type, property, mark)
+            : findings.Leniently(property, "Unique", () => $"{Unique(type, property, mark)}.Of<{Symbols.CodeOf(state)}>()"));
+
+    private string Unique(INamedTypeSymbol type, IPropertySymbol property, AttributeData mark)
+    {
+        if (type.ContainingType is not null && !Symbols.IsVisible(type))
+            findings.Refuse(type, "it is private; make it internal");
+        var reason = mark.ConstructorArguments.FirstOrDefault().Value as string ?? "not-unique";
+        var name = mark.NamedArguments.FirstOrDefault(argument => argument.Key == "Name").Value.Value as string;
+        return $", new global::Daybook.Generated.ModelUnique<{Symbols.CodeOf(type)}>(\"{property.Name}\", new " +
+            $"global::Daybook.UniqueAttribute(\"{reason}\"){(name is null ? "" : $" {{ Name = \"{name}\" }}")}, " +
+            $"{keys.Of(type, [property])})";
+    }
 
     private IMethodSymbol[] Folds(INamedTypeSymbol state, string name, IEnumerable<ISymbol> members)
     {

@@ -105,6 +105,17 @@ public sealed class BookAdmin
     public async ValueTask<IReadOnlyList<StreamId>> FindMissingSubjectKeysAsync(CancellationToken cancellationToken = default) =>
         await KeyAudit.FindLostAsync(Opened("A client cannot check the keys."), cancellationToken).ConfigureAwait(false);
 
+    /// <summary>
+    /// Reads all events of the book, and returns those that have personal data in plain text, because they were stored before its mark took
+    /// effect. It writes nothing. To remove the data, pass the fields of each to a redaction.
+    /// </summary>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos. After a transient
+    /// error, call it again.</exception>
+    public async ValueTask<IReadOnlyList<UnprotectedEvent>> FindUnprotectedEventsAsync(CancellationToken cancellationToken = default) =>
+        await StoredMarksCheck.FindAsync(Opened("A client cannot check the stored events."), cancellationToken)
+            .ToListAsync(cancellationToken).ConfigureAwait(false);
+
     private CheckedBook Opened(string whyNotOnClient)
     {
         TenantBook.RequireWhole(Book);

@@ -58,7 +58,7 @@ internal sealed class LogSnapshots<TState>(
     public void Count(object? body, int bytes)
     {
         _since = (_since.Events + 1, _since.Bytes + bytes);
-        _storesStates &= body is null || !TypeLayout.HasPersonalData(body.GetType());
+        _storesStates &= body is null || !TypeLayout.MayHavePersonalData(body.GetType());
     }
 
     /// <summary>Starts to write a snapshot if one is due. A large state waits for as many bytes of events as its last snapshot had, so that

@@ -14,6 +14,7 @@ internal static class TypeLayout
     private static readonly ConcurrentDictionary<Type, Field[]> s_fields = new();
     private static readonly ConcurrentDictionary<Type, string[]> s_members = new();
     private static readonly ConcurrentDictionary<Type, bool> s_personal = new();
+    private static readonly ConcurrentDictionary<Type, bool> s_inheritsPersonal = new();
 
     /// <summary>The fields of a type and of its bases.</summary>
     public static Field[] FieldsOf(Type type) => s_fields.GetOrAdd(type, static type =>
@@ -35,6 +36,17 @@ internal static class TypeLayout
     public static bool HasPersonalData(Type type) => s_personal.GetOrAdd(type, static type => Reachable(type).Any(part =>
         part.GetProperties().Concat<ICustomAttributeProvider>(part.GetConstructors().SelectMany(made => made.GetParameters()))
             .Any(member => member.IsDefined(typeof(PersonalDataAttribute), inherit: true))));
+
+    /// <summary>The same with the marks of base classes, interfaces and members that are not public.</summary>
+    public static bool MayHavePersonalData(Type type) => s_inheritsPersonal.GetOrAdd(type, static type => Reachable(type).Any(HasMark));
+
+    private static bool HasMark(Type type)
+    {
+        const BindingFlags all = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
+        return type.GetProperties(all).Concat<ICustomAttributeProvider>(type.GetConstructors(all).SelectMany(made => made.GetParameters()))
+            .Any(member => member.IsDefined(typeof(PersonalDataAttribute), inherit: true))
+            || type.GetInterfaces().Append(type.BaseType).OfType<Type>().Any(HasMark);
+    }
 
     private static string[] MembersOf(Type type) => s_members.GetOrAdd(type, static type => [.. Reachable(type).SelectMany(part =>
         part.IsEnum ? Enum.GetNames(part).Select(name => $"{part} {name} {Enum.Format(part, Enum.Parse(part, name), "D")}")

@@ -26,8 +26,19 @@ public sealed class ModelRegistration
     /// <summary>Takes how everything is written as JSON. It comes first.</summary>
     public void AddJson(JsonSerializerContext context)
     {
+        ArgumentNullException.ThrowIfNull(context);
         _json = new JsonEventSerializer(context);
         _model.AddJson(context);
+        _model.Types.Assemblies.Add(context.GetType().Assembly);
+    }
+
+    /// <summary>Has the book log a warning when it opens.</summary>
+    /// <param name="text">The finding and its remedy.</param>
+    /// <param name="unlessReflected">Whether it applies only to a program without reflection.</param>
+    public void Warn(string text, bool unlessReflected = false)
+    {
+        if (!unlessReflected || !TypeReflection.IsSupported)
+            _model.Warnings.Add(text);
     }
 
     /// <summary>Adds an event type.</summary>
@@ -59,7 +70,7 @@ public sealed class ModelRegistration
         _model.Types.Add(typeof(TState), isIdentity);
         if (unique.Length > 0)
             _model.Feature<UniqueValuesFeature>().Declare(
-                typeof(TState), UniqueProperties.Of(Array.ConvertAll(unique, property => property.Declared)));
+                typeof(TState), UniqueProperties.Of(typeof(TState), Array.ConvertAll(unique, property => property.Declared)));
         _model.AddAggregate(new AggregateModel(typeof(TState), category, new(typeof(TState), "Create", creates),
             new(typeof(TState), "Apply", applies)));
     }

@@ -25,8 +25,8 @@ internal sealed partial class OpeningChecks(IOpeningCheck[] checks, CheckedBook 
     public static OpeningChecks For(CheckedBook book, bool mayLackKeys, ILogger logger, CancellationToken closing)
     {
         IOpeningCheck[] keys = KeyStoreCheck.Attach(book, mayLackKeys, logger, closing) is { } check ? [check] : [];
-        return new([new ExposedKeyCheck(book, logger), .. keys, new RenamedStates(book, logger), new UniqueCheck(book, logger)],
-            book, logger, closing);
+        IOpeningCheck[] stored = [new RenamedStates(book, logger), new UniqueCheck(book, logger), new StoredMarksCheck(book, logger)];
+        return new([new ExposedKeyCheck(book, logger), .. keys, .. stored], book, logger, closing);
     }
 
     /// <param name="ownedAsync">Waits until this process serves the book.</param>

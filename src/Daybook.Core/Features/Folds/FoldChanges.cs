@@ -28,7 +28,7 @@ internal static partial class FoldChanges
                 aggregate.Fold = FoldIdentity.Unknown;
             var former = FormerFold(aggregate, earlier);
             ContinueUnrecorded(aggregate, earlier, isShared: storage.Level < BookLevels.V03);
-            if (former is null)
+            if (former is null || aggregate.Fold.Unverified is not null) // the model has a warning for the latter
                 continue;
             var declaration = aggregate.Fold.DeclarationFor(former.Value);
             if (aggregate.Fold.Matches(former.Value))
@@ -44,7 +44,8 @@ internal static partial class FoldChanges
     /// aggregate in use from its first event, and so would each takeover between the two versions.</summary>
     public static void ContinueUnrecorded(AggregateModel aggregate, IReadOnlyList<RecordedShape> recorded, bool isShared)
     {
-        if (aggregate.Form.Shapes is null || aggregate.Fold.IsVersioned || aggregate.Fold.Matches(0))
+        if (aggregate.Form.Shapes is null || aggregate.Fold is { IsVersioned: true } or { Unverified: not null }
+            || aggregate.Fold.Matches(0))
             return;
         var withFolds = FingerprintsOf(aggregate, recorded.Where(shape => shape.Details is not null)); // 0.2.0 records no details
         if (withFolds is [] || aggregate.Trusts(withFolds[0]))

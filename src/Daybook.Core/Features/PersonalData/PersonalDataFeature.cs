@@ -9,6 +9,9 @@ internal sealed class PersonalDataFeature : IModelFeature
 {
     public static FoldDependency OnKeys { get; } = new("holds personal data, which must not be stored outside of events");
 
+    /// <summary>Equal to <see cref="OnKeys"/>, and used where no mark is direct.</summary>
+    private static readonly FoldDependency s_onKeysIndirectly = OnKeys with { };
+
     /// <summary>The keys under which personal data is encrypted; null in a book without a key store.</summary>
     public SubjectKeyRing? Keys { get; set; }
 
@@ -21,9 +24,12 @@ internal sealed class PersonalDataFeature : IModelFeature
 
     public void Compile(BookModelBuilder model, EventCodec codec)
     {
-        var personal = TypeReflection.IsSupported ? new PersonalCompiler(codec, Keys).Compile(model) : new PersonalEvents(codec, [], Keys);
+        var personal = TypeReflection.IsSupported ? new PersonalCompiler(model, codec, Keys).Compile() : new(codec, [], Keys);
         foreach (var aggregate in model.Aggregates)
-            aggregate.Dependency = personal.Types.Any(type => aggregate.Knows(model.ReadAs(type.Type))) ? OnKeys : null;
+        {
+            var folded = personal.Types.Where(type => aggregate.Knows(model.ReadAs(type.Type))).ToList();
+            aggregate.Dependency = folded.Count == 0 ? null : folded.Exists(type => type.HasDirectMark) ? OnKeys : s_onKeysIndirectly;
+        }
         codec.Transform = personal;
     }
 }
@@ -40,6 +46,9 @@ internal static class PersonalDataExtensions
     extension(AggregateModel aggregate)
     {
         public bool HoldsPersonalData => aggregate.Dependency == PersonalDataFeature.OnKeys;
+
+        /// <summary>Whether it holds personal data for 0.3.0 too.</summary>
+        public bool HoldsDirectlyMarkedData => ReferenceEquals(aggregate.Dependency, PersonalDataFeature.OnKeys);
     }
 }
 

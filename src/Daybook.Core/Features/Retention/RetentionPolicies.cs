@@ -42,12 +42,16 @@ public sealed class RetentionPolicies
                 $"A retention policy is for '{unknown}', which is no aggregate of this book. Add it with AddAggregate<T>, or a handler " +
                 "that takes it.");
         var personal = _policies.FirstOrDefault(policy =>
-            policy.Value != Retention.Forever && model.Aggregate(policy.Key).HoldsPersonalData).Key;
+            policy.Value != Retention.Forever && model.Aggregate(policy.Key).HoldsDirectlyMarkedData).Key;
         if (personal is not null)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The events of '{personal}' cannot expire: they hold personal data, so its state is not stored separately from them. " +
                 "Remove the policy.");
-        var limited = _policies.Where(policy => policy.Value != Retention.Forever)
+        var expiring = _policies.Where(policy => policy.Value != Retention.Forever).ToList();
+        foreach (var (state, _) in expiring.Where(policy => model.Aggregate(policy.Key).HoldsPersonalData))
+            model.Warnings.Add($"The retention policy for '{state}' has no effect: its events inherit a [PersonalData] mark or have one " +
+                "on a constructor, so its state is not stored separately from them. Remove the policy or the mark.");
+        var limited = expiring.Where(policy => !model.Aggregate(policy.Key).HoldsPersonalData)
             .ToDictionary(policy => model.Aggregate(policy.Key).Category, policy => policy.Value);
         return limited.Count > 0 ? new RetentionRules(limited, Every) : null;
     }

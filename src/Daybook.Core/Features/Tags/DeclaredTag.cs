@@ -8,6 +8,9 @@ namespace Daybook.Core.Features;
 /// <param name="ReaderFor">Makes what reads it, given the aggregate of that category.</param>
 internal sealed record DeclaredTag(string Category, int Properties, Func<AggregateModel, TagReader> ReaderFor)
 {
+    /// <summary>Whether its mark is not direct (<see cref="PropertyMarks"/>), so that a mistake in it is only a warning.</summary>
+    public bool IsIndirect { get; init; }
+
     public static DaybookException Wrong(Type type, string what) =>
         new(ErrorCode.InvalidArgument, $"The event type '{type}' has an invalid tag: {what}.");
 }

@@ -11,6 +11,9 @@ internal sealed class EventTags(IReadOnlyDictionary<Type, TagReader[]> byType, E
 {
     private readonly FrozenDictionary<Type, TagReader[]> _byType = byType.ToFrozenDictionary();
 
+    /// <summary>The event types that 0.3.0 has stored without one of their tags.</summary>
+    public IReadOnlyCollection<Type> WithIndirectTags { get; init; } = [];
+
     public bool Concerns(List<Emission> emissions)
     {
         foreach (var (_, @event) in emissions)

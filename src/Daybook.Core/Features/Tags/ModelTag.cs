@@ -20,7 +20,12 @@ public sealed class ModelTag<TEvent>
             aggregate => TagReader.Of(aggregate, key.Properties, key.SlotFor(aggregate, isRequired)));
     }
 
+    private ModelTag(DeclaredTag declared) => Declared = declared;
+
     internal DeclaredTag Declared { get; }
+
+    /// <summary>The same tag, marked in a base type or on a constructor. If it cannot be used, the book opens with a warning.</summary>
+    public ModelTag<TEvent> Indirect() => new(Declared with { IsIndirect = true });
 }
 
 /// <summary>A unique property of a state type (<see cref="UniqueAttribute"/>). For generated code.</summary>
@@ -35,8 +40,13 @@ public sealed class ModelUnique<TState>
     public ModelUnique(string property, UniqueAttribute mark, ModelKey<TState> key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        Declared = new(property, mark, values => key.SlotFor(values, false));
+        Declared = UniqueProperty.Of(property, mark, values => key.SlotFor(values, false));
     }
 
-    internal UniqueProperty<TState> Declared { get; }
+    internal ModelUnique(UniqueProperty declared) => Declared = declared;
+
+    internal UniqueProperty Declared { get; }
+
+    /// <summary>The same property, for the state that its type derives from.</summary>
+    public ModelUnique<TBase> Of<TBase>() => new(Declared);
 }

@@ -19,12 +19,7 @@ internal static class TagInspector
         foreach (var (property, marks) in PropertyMarks.In<TagAttribute>(type))
         {
             foreach (var mark in marks)
-            {
-                yield return mark.Properties.Count == 0
-                    ? TagOf(type, mark.Category ?? AggregateModel.KebabCase(property.Name), [property])
-                    : throw DeclaredTag.Wrong(type,
-                        $"the [Tag] of '{property.Name}' names properties; put it on the event itself, or omit the property names");
-            }
+                yield return TagOf(type, property, mark);
         }
         foreach (var mark in type.GetCustomAttributes<TagAttribute>())
         {
@@ -49,6 +44,19 @@ internal static class TagInspector
             : throw DeclaredTag.Wrong(@event,
                 $"{found.Length} states have the category '{category}': {string.Join(", ", found.AsEnumerable())}; register " +
                 "one with AddAggregate");
+    }
+
+    private static DeclaredTag TagOf(Type type, PropertyInfo property, TagAttribute mark)
+    {
+        var tag = TagOf(type, mark.Category ?? AggregateModel.KebabCase(property.Name), [property]) with
+        {
+            IsIndirect = !PropertyMarks.Direct<TagAttribute>(property).Contains(mark),
+        };
+        if (mark.Properties.Count == 0)
+            return tag;
+        var wrong = DeclaredTag.Wrong(type,
+            $"the [Tag] of '{property.Name}' names properties; put it on the event itself, or omit the property names");
+        return tag.IsIndirect ? tag with { ReaderFor = _ => throw wrong } : throw wrong;
     }
 
     private static DeclaredTag TagOf(Type type, string category, PropertyInfo[] properties) => new(category, properties.Length, aggregate =>

@@ -23,17 +23,46 @@ internal sealed class TagsFeature : IModelFeature
     /// <summary>A book without states emits no events, so it needs no readers of tags.</summary>
     public void Compile(BookModelBuilder model, EventCodec codec)
     {
-        var readers = new Dictionary<Type, TagReader[]>();
+        var (readers, indirect) = (new Dictionary<Type, TagReader[]>(), new HashSet<Type>());
         foreach (var type in model.Aggregates.Count == 0 ? [] : model.EventTypes.Values)
         {
-            if (TagsOf(model, type) is { Length: > 0 } tags)
-                readers.Add(type, Array.ConvertAll(tags, tag => tag.ReaderFor(AggregateOf(model, type, tag.Category))));
+            foreach (var tag in TagsOf(model, type))
+            {
+                Leniently(model, type, tag, () =>
+                {
+                    var reader = tag.ReaderFor(AggregateOf(model, type, tag.Category));
+                    readers[type] = [.. readers.GetValueOrDefault(type, []), reader];
+                    indirect.UnionWith(tag.IsIndirect ? [type] : []);
+                });
+            }
         }
         CheckJoinedKeys(model, [.. readers.Values.SelectMany(tags => tags)]);
-        var router = readers.Count == 0 ? null : new EventTags(readers, codec);
+        var router = readers.Count == 0 ? null : new EventTags(readers, codec) { WithIndirectTags = indirect };
         foreach (var aggregate in model.Aggregates)
             aggregate.Router = router;
     }
+
+    /// <summary>Whether an event type has a direct tag. An indirect one gives way to personal data that it would expose.</summary>
+    public bool IsShared(BookModelBuilder model, Type @event) => Array.Exists(TagsOf(model, @event), tag => !tag.IsIndirect);
+
+    private static void Leniently(BookModelBuilder model, Type type, DeclaredTag tag, Action use)
+    {
+        try
+        {
+            if (tag.IsIndirect && TypeReflection.IsSupported && ExposesPersonalData(type))
+                throw DeclaredTag.Wrong(type, "its personal data needs a [DataSubject], and must not be the key of a tag");
+            use();
+        }
+        catch (DaybookException e) when (tag.IsIndirect)
+        {
+            model.Warnings.Add($"The [Tag] '{tag.Category}' that '{type}' inherits or has on a constructor has no effect. {e.Message}");
+        }
+    }
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    private static bool ExposesPersonalData(Type type) => PropertyMarks.ByName<PersonalDataAttribute>(type).Any()
+        && (!PropertyMarks.In<DataSubjectAttribute>(type).Any() || PersonalKeys.OfEvent(type).Any());
 
     private DeclaredTag[] TagsOf(BookModelBuilder model, Type @event)
     {
@@ -52,9 +81,12 @@ internal sealed class TagsFeature : IModelFeature
         {
             foreach (var (type, tag) in types.SelectMany(type => TagsOf(model, type).Select(tag => (type, tag))))
             {
-                if (!model.Aggregates.Any(aggregate => aggregate.Category == tag.Category)
-                    && TagInspector.StateOf(type, tag.Category) is { } state)
-                    model.AddAggregate(state);
+                Leniently(model, type, tag, () =>
+                {
+                    if (!model.Aggregates.Any(aggregate => aggregate.Category == tag.Category)
+                        && TagInspector.StateOf(type, tag.Category) is { } state)
+                        model.AddAggregate(state);
+                });
             }
         }
     }

@@ -35,6 +35,7 @@ internal static class BookKeys
 
     public const string KeysCheck = "checks/subject-keys";
     public const string UniqueCheck = "checks/unique-values";
+    public const string MarksCheck = "checks/marks";
 
     // Prefixes. The records are one level below them.
     public const string Journals = "journals";

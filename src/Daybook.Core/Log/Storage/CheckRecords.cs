@@ -18,6 +18,9 @@ internal sealed class CheckRecords(string key)
     /// <summary>How far unique values were backfilled, and for which code.</summary>
     public static CheckRecords Unique { get; } = new(BookKeys.UniqueCheck);
 
+    /// <summary>Which marks the stored events were compared with, and what was found.</summary>
+    public static CheckRecords Marks { get; } = new(BookKeys.MarksCheck);
+
     /// <summary>When the closed ledgers of a partition can have expired events.</summary>
     public static CheckRecords Retention(PartitionId partition) => new($"{BookKeys.RetentionChecks}/{partition}");
 

@@ -72,7 +72,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         }
         // An earlier release served this aggregate from its snapshot, so events before it that no longer fold must not break it now.
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated
-            || (!e.IsTransient && !isTrusted && usesSnapshots && stored.Fingerprint == model.ShapeFingerprint))
+            || (!e.IsTransient && !isTrusted && usesSnapshots && model.FoldOf(stored.Fingerprint) is { } fold && model.Fold.MayMatch(fold)))
         {
             var only = ReadFaithful(stream, model, stored, watch)
                 ?? throw (e.Code is ErrorCode.Truncated ? Unreadable(stream, view, model, stored.Fingerprint, e) : e);

@@ -65,6 +65,9 @@ internal sealed class AggregateModel
     /// <summary>Is stored with a state. The upper half identifies the shape, and the lower half also the fold.</summary>
     public long Fingerprint => ShapeFingerprint ^ Fold.Written;
 
+    /// <summary>The fingerprint that the book records with the shape. It is the same at every start of a release.</summary>
+    public long RecordedFingerprint => ShapeFingerprint ^ (Fold.Unverified ?? Fold.Written);
+
     /// <summary>Identifies the shape alone. 0.1.0 and 0.2.0 wrote it into snapshots, so their fold is 0.</summary>
     public long ShapeFingerprint => field != 0 ? field : field = StateFingerprint.Of(StateType);
 

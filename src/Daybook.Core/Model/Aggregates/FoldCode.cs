@@ -12,21 +12,24 @@ internal static class FoldCode
     private const BindingFlags Public = BindingFlags.Public | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     /// <returns>Empty for a state of Daybook itself, whose fold never changes.</returns>
-    public static string Describe(AggregateModel aggregate, RegisteredEvents events)
+    public static FoldText Of(AggregateModel aggregate, RegisteredEvents events)
     {
         if (CodeOrigin.IsDaybook(aggregate.StateType.Assembly))
-            return "";
+            return FoldText.None;
         var methods = from type in StoredMembers.Hierarchy(aggregate.StateType)
                       from method in type.GetMethods(Public)
                       where method.IsStatic ? method.Name == "Create" && type == aggregate.StateType : method.Name == "Apply"
                       where method.GetParameters() is [var only] && aggregate.Parameters.Contains(only.ParameterType)
                       select method;
-        return Describe(methods, events);
+        return Of(methods, events);
     }
 
+    /// <summary>A text that is never the same twice if the code uses a value that cannot be compared.</summary>
     /// <param name="methods">Each takes an event as its last parameter.</param>
     /// <param name="events">How the book reads events.</param>
-    public static string Describe(IEnumerable<MethodInfo> methods, RegisteredEvents events)
+    public static string Describe(IEnumerable<MethodInfo> methods, RegisteredEvents events) => Of(methods, events).ForThisRun();
+
+    private static FoldText Of(IEnumerable<MethodInfo> methods, RegisteredEvents events)
     {
         var (digest, taken) = (new CodeDigest(), new HashSet<Type>());
         foreach (var method in methods.Where(method => method.GetParameters().Length > 0)
@@ -39,10 +42,12 @@ internal static class FoldCode
         var upcasts = events.Upcasts.Where(upcast => Concerns(upcast, taken, events))
             .OrderBy(upcast => digest.Members.NameOf(upcast.From), StringComparer.Ordinal).ToArray();
         foreach (var upcast in upcasts)
-            CapturedValues.Add(digest, $"upcast {digest.Members.NameOf(upcast.From)}", upcast.Code);
+            digest.Captured.Add($"upcast {digest.Members.NameOf(upcast.From)}", upcast.Code);
         digest.Finish();
         AddEvents(digest, [.. taken, .. upcasts.Select(upcast => upcast.From), .. digest.Tested], events);
-        return digest.Finish();
+        var former = digest.Finish();
+        digest.Captured.Complete();
+        return new(digest.Finish(), former, [.. digest.Captured.Uncomparable]);
     }
 
     private static Type EventOf(MethodInfo method) => method.GetParameters()[^1].ParameterType;

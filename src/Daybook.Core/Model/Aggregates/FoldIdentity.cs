@@ -23,15 +23,29 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
     /// <summary>Whether the application has raised the aggregate's version.</summary>
     public bool IsVersioned { get; private init; }
 
+    /// <summary>The id that the book records for a fold with a value that cannot be compared. Such a fold writes another id in each run.
+    /// Null for any other fold.</summary>
+    public uint? Unverified { get; private init; }
+
+    /// <summary>The ids that 0.3.0, which compares fewer values, accepts for the same code.</summary>
+    private uint[] Former { get; init; } = [];
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an attribute of the state is not valid.</exception>
-    public static FoldIdentity Of(AggregateModel aggregate, RegisteredEvents events)
+    public static FoldIdentity Of(AggregateModel aggregate, RegisteredEvents events, Action<string> warn)
     {
         var state = aggregate.StateType;
         var version = state.GetCustomAttribute<AggregateAttribute>()?.Version ?? 1;
         if (version < 1)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The Version of the state '{state}' is {version}; it starts at 1.");
-        var id = IdOf(TypeReflection.IsSupported ? FoldCode.Describe(aggregate, events) : "", version);
-        return new(id, EqualTo(id, state)) { IsVersioned = version > 1 };
+        var code = TypeReflection.IsSupported ? FoldCode.Of(aggregate, events) : FoldText.None;
+        var (id, former) = (IdOf(code.Text, version), IdOf(code.Former, version));
+        if (code.Uncomparable.Length == 0 || aggregate.Dependency is not null || !aggregate.Form.IsStored
+            || ChangesOf(state).Contains((id, id)))
+            return new(id, EqualTo(id, state)) { IsVersioned = version > 1, Former = [former, .. EqualTo(former, state)] };
+        warn($"The fold of '{state}' uses {string.Join(" and ", code.Uncomparable)}, which cannot be compared between starts. So each " +
+            "aggregate is rebuilt from its events after every start. Use plain values instead, such as numbers, strings, records and " +
+            $"collections. If the value never changes a state, mark the type with {new FoldIdentity(id).DeclarationFor(id)}.");
+        return new(IdOf(code.ForThisRun(), version)) { IsVersioned = version > 1, Unverified = id };
     }
 
     /// <param name="code">A description of the code; empty if there is none.</param>
@@ -46,22 +60,29 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
 
     /// <summary>The same fold, taken to be the one that wrote the snapshots without a fold.</summary>
     /// <param name="isShared">Whether 0.2.0 may still open the book, and should be able to use new snapshots.</param>
-    public FoldIdentity ContinuingUnrecorded(bool isShared) => new(id, [.. equal, 0]) { Written = isShared ? 0 : Written };
+    public FoldIdentity ContinuingUnrecorded(bool isShared) =>
+        new(id, [.. equal, 0]) { Written = isShared ? 0 : Written, Former = Former };
 
     public bool Matches(uint fold) => fold == id || equal.AsSpan().Contains(fold);
+
+    /// <summary>Whether another fold may have had the same code, so that its snapshot is better than events that cannot be folded.
+    /// </summary>
+    public bool MayMatch(uint fold) => fold == 0 || Unverified is not null || Former.AsSpan().Contains(fold);
 
     /// <summary>The attribute that declares the change from another fold harmless.</summary>
     public string DeclarationFor(uint fold) => $"[HarmlessChange(\"{fold:x8}\", \"{id:x8}\")]";
 
     private static uint[] EqualTo(uint id, Type state)
     {
-        var changes = state.GetCustomAttributes<HarmlessChangeAttribute>(inherit: false)
-            .Select(change => (From: Parse(change.From, state), To: Parse(change.To, state))).Order().ToArray();
+        var changes = ChangesOf(state);
         List<uint> equal = [id];
         for (var i = 0; i < equal.Count; i++)
             equal.AddRange([.. changes.Where(change => change.To == equal[i]).Select(change => change.From).Except(equal)]);
         return [.. equal.Skip(1)];
     }
+
+    private static (uint From, uint To)[] ChangesOf(Type state) => [.. state.GetCustomAttributes<HarmlessChangeAttribute>(inherit: false)
+        .Select(change => (Parse(change.From, state), Parse(change.To, state))).Order()];
 
     private static uint Parse(string? text, Type state) =>
         text is { Length: 8 } && uint.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var fold)

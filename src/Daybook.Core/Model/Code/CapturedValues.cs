@@ -1,74 +1,203 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
+using System.Reflection;
 
 namespace Daybook.Core.Model;
 
-/// <summary>Adds a delegate to a <see cref="CodeDigest"/>, with the numbers, texts, times, collections and delegates that it has
-/// captured and only reads.</summary>
+/// <summary>
+/// Adds the values that code reads to a <see cref="CodeDigest"/>: what delegates have captured, and static fields. A value that cannot be
+/// described is listed in <see cref="Uncomparable"/>.
+/// </summary>
+/// <remarks>The first pass writes exactly what 0.3.0 writes, and <see cref="Complete"/> adds the rest. A fold without such a rest keeps
+/// its id.</remarks>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
-internal static class CapturedValues
+internal sealed class CapturedValues(CodeDigest digest)
 {
-    public static void Add(CodeDigest digest, string role, Delegate code) =>
-        Add(digest, role, code, new HashSet<object>(ReferenceEqualityComparer.Instance));
+    private const int MaxDepth = 200;
 
-    private static void Add(CodeDigest digest, string role, object? value, HashSet<object> seen)
+    private readonly Queue<Action> _rest = [];
+    private readonly List<(Place At, object Value, HashSet<FieldInfo> Done)> _objects = [];
+    private bool _isCompleting;
+
+    /// <summary>The values whose changes would go unnoticed, each with its place and type.</summary>
+    public SortedSet<string> Uncomparable { get; } = new(StringComparer.Ordinal);
+
+    public void Add(string role, Delegate code) => Add(new Place(role, $"the {role}"), code);
+
+    /// <summary>Notes a static field that the code uses.</summary>
+    public void AddStatic(string number, FieldInfo field) => _rest.Enqueue(() =>
     {
-        if (TextOf(value) is { } text)
+        var at = new Place(number, $"the static field {field.DeclaringType!.Name}.{StoredMembers.NameOf(field)}");
+        if (!StaticValues.IsSettled(field, digest))
+            Try(at, field.FieldType, () => Add(at with { Declared = field.FieldType }, field.GetValue(null)));
+    });
+
+    /// <summary>Adds all that the first pass has left out. Values lead to more code, which may read more fields.</summary>
+    public void Complete()
+    {
+        _isCompleting = true;
+        for (var length = -1; length != digest.Finish().Length || _rest.Count > 0;)
         {
-            digest.Write($"{role} = {text}");
-        }
-        else if (value is Delegate code && seen.Add(code))
-        {
-            digest.Add(role, code.Method);
-            digest.Finish(); // only then is it known which fields it reads
-            Add(digest, role, code.Target, seen);
-        }
-        else if (value is not null && digest.Origin.IsOwn(value.GetType()) && seen.Add(value))
-        {
-            var fields = StoredMembers.Hierarchy(value.GetType()).Where(digest.Origin.IsOwn)
-                .SelectMany(type => type.GetFields(CodeDigest.Declared))
-                .Where(field => digest.IsChanged.TryGetValue(MemberText.DefinitionOf(field), out var isChanged) && !isChanged);
-            foreach (var field in fields.OrderBy(field => field.Name, StringComparer.Ordinal))
-                Add(digest, $"{role}.{field.Name}", field.GetValue(value), seen);
-        }
-        else if (value is IEnumerable items && seen.Add(items))
-        {
-            foreach (var (name, item) in ItemsOf(items))
-                Add(digest, $"{role}[{name}]", item, seen);
+            length = digest.Finish().Length;
+            while (_rest.TryDequeue(out var add))
+                add();
+            foreach (var (at, value, done) in _objects.ToArray())
+                AddFields(at, value, done);
         }
     }
 
-    private static string? TextOf(object? value) => value switch
+    private void Later(Action add)
     {
-        DateTime or DateTimeOffset or DateOnly or TimeOnly => ((IFormattable)value).ToString("O", CultureInfo.InvariantCulture),
-        string or decimal or Enum or TimeSpan or Guid => Convert.ToString(value, CultureInfo.InvariantCulture),
-        _ => value?.GetType().IsPrimitive == true ? Convert.ToString(value, CultureInfo.InvariantCulture) : null,
-    };
+        if (_isCompleting)
+            add();
+        else
+            _rest.Enqueue(add);
+    }
 
-    /// <summary>The items of a collection, in an order that is the same in every process. A query is not run.</summary>
-    private static (string? Name, object? Item)[] ItemsOf(IEnumerable items)
+    private void Add(Place at, object? value)
+    {
+        if (ValueText.Of(value) is { } text)
+            digest.Write($"{at.Role} = {text}");
+        else if (value is null)
+            Later(() => digest.Write($"{at.Role} is null"));
+        else if (at.Depth > MaxDepth)
+            GiveUp(at, value.GetType());
+        else if (!at.Seen.TryAdd(value, at.Seen.Count))
+            AddAgain(at, value);
+        else if (value is Delegate code)
+            AddDelegate(at, code);
+        else if (digest.Origin.IsOwn(value.GetType()))
+            AddOwn(at, value);
+        else
+            Try(at, value.GetType(), () => AddForeign(at, value));
+    }
+
+    /// <summary>Lambdas of one scope share their closure, which says nothing about its values.</summary>
+    private void AddAgain(Place at, object value)
+    {
+        if (!value.GetType().Name.StartsWith("<>c", StringComparison.Ordinal))
+            Later(() => digest.Write(FormattableString.Invariant($"{at.Role} is value {at.Seen[value]}")));
+    }
+
+    private void AddDelegate(Place at, Delegate code)
+    {
+        digest.Add(at.Role, code.Method);
+        digest.Finish(); // only then is it known which fields it reads
+        if (code.Target is { } target)
+            Add(at with { Declared = null, IsItem = false }, target);
+        if (code.Method.DeclaringType is null) // compiled at run time
+            GiveUp(at, code.GetType());
+        foreach (var earlier in code.GetInvocationList()[..^1])
+            Later(() => Add(at.In("+"), earlier));
+    }
+
+    private void AddOwn(Place at, object value)
+    {
+        var (type, done) = (value.GetType(), new HashSet<FieldInfo>());
+        _objects.Add((at, value, done));
+        AddFields(at, value, done);
+        if (at.Declared is { } declared && (Nullable.GetUnderlyingType(declared) ?? declared) != type)
+        {
+            Later(() => digest.Calls.Expose(type, mayFormat: false));
+            Later(() => digest.Write($"{at.Role} is {digest.Members.NameOf(type)}"));
+        }
+        if (StoredMembers.Fields(type).Any(field => !digest.Origin.IsOwn(field.DeclaringType)))
+            Later(() => Try(at, type, () => AddItems(at, value))); // it derives from a class of .NET that holds something
+    }
+
+    /// <summary>Adds the fields that the code reads. .NET reads all of them when it compares a record or enumerates.</summary>
+    private void AddFields(Place at, object value, HashSet<FieldInfo> done)
+    {
+        var fields = StoredMembers.Fields(value.GetType()).Where(field => digest.Origin.IsOwn(field.DeclaringType)).ToArray();
+        var isRecord = value.GetType().GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object);
+        var isWhole = _isCompleting && (value is IEnumerable || (isRecord && (at.IsItem || !fields.Any(IsRead))));
+        foreach (var field in fields.Where(field => isWhole || IsRead(field)).OrderBy(field => field.Name, StringComparer.Ordinal))
+        {
+            if (done.Add(field) && field.Name != "<>l__initialThreadId")
+                Add(at.In($".{field.Name}", field.FieldType), field.GetValue(value));
+        }
+    }
+
+    private bool IsRead(FieldInfo declared)
+    {
+        var field = MemberText.DefinitionOf(declared);
+        var isUsed = digest.IsChanged.TryGetValue(field, out var isChanged);
+        return !_isCompleting ? isUsed && !isChanged
+            : (isUsed || digest.ReadIndirectly.Contains(field)) && !digest.Counters.Contains(field);
+    }
+
+    private void AddForeign(Place at, object value)
+    {
+        if (!_isCompleting && (value is IDictionary or IList || ValueItems.IsSet(value)))
+            AddItems(at, value);
+        else if (!_isCompleting)
+            Later(() => Try(at, value.GetType(), () => AddForeign(at, value)));
+        else if (ValueText.OfKnown(value) is { } text)
+            digest.Write($"{at.Role} = {text}");
+        else if (ValueItems.PartsOf(value) is { } parts)
+            AddParts(at, value, parts);
+        else if (!ValueText.HoldsNoData(value))
+            AddItems(at, value);
+    }
+
+    private void AddParts(Place at, object value, (string Name, object? Value)[] parts)
+    {
+        digest.Write($"{at.Role} is {digest.Members.NameOf(value.GetType())}");
+        foreach (var (name, part) in parts)
+            Add(at.In($".{name}", typeof(object)) with { IsItem = at.IsItem }, part);
+    }
+
+    private void AddItems(Place at, object value)
+    {
+        if (ValueItems.Of(value) is not { } items)
+        {
+            GiveUp(at, value.GetType());
+            return;
+        }
+        var declared = ValueItems.ItemTypeOf(value.GetType());
+        foreach (var (name, key, item) in items)
+        {
+            var place = at.In($"[{name}]", declared) with { IsItem = true };
+            if (name is not null)
+                Add(place, item);
+            else
+                Later(() => AddParts(place, value, [("key", key), ("item", item)]));
+        }
+        foreach (var (name, trait) in ValueItems.TraitsOf(value))
+            Later(() => Add(at.In($".{name}", typeof(object)), trait));
+    }
+
+    /// <summary>Reading a value may run code of the application, such as a static constructor.</summary>
+    private void Try(Place at, Type type, Action add)
     {
         try
         {
-            return items switch
-            {
-                IDictionary map => Sorted(map.Keys, key => map[key]),
-                IList list => [.. list.Cast<object?>().Select(item => ((string?)"", item))],
-                _ when items.GetType().GetInterface(typeof(ISet<>).FullName!) is not null => Sorted(items, item => item),
-                _ => [],
-            };
+            add();
         }
-        catch (Exception e) when (CodeDigest.IsUnreadable(e))
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return []; // a default ImmutableArray, or a collection that another thread is changing
+            GiveUp(at, type);
         }
     }
 
-    private static (string? Name, object? Item)[] Sorted(IEnumerable keys, Func<object, object?> itemOf) =>
-    [
-        .. keys.Cast<object>().Where(key => TextOf(key) is not null).Select(key => (Name: TextOf(key), Item: itemOf(key)))
-            .OrderBy(entry => entry.Name, StringComparer.Ordinal),
-    ];
+    private void GiveUp(Place at, Type type) => Uncomparable.Add($"a '{type}' in {at.Root}");
+
+    /// <summary>Where a value was found.</summary>
+    /// <param name="Role">Its path, for the digest.</param>
+    /// <param name="Root">The upcast or field that leads to it, for messages.</param>
+    private sealed record Place(string Role, string Root)
+    {
+        public Dictionary<object, int> Seen { get; } = new(ReferenceEqualityComparer.Instance);
+
+        /// <summary>The type that the code expects there; null if the code names the value's own.</summary>
+        public Type? Declared { get; init; }
+
+        public bool IsItem { get; init; }
+
+        public int Depth { get; private init; }
+
+        public Place In(string step, Type? declared = null) =>
+            this with { Role = Role + step, Declared = declared, IsItem = false, Depth = Depth + 1 };
+    }
 }

@@ -19,7 +19,7 @@ internal sealed class CodeDigest
     private readonly StringBuilder _text = new();
     private readonly Queue<Action> _pending = [];
 
-    public CodeDigest() => (Members, Calls, Values) = (new(this), new(this), new(this));
+    public CodeDigest() => (Members, Calls, Values, Captured) = (new(this), new(this), new(this), new(this));
 
     public CodeOrigin Origin { get; } = new();
 
@@ -28,6 +28,14 @@ internal sealed class CodeDigest
     public IndirectCalls Calls { get; }
 
     public DeserializedValues Values { get; }
+
+    public CapturedValues Captured { get; }
+
+    /// <summary>The fields that the code reads through an automatic property which overrides or implements another.</summary>
+    public HashSet<FieldInfo> ReadIndirectly { get; } = [];
+
+    /// <summary>The fields that the code increments. They count its calls, and do not configure it.</summary>
+    public HashSet<FieldInfo> Counters { get; } = [];
 
     /// <summary>The application's types that the code tests values for.</summary>
     public HashSet<Type> Tested { get; } = [];

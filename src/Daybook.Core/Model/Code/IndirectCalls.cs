@@ -54,7 +54,7 @@ internal sealed class IndirectCalls(CodeDigest digest)
         }
     }
 
-    private static IEnumerable<Type> TypesOf(Assembly assembly)
+    public static IEnumerable<Type> TypesOf(Assembly assembly)
     {
         try
         {
@@ -100,7 +100,13 @@ internal sealed class IndirectCalls(CodeDigest digest)
             if (!CodeOrigin.IsGenerated(method))
                 digest.Add($"{digest.Members.NameOf(type)} has", method);
             else if (method.IsSpecialName)
-                CodeReader.MembersOf(method).OfType<FieldInfo>().Select(MemberText.DefinitionOf).ToList().ForEach(digest.Values.AddField);
+                CodeReader.MembersOf(method).OfType<FieldInfo>().Select(MemberText.DefinitionOf).ToList().ForEach(AddField);
         }
+    }
+
+    private void AddField(FieldInfo field)
+    {
+        digest.Values.AddField(field);
+        digest.ReadIndirectly.Add(field);
     }
 }

@@ -32,6 +32,9 @@ internal sealed class MemberText(CodeDigest digest)
         _ => type.GetCustomAttribute<EventTypeAttribute>(inherit: false)?.Name ?? type.FullName!,
     };
 
+    /// <summary>Whether a method of the application is part of the digest.</summary>
+    public bool Has(MethodBase method) => _numbers.ContainsKey(DefinitionOf(method));
+
     public string Of(MemberInfo member) => member switch
     {
         MethodBase method => Of(method),
@@ -66,7 +69,11 @@ internal sealed class MemberText(CodeDigest digest)
         var definition = DefinitionOf(field);
         if (field.IsStatic)
         {
-            var number = NumberOf(definition, first => digest.Write($"{first} {StaticValues.Describe(definition, digest)}"));
+            var number = NumberOf(definition, first =>
+            {
+                digest.Captured.AddStatic(first, field);
+                digest.Write($"{first} {StaticValues.Describe(definition, digest)}");
+            });
             return $"{number}<{NamesOf(field.DeclaringType!.GenericTypeArguments)}>";
         }
         digest.Values.AddField(definition);

@@ -53,6 +53,8 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
         {
             var member = CodeReader.Resolve(method, each);
             Note(each.Code, member);
+            if (member is FieldInfo field && digest.Origin.IsOwn(field.DeclaringType) && Counts(each, field))
+                digest.Counters.Add(MemberText.DefinitionOf(field));
             return digest.Members.Of(member);
         }
         catch (Exception e) when (CodeDigest.IsUnreadable(e))
@@ -88,6 +90,19 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
                     !field.IsInitOnly && method is not ConstructorInfo && (use == ILOpCode.Stfld || isCounted);
                 break;
         }
+    }
+
+    /// <summary>Whether an instruction adds one to a field, or passes it to <see cref="Interlocked"/>.</summary>
+    private bool Counts(Instruction each, FieldInfo field)
+    {
+        var at = Array.BinarySearch(_offsets, each.Offset);
+        if (method is ConstructorInfo || (field.FieldType != typeof(int) && field.FieldType != typeof(long)))
+            return false;
+        if (each.Code is ILOpCode.Stfld or ILOpCode.Stsfld)
+            return code.AsSpan(0, at) is [.., { Code: ILOpCode.Ldc_i4_1 or ILOpCode.Conv_i8 }, { Code: ILOpCode.Add or ILOpCode.Add_ovf }];
+        return each.Code is ILOpCode.Ldflda or ILOpCode.Ldsflda
+            && code.Skip(at).Where(next => next.Kind == OperandType.InlineMethod).Take(1).Select(next => CodeReader.Resolve(method, next))
+                .Any(called => called.DeclaringType == typeof(Interlocked) && called.Name != nameof(Interlocked.Read));
     }
 
     /// <summary>A field that only its own constructor uses does not count. The copy of a record passes all fields on.</summary>

@@ -229,12 +229,14 @@ internal sealed class BookModelBuilder
         foreach (var aggregate in _aggregates.Values.Concat(_engineAggregates))
             aggregate.Complete(forms.OfState(aggregate.StateType), codec);
         foreach (var aggregate in _aggregates.Values)
-            aggregate.Fold = FoldIdentity.Of(aggregate, codec.Registered);
+            aggregate.Fold = FoldIdentity.Of(aggregate, codec.Registered, Warnings.Add);
         foreach (var result in results)
             result.Complete(forms.OfState(result.Type));
         foreach (var command in _commands.Values)
             command.ChecksPurity = ChecksPurity;
         Warnings.AddLeftOut(_commands.ContainsKey);
+        if (TypeReflection.IsSupported)
+            MarkAudit.Run(this, _handlers.Values.OfType<HandlerCode>());
         var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes).Compile(_events, _aggregates.Values, _commands.Values)
             with { HasTimers = HasTimers, IsTrial = IsTrial };
         return new(_commands, _aggregates, _engineAggregates, codec, shapes, ChecksFolds)

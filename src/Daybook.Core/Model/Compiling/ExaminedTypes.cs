@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace Daybook.Core.Model;
 
 /// <summary>What is known of the types that a book stores. The source generator has examined some of them; reflection examines the others
@@ -5,6 +7,9 @@ namespace Daybook.Core.Model;
 internal sealed class ExaminedTypes
 {
     private readonly Dictionary<Type, bool> _areIdentity = [];
+
+    /// <summary>The assemblies whose attributes the source generator has checked.</summary>
+    public HashSet<Assembly> Assemblies { get; } = [];
 
     /// <summary>Whether nothing is left to find out about a type.</summary>
     public bool Has(Type type) => _areIdentity.ContainsKey(type);

@@ -17,7 +17,7 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
             Add(StoredKind.Event, name, type);
         foreach (var aggregate in aggregates)
         {
-            if (Add(StoredKind.State, aggregate.Category, aggregate.StateType, aggregate.Fingerprint) is { } shape)
+            if (Add(StoredKind.State, aggregate.Category, aggregate.StateType, aggregate.RecordedFingerprint) is { } shape)
                 aggregate.Form.Shapes = (shape, known);
         }
         foreach (var results in commands.Select(command => command.Result).OfType<ResultForm>().GroupBy(result => result.Type))

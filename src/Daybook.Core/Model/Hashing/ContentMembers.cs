@@ -18,8 +18,8 @@ internal static class ContentMembers
     public static Func<T, int, ulong>[] Of<T>()
     {
         var type = typeof(T);
-        // the hash stays, and would confirm a guess
-        var personal = PropertyMarks.In<PersonalDataAttribute>(type).Select(mark => mark.Property).ToHashSet();
+        // The hash stays, and would confirm a guess. Only direct marks count, because a retry must have the hash that 0.3.0 recorded.
+        var personal = PropertyMarks.In<PersonalDataAttribute>(type, directOnly: true).Select(mark => mark.Property).ToHashSet();
         var properties = type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(IsContent).Except(personal);
         var fields = type.GetFields(BindingFlags.Public | BindingFlags.Instance);
         return

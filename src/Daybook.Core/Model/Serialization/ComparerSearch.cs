@@ -42,7 +42,7 @@ internal sealed class ComparerSearch
     }
 
     /// <summary>The default comparers are the generic ones of the framework, except those made from delegates.</summary>
-    private static bool IsDefault(object comparer, Type declared) =>
+    public static bool IsDefault(object comparer, Type declared) =>
         (comparer.GetType() is { IsGenericType: true, Namespace: "System.Collections.Generic" } type
             && !type.Name.StartsWith("Comparison", StringComparison.Ordinal) && !type.Name.StartsWith("Delegate", StringComparison.Ordinal))
         || (ReferenceEquals(comparer, StringComparer.Ordinal) && declared == typeof(IEqualityComparer<string>));

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Core.Features;
 
 /// <summary>Refuses a personal member that is also the key of an aggregate. A book that has such streams already must keep opening, so it
-/// only gets a warning.</summary>
+/// only gets a warning, as does an indirect mark.</summary>
 internal sealed partial class ExposedKeyCheck(CheckedBook book, ILogger logger) : IOpeningCheck
 {
     public DaybookException? Refusal { get; private set; }
@@ -14,7 +14,7 @@ internal sealed partial class ExposedKeyCheck(CheckedBook book, ILogger logger) 
         {
             LogExposed(logger, exposed.Member);
             var streams = exposed.Categories.ToAsyncEnumerable().SelectMany(category => book.StreamsAsync(category, cancellationToken));
-            if (!await streams.AnyAsync(cancellationToken).ConfigureAwait(false))
+            if (exposed.IsDirect && !await streams.AnyAsync(cancellationToken).ConfigureAwait(false))
                 Refusal = new DaybookException(ErrorCode.InvalidArgument,
                     $"[PersonalData] cannot protect '{exposed.Member}': it is the key of an aggregate, and stream names are not " +
                     "encrypted. Use an id that reveals nothing about the person, and use [Unique] to keep the value unique. Or " +

@@ -5,8 +5,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Finds marks of personal data where they have no effect. Nothing else would show that the data are stored for everybody to
-/// read.</summary>
+/// <summary>Finds marks of personal data in all that JSON stores of a type.</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal static class NestedMarks
@@ -15,26 +14,28 @@ internal static class NestedMarks
     /// <param name="type">Where to look: itself, and all that JSON stores of it.</param>
     /// <param name="json">How values are stored; null where that is not known.</param>
     /// <param name="where">What is wrong about the place, and the cure.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is one.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is a direct one.</exception>
     public static void Check(Type owner, Type type, JsonSerializerOptions? json, string where)
     {
-        foreach (var member in Find(type, json))
+        foreach (var member in Find(type, json, directOnly: true))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"[PersonalData] cannot protect '{member}' in '{owner}': it is a member {where}.");
     }
 
     /// <summary>Whether a type, or anything that JSON stores of it, has a mark.</summary>
-    public static bool AreIn(Type type, JsonSerializerOptions json) => Find(type, json).Any();
+    public static bool AreIn(Type type, JsonSerializerOptions json) => Find(type, json, directOnly: false).Any();
 
-    private static IEnumerable<string> Find(Type type, JsonSerializerOptions? json)
+    private static IEnumerable<string> Find(Type type, JsonSerializerOptions? json, bool directOnly)
     {
         var (seen, open) = (new HashSet<Type>([type]), new Stack<Type>([type]));
         while (open.TryPop(out var next))
         {
-            if (next.IsPrimitive || next == typeof(string) || next.Namespace == nameof(System))
+            if (next.IsPrimitive || next == typeof(string) || (next.Namespace == nameof(System) && (directOnly || !next.IsGenericType)))
                 continue;
-            foreach (var (property, _) in PropertyMarks.In<PersonalDataAttribute>(next))
-                yield return $"{next}.{property.Name}";
+            var names = directOnly ? PropertyMarks.In<PersonalDataAttribute>(next, directOnly).Select(marked => marked.Property.Name)
+                : PropertyMarks.ByName<PersonalDataAttribute>(next).Select(marked => marked.Name);
+            foreach (var name in names)
+                yield return $"{next}.{name}";
             foreach (var inner in PartsOf(next, json))
             {
                 if (seen.Add(inner))

@@ -1,8 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Linq.Expressions;
 using System.Reflection;
-using System.Runtime.CompilerServices;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Core.Model;
@@ -10,37 +7,78 @@ using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Features;
 
-/// <summary>
-/// Finds the personal members of events, commands, results and prepared values. A member that cannot be null is erased to an empty string
-/// or its default, and one with a mark inside is personal as a whole. <see cref="PersonalMarks"/> forbids both for events.
-/// </summary>
+/// <summary>Finds the personal members of events, commands, results and prepared values. If the marks of a type cannot be used, its direct
+/// ones alone are tried, and the others get a warning (<see cref="PropertyMarks"/>).</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
-internal sealed class PersonalCompiler(EventCodec codec, SubjectKeyRing? keys)
+internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec, SubjectKeyRing? keys)
 {
+    private const string NoKeys = "The book has no store for the keys of data subjects; choose one with UseSubjectKeys.";
+
+    private readonly PersonalMarks _marks = new(codec.Serializer, type => model.Feature<TagsFeature>().IsShared(model, type));
+
     /// <summary>Marks take effect only with the JSON serializer.</summary>
     private JsonSerializerOptions Json => ((JsonEventSerializer)codec.Serializer).Options;
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a mark would not protect its member.</exception>
-    public PersonalEvents Compile(BookModelBuilder model)
+    private PersonalTypes Types => new(Json, codec.Reserved, model.Warnings.Add);
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a direct mark would not protect its member.</exception>
+    public PersonalEvents Compile()
     {
-        var marks = new PersonalMarks(codec.Serializer);
         foreach (var state in model.Types.Without(model.Aggregates.Select(aggregate => aggregate.StateType)))
-            marks.CheckState(state);
+            _marks.CheckState(state);
+        foreach (var type in model.Types.Without(model.EventTypes.Values))
+            _marks.CheckMembers(type);
         PersonalType[] events =
-            [.. model.EventTypes.Where(e => !model.Types.Has(e.Value) && marks.CheckEvent(e.Value)).Select(e => TypeOf(e.Value, e.Key))];
+            [.. model.EventTypes.Select(e => Leniently(e.Value, directOnly => EventOf(e.Value, e.Key, directOnly))).OfType<PersonalType>()];
         return new PersonalEvents(codec, events, keys)
         {
-            Values = keys is null || codec.Serializer is not JsonEventSerializer ? null : ValuesOf(model.Bindings, events.Length > 0),
+            Values = CanProtectValues() ? ValuesOf(model.Bindings, events.Length > 0) : null,
             Exposed = PersonalKeys.In(events.Select(type => type.Type), model.Bindings),
         };
     }
 
-    /// <summary>The name of a property in JSON; null if JSON leaves it out.</summary>
-    public static string? NameOf(PropertyInfo property, JsonTypeInfo info) => info.Properties.FirstOrDefault(
-        stored => stored.ClrName().Equals(property.Name, StringComparison.OrdinalIgnoreCase)) is { Get: not null } found
-        ? found.Name
-        : null;
+    /// <summary>The member that JSON writes for a property; null if JSON leaves it out.</summary>
+    public static JsonPropertyInfo? StoredAs(PropertyInfo property, JsonTypeInfo info) => info.Properties.FirstOrDefault(
+        stored => stored.ClrName().Equals(property.Name, StringComparison.OrdinalIgnoreCase)) is { Get: not null } found ? found : null;
+
+    private PersonalType? Leniently(Type type, Func<bool, PersonalType?> compile)
+    {
+        try
+        {
+            return compile(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
+        {
+            var direct = model.Types.Has(type) && EventTypes.IsEvent(type) ? null : compile(true);
+            model.Warnings.Add($"The [PersonalData] and [DataSubject] marks that '{type}' inherits or has on a constructor have no " +
+                $"effect, so values may be stored in plain text. {e.Message}");
+            return direct;
+        }
+    }
+
+    private PersonalType? EventOf(Type type, string name, bool directOnly)
+    {
+        if (!_marks.CheckEvent(type, directOnly))
+            return null;
+        var personal = Types.OfEvent(type, name, directOnly);
+        if (model.Types.Has(type)) // the source generator refuses the marks that are direct for it
+            personal = personal with { HasDirectMark = false, Members = [.. personal.Members.Select(m => m with { IsDirect = false })] };
+        return keys is null && !personal.HasDirectMark ? throw new DaybookException(ErrorCode.InvalidArgument, NoKeys) : personal;
+    }
+
+    private bool CanProtectValues()
+    {
+        if (keys is not null && codec.Serializer is JsonEventSerializer)
+            return true;
+        var stored = model.Bindings.SelectMany(command => new[]
+        {
+            model.HasTimers ? command.CommandType : null, command.Result?.Type, command.Preparation?.GenericTypeArguments[1],
+        });
+        foreach (var type in stored.OfType<Type>().Where(type => PropertyMarks.ByName<PersonalDataAttribute>(type).Any()))
+            model.Warnings.Add($"[PersonalData] in '{type}' has no effect. {(keys is null ? NoKeys : "It needs the JSON serializer.")}");
+        return false;
+    }
 
     /// <returns>Null for a book that has no personal data.</returns>
     private PersonalValues? ValuesOf(IReadOnlyCollection<CommandBinding> commands, bool hasPersonalEvents)
@@ -57,29 +95,12 @@ internal sealed class PersonalCompiler(EventCodec codec, SubjectKeyRing? keys)
         return new PersonalValues(types, prepared, codec.Serializer, keys!) { Wholes = wholes, Commands = timers };
     }
 
-    private PersonalType? ValueOf(Type type) => PersonalIn(type).Any() && Json.ContractOf(type) is not null
-        && TypeOf(type, PersonalValues.Name) is { Members.Length: > 0 } personal ? personal : null;
-
-    private PersonalType TypeOf(Type type, string name)
+    private PersonalType? ValueOf(Type type)
     {
-        var (info, subjects) = (Json.GetTypeInfo(type), PropertyMarks.In<DataSubjectAttribute>(type).ToArray());
-        var members =
-            from personal in PersonalIn(type)
-            let stored = NameOf(personal.Property, info)
-            where stored is not null
-            let subject = Array.FindIndex(subjects, subject => subject.Property.Name == personal.Mark?.Subject)
-            select MemberOf(stored, personal.Property, personal.Mark?.Replacement, Math.Max(0, subject));
-        var readers = subjects.Select(subject => ReaderOf(type, subject.Property, subject.Marks[0].Category));
-        return new PersonalType(type, name, [.. members], subjects.Length == 0 ? [null] : [.. readers]) { Reserved = codec.Reserved };
-    }
-
-    /// <summary>The properties that are marked, or have a mark inside.</summary>
-    private IEnumerable<(PropertyInfo Property, PersonalDataAttribute? Mark)> PersonalIn(Type type)
-    {
-        var marks = PropertyMarks.In<PersonalDataAttribute>(type).ToDictionary(mark => mark.Property, mark => mark.Marks[0]);
-        return type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            .Where(property => marks.ContainsKey(property) || NestedMarks.AreIn(property.PropertyType, Json))
-            .Select(property => (property, marks.GetValueOrDefault(property)));
+        if (!NestedMarks.AreIn(type, Json) || Json.ContractOf(type) is not { Kind: JsonTypeInfoKind.Object })
+            return null;
+        var names = model.Bindings.Where(command => command.CommandType == type).SelectMany(command => command.KeyProperties);
+        return Leniently(type, directOnly => Types.OfValue(type, names, directOnly)) is { Members.Length: > 0 } personal ? personal : null;
     }
 
     private bool IsWhole(Type type) =>
@@ -97,44 +118,9 @@ internal sealed class PersonalCompiler(EventCodec codec, SubjectKeyRing? keys)
         var texts =
             from property in type.Type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
             where property.PropertyType == typeof(string) && !names.Contains(property.Name)
-            let stored = NameOf(property, info)
-            where stored is not null && !Array.Exists(type.Members, member => member.Name == stored)
-            select MemberOf(stored, property, null, 0);
+            let stored = StoredAs(property, info)
+            where stored is not null && !Array.Exists(type.Members, member => member.Name == stored.Name)
+            select Types.MemberOf(stored, null, 0);
         return type with { Members = [.. type.Members, .. texts] };
-    }
-
-    private PersonalMember MemberOf(string stored, PropertyInfo property, object? replacement, int subject) =>
-        new(stored, Encoding.UTF8.GetBytes($"\"{JsonEncodedText.Encode(stored)}\":{ErasedValueOf(property, replacement)}"), subject);
-
-    private string ErasedValueOf(PropertyInfo property, object? replacement)
-    {
-        var type = property.PropertyType;
-        if (replacement is not null)
-            return JsonSerializer.Serialize(replacement, replacement.GetType(), Json);
-        if (PersonalMarks.IsNullable(property))
-            return "null";
-        if (type == typeof(string))
-            return "\"\"";
-        if (Json.ContractOf(type)?.Kind == JsonTypeInfoKind.Enumerable)
-            return "[]";
-        try
-        {
-            return type.IsValueType ? JsonSerializer.Serialize(RuntimeHelpers.GetUninitializedObject(type), type, Json) : "null";
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            return "null"; // the application's converter does not accept the default
-        }
-    }
-
-    /// <summary>Reads the name of the subject from its property.</summary>
-    private static Func<object, string?> ReaderOf(Type type, PropertyInfo property, string? category)
-    {
-        KeyInspector.Check(property.PropertyType);
-        category ??= AggregateModel.KebabCase(property.Name);
-        var owner = Expression.Parameter(typeof(object));
-        var value = Expression.Convert(Expression.Property(Expression.Convert(owner, type), property), typeof(object));
-        var read = Expression.Lambda<Func<object, object?>>(value, owner).Compile();
-        return e => read(e) is { } key ? StreamId.For(category, KeyText.Of(key)).Value : null;
     }
 }

@@ -10,7 +10,7 @@ namespace Daybook.Core.Features;
 /// <see cref="ErrorCode.InvalidArgument"/>, with a message that names the member and the fix.</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
-internal sealed class PersonalMarks(IEventSerializer serializer)
+internal sealed class PersonalMarks(IEventSerializer serializer, Func<Type, bool> isShared)
 {
     private readonly JsonSerializerOptions? _json = (serializer as JsonEventSerializer)?.Options;
 
@@ -20,33 +20,48 @@ internal sealed class PersonalMarks(IEventSerializer serializer)
     public void CheckState(Type state) => NestedMarks.Check(state, state, _json,
         "of a state: the attribute has no effect there. Mark the event member that the value comes from");
 
-    /// <returns>Whether the event has marked members.</returns>
-    public bool CheckEvent(Type type)
+    public static (PropertyInfo Property, DataSubjectAttribute[] Marks)[] SubjectsOf(Type type, bool directOnly) =>
+        [.. PropertyMarks.In<DataSubjectAttribute>(type, directOnly)];
+
+    /// <summary>Checks that the unmarked members of an event have no direct mark inside.</summary>
+    public void CheckMembers(Type type)
     {
-        var marked = PropertyMarks.In<PersonalDataAttribute>(type).ToArray();
-        foreach (var other in type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Except(marked.Select(mark => mark.Property)))
+        var marked = PropertyMarks.In<PersonalDataAttribute>(type).Select(mark => mark.Property);
+        foreach (var other in type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Except(marked))
             NestedMarks.Check(type, other.PropertyType, _json,
                 "inside a member of an event; only members of the event itself are encrypted. Mark the whole member");
-        if (marked.Length == 0)
+    }
+
+    /// <returns>Whether the event has marks.</returns>
+    public bool CheckEvent(Type type, bool directOnly)
+    {
+        var marked = PropertyMarks.In<PersonalDataAttribute>(type, directOnly).ToArray();
+        var first = marked.Length > 0 ? $"{marked[0].Property.DeclaringType}.{marked[0].Property.Name}"
+            : PropertyMarks.ByName<PersonalDataAttribute>(type).Select(mark => $"{type}.{mark.Name}").FirstOrDefault(_ => !directOnly);
+        if (first is null)
             return false;
         if (_json is null)
-            throw Wrong(marked[0].Property,
+            throw Wrong(first,
                 $"needs the JSON codec, and the book uses '{serializer.GetType()}'. Encrypt the member there, or keep the default");
-        PropertyInfo[] subjects = [.. PropertyMarks.In<DataSubjectAttribute>(type).Select(mark => mark.Property)];
-        if (subjects.Length == 0 && TagInspector.Of(type).Any())
-            throw Wrong(marked[0].Property,
+        var subjects = Array.ConvertAll(SubjectsOf(type, directOnly), subject => subject.Property);
+        if (subjects.Length == 0 && isShared(type))
+            throw Wrong(first,
                 "is in an event that several aggregates share by [Tag]; mark the property that names the person with [DataSubject]");
         foreach (var (property, marks) in marked)
-        {
-            if (subjects.Contains(property))
-                throw Wrong(property,
-                    "is also the [DataSubject], which must stay readable; use an id that reveals nothing about the person as the subject");
-            if (PersonalCompiler.NameOf(property, _json.GetTypeInfo(type)) is null)
-                continue;
-            CheckSubject(property, marks[0].Subject, subjects);
-            CheckReplacement(property, marks[0].Replacement);
-        }
+            CheckMember(type, property, marks[0], subjects);
         return true;
+    }
+
+    private void CheckMember(Type type, PropertyInfo property, PersonalDataAttribute mark, PropertyInfo[] subjects)
+    {
+        if (subjects.Contains(property))
+            throw Wrong(property,
+                "is also the [DataSubject], which must stay readable; use an id that reveals nothing about the person as the subject");
+        if (PersonalCompiler.StoredAs(property, _json!.GetTypeInfo(type)) is null)
+            return;
+        CheckSubject(property, mark.Subject, subjects);
+        if (mark.Replacement is not null || PropertyMarks.Direct<PersonalDataAttribute>(property).Any())
+            CheckReplacement(property, mark.Replacement);
     }
 
     private static void CheckSubject(PropertyInfo property, string? name, PropertyInfo[] subjects)
@@ -77,6 +92,8 @@ internal sealed class PersonalMarks(IEventSerializer serializer)
         }
     }
 
-    private static DaybookException Wrong(PropertyInfo property, string what) =>
-        new(ErrorCode.InvalidArgument, $"[PersonalData] cannot protect '{property.DeclaringType}.{property.Name}': it {what}.");
+    private static DaybookException Wrong(PropertyInfo property, string what) => Wrong($"{property.DeclaringType}.{property.Name}", what);
+
+    private static DaybookException Wrong(string member, string what) =>
+        new(ErrorCode.InvalidArgument, $"[PersonalData] cannot protect '{member}': it {what}.");
 }

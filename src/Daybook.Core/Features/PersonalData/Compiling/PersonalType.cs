@@ -13,6 +13,12 @@ internal sealed record PersonalType(Type Type, string Name, PersonalMember[] Mem
     /// <summary>Decides which scope its subjects are in.</summary>
     public ReservedKeys Reserved { get; init; }
 
+    /// <summary>Whether one of its marks is direct (<see cref="PropertyMarks"/>).</summary>
+    public bool HasDirectMark { get; init; }
+
+    /// <summary>Whether its subjects have only indirect marks, so that 0.3.0 has used the event's stream instead.</summary>
+    public bool HasIndirectSubject { get; init; }
+
     /// <summary>The member at which a reader of JSON stands; null for one that is not personal.</summary>
     public PersonalMember? MemberAt(ref Utf8JsonReader reader)
     {
@@ -28,10 +34,22 @@ internal sealed record PersonalType(Type Type, string Name, PersonalMember[] Mem
 /// <summary>A member that is marked as personal, and is stored in the names of streams.</summary>
 /// <param name="Member">Its type and name.</param>
 /// <param name="Categories">The categories that these streams may have.</param>
-internal sealed record ExposedMember(string Member, string[] Categories);
+/// <param name="IsDirect">Whether its marks are direct.</param>
+internal sealed record ExposedMember(string Member, string[] Categories, bool IsDirect);
 
 /// <summary>A member that is personal.</summary>
 /// <param name="Name">Its name in JSON.</param>
 /// <param name="Erased">The member as JSON has it once its subject is forgotten: <c>"name":null</c>.</param>
 /// <param name="Subject">The place of its subject in <see cref="PersonalType.Subjects"/>.</param>
-internal sealed record PersonalMember(string Name, byte[] Erased, int Subject);
+internal sealed record PersonalMember(string Name, byte[] Erased, int Subject)
+{
+    /// <summary>Whether it has a direct mark, so that 0.3.0 has encrypted it too.</summary>
+    public bool IsDirect { get; init; }
+
+    /// <summary>Whether it is computed from other stored members, and so is personal only if one of them has a value.</summary>
+    public bool FollowsOthers { get; init; }
+
+    /// <summary>Whether it is computed from the data of several subjects. No single key would do, and it is never read, so it is not
+    /// stored.</summary>
+    public bool IsOmitted { get; init; }
+}

@@ -53,9 +53,12 @@ internal sealed class BookPersonalData(CheckedBook book, IEventStore streams, IR
         var aggregates = new HashSet<StreamId> { subject };
         await foreach (var read in streams.ReadAllAsync(cancellationToken: cancellationToken).ConfigureAwait(false))
         {
+            var personal = book.Models.Now.Codec.Personal;
+            var isPlain = PlainValues.In(personal, read.Recorded).Length > 0;
             if (SealedBody.IsAbout(subject.Value, read.Recorded.Data.Span))
-                yield return new PersonalEvent(read.Recorded, state);
-            else if (book.Models.Now.Codec.Personal.PlainSubjectsOf(read.Recorded).Contains(subject.Value))
+                yield return new PersonalEvent(read.Recorded, isPlain ? PersonalDataState.Plain : state);
+            else if (isPlain && !SealedBody.Is(read.Recorded.Data.Span)
+                && personal.PlainSubjectsOf(read.Recorded).Contains(subject.Value))
                 yield return new PersonalEvent(read.Recorded, PersonalDataState.Plain);
             else
                 continue;

@@ -115,8 +115,9 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
             var (start, member) = ((int)reader.TokenStartIndex, type.MemberAt(ref reader));
             reader.Skip();
             var range = start..(int)reader.BytesConsumed;
-            members.Add((range, member?.Subject ?? -1));
-            if (member is not null && !body[range].SequenceEqual(member.Erased))
+            if (member is not { IsOmitted: true })
+                members.Add((range, member?.Subject ?? -1));
+            if (member is { FollowsOthers: false, IsOmitted: false } && !body[range].SequenceEqual(member.Erased))
                 hasValue[member.Subject] = true;
         }
         foreach (var (range, subject) in members)

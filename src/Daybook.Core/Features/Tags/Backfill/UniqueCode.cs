@@ -47,11 +47,15 @@ internal static class UniqueCode
     [RequiresDynamicCode(TypeReflection.Needed)]
     private static string? Describe(Type state, string name)
     {
-        var properties = Array.FindAll(state.GetProperties(BindingFlags.Public | BindingFlags.Instance), each => each.Name == name);
+        var properties = Named(state) is [_, ..] own ? own
+            : [.. PropertyMarks.VariantsOf(state).OrderBy(type => type.FullName, StringComparer.Ordinal).SelectMany(Named)];
         var digest = new CodeDigest();
         foreach (var property in properties)
             Add(digest, property, MostNesting);
         return properties.Length == 0 ? null : digest.Finish();
+
+        PropertyInfo[] Named(Type type) =>
+            Array.FindAll(type.GetProperties(BindingFlags.Public | BindingFlags.Instance), each => each.Name == name);
     }
 
     /// <summary>Adds a getter, and what makes the text of its value: the names of an enum, formatting, or a wrapped value.</summary>

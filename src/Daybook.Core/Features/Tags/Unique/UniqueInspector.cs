@@ -12,13 +12,37 @@ internal static class UniqueInspector
     private static readonly MethodInfo s_typed = typeof(UniqueInspector)
         .GetMethod(nameof(Typed), BindingFlags.NonPublic | BindingFlags.Static)!;
 
-    /// <summary>Those of a state; null when it has none.</summary>
-    /// <exception cref="DaybookException">The type of a property has no text that distinguishes its values.</exception>
-    public static UniqueProperties? Of(Type state) => PropertyMarks.In<UniqueAttribute>(state).ToArray() is not [] and var marked
-        ? (UniqueProperties)s_typed.MakeGenericMethod(state).Invoke(null, BindingFlags.DoNotWrapExceptions, null, [marked], null)!
-        : null;
+    /// <summary>Those of a state and of the types that derive from it; null when there are none.</summary>
+    /// <exception cref="DaybookException">A property with a direct mark has a type whose text does not distinguish its values.</exception>
+    public static UniqueProperties? Of(Type state, Action<string> warn)
+    {
+        var found = new List<UniqueProperty>();
+        foreach (var type in PropertyMarks.VariantsOf(state).Prepend(state))
+        {
+            foreach (var (property, marks) in PropertyMarks.In<UniqueAttribute>(type))
+            {
+                var unique = (UniqueProperty)s_typed.MakeGenericMethod(type).Invoke(null, [property, marks[0]])!;
+                if ((type == state && PropertyMarks.Direct<UniqueAttribute>(property).Any()) || IsUsable(state, unique, warn))
+                    found.Add(unique);
+            }
+        }
+        return found.Count == 0 ? null : UniqueProperties.Of(state, found);
+    }
 
-    private static UniqueProperties Typed<TState>((PropertyInfo Property, UniqueAttribute[] Marks)[] marked) =>
-        UniqueProperties.Of(marked.Select(mark => new UniqueProperty<TState>(
-            mark.Property.Name, mark.Marks[0], values => SlotCompiler<TState>.Single(mark.Property, values, required: false))));
+    private static bool IsUsable(Type state, UniqueProperty unique, Action<string> warn)
+    {
+        try
+        {
+            UniqueProperties.Of(state, [unique]);
+            return true;
+        }
+        catch (DaybookException e)
+        {
+            warn($"[Unique] on '{state}.{unique.Name}' has no effect, so duplicates are accepted. {e.Message}");
+            return false;
+        }
+    }
+
+    private static UniqueProperty Typed<TState>(PropertyInfo property, UniqueAttribute mark) =>
+        UniqueProperty.Of(property.Name, mark, values => SlotCompiler<TState>.Single(property, values, required: false));
 }

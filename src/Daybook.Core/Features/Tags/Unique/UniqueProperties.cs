@@ -9,21 +9,32 @@ internal sealed class UniqueProperties(UniqueRule[] rules) : IStateConstraint
     /// <summary>One for each property.</summary>
     public UniqueRule[] Rules => rules;
 
-    public static UniqueProperties Of<TState>(IEnumerable<UniqueProperty<TState>> marked) => new([.. marked.Select(RuleOf)]);
+    /// <summary>Properties of one name in several derived types share their values.</summary>
+    public static UniqueProperties Of(Type state, IEnumerable<UniqueProperty> marked) =>
+        new([.. marked.GroupBy(property => property.Name).Select(same => RuleOf(state, [.. same]))]);
 
     public void Apply(DecisionDraft draft) => new UniqueClaims(draft).Apply(this);
 
-    private static UniqueRule RuleOf<TState>(UniqueProperty<TState> property)
+    private static UniqueRule RuleOf(Type state, UniqueProperty[] same)
     {
-        var name = AggregateModel.KebabCase(property.Mark.Name ?? property.Name);
-        var claims = UniqueValue.ModelOf($"{AggregateModel.CategoryOf(typeof(TState))}.{name}");
-        var slot = property.SlotFor(claims);
-        return new UniqueRule(property.Name, property.Mark.Reason, claims, state => slot.TextOf((TState)state));
+        var (name, mark, _) = same[0];
+        var claims = UniqueValue.ModelOf($"{AggregateModel.CategoryOf(state)}.{AggregateModel.KebabCase(mark.Name ?? name)}");
+        var read = same.Select(property => property.ReaderFor(claims)).Aggregate((first, next) => value => first(value) ?? next(value));
+        return new UniqueRule(name, mark.Reason, claims, read);
     }
 }
 
 /// <summary>One property of a state whose values no two aggregates share.</summary>
 /// <param name="Name">The name of the property.</param>
 /// <param name="Mark">What it is marked with.</param>
-/// <param name="SlotFor">Makes what reads its value, given the aggregate that the engine keeps for the values.</param>
-internal sealed record UniqueProperty<TState>(string Name, UniqueAttribute Mark, Func<AggregateModel, KeyedSlot<TState>> SlotFor);
+/// <param name="ReaderFor">Makes what reads its value, given the aggregate that the engine keeps for the values.</param>
+internal sealed record UniqueProperty(string Name, UniqueAttribute Mark, Func<AggregateModel, Func<object, string?>> ReaderFor)
+{
+    /// <summary>A state that is not a <typeparamref name="TOwner"/> has no value.</summary>
+    public static UniqueProperty Of<TOwner>(string name, UniqueAttribute mark, Func<AggregateModel, KeyedSlot<TOwner>> slotFor) =>
+        new(name, mark, claims =>
+        {
+            var slot = slotFor(claims);
+            return state => state is TOwner owner ? slot.TextOf(owner) : null;
+        });
+}

@@ -41,7 +41,10 @@ internal sealed class UniqueValuesFeature : IModelFeature
     private UniqueProperties? PropertiesOf(BookModelBuilder model, Type state)
     {
         if (!_declared.TryGetValue(state, out var unique))
-            _declared.Add(state, unique = TypeReflection.IsSupported && !model.Types.Has(state) ? UniqueInspector.Of(state) : null);
+        {
+            unique = TypeReflection.IsSupported && !model.Types.Has(state) ? UniqueInspector.Of(state, model.Warnings.Add) : null;
+            _declared.Add(state, unique);
+        }
         return unique;
     }
 

@@ -16,19 +16,28 @@ internal static class CollectionVisit
             visit.MayChange();
         if (KnownTypes.IsReversed(type))
             visit.Lose($"'{where}' is a '{type.Name}', which JSON reads back in the opposite order; use a list.");
-        if (OwnMembers(type).FirstOrDefault() is { } member)
-            visit.Lose($"'{where}' is the collection '{type}', of which JSON stores the elements but not '{member}'; make the collection " +
-                "a property of a record.");
         if (info.Kind == JsonTypeInfoKind.Dictionary)
             Key(visit, info, options, where);
-        CheckReads(visit, info, where);
+        var own = new OwnCollection(info);
+        if (!IsReadable(info, own))
+            visit.Lose($"'{where}' is a '{type}', which JSON can write but not read back; {CureOf(type)}.");
+        else if (own.Fields.Length > 0)
+            CheckOwn(visit, own, $"'{where}' is the collection '{type}'");
         if (info.ElementType is { } element)
             visit.Value(element, where);
     }
 
-    /// <summary>What a collection of the application holds beside its elements.</summary>
-    private static IEnumerable<string> OwnMembers(Type type) =>
-        StoredMembers.Fields(type).TakeWhile(field => !KnownTypes.IsOfFramework(field.DeclaringType!)).Select(StoredMembers.NameOf);
+    private static string CureOf(Type type) => KnownTypes.IsOfFramework(type) ? "use an immutable or plain collection"
+        : "give it a public parameterless constructor and implement ICollection<T>, or mark it with a [JsonConverter]";
+
+    private static void CheckOwn(RoundTripVisit visit, OwnCollection own, string what)
+    {
+        if (own.Lost() is { } field)
+            visit.Lose($"{what}, of which JSON stores the elements but not '{StoredMembers.NameOf(field)}'; move that member out of the " +
+                "collection, mark it with [JsonIgnore] if it need not be stored, or mark the collection with a [JsonConverter].");
+        else if (own.Reorders())
+            visit.Lose($"{what}, which JSON reads back in another order; make Add append, or mark the collection with a [JsonConverter].");
+    }
 
     private static void Key(RoundTripVisit visit, JsonTypeInfo info, JsonSerializerOptions options, string where)
     {
@@ -40,17 +49,18 @@ internal static class CollectionVisit
                 "records, or string keys.");
     }
 
-    private static void CheckReads(RoundTripVisit visit, JsonTypeInfo info, string where)
+    private static bool IsReadable(JsonTypeInfo info, OwnCollection own)
     {
-        if (!KnownTypes.IsOfFramework(info.Type) && info.CreateObject is not null)
-            return;
+        if (!KnownTypes.IsOfFramework(info.Type) && info.CreateObject is not null && own.Fields.Length == 0)
+            return true;
         try
         {
             JsonSerializer.Deserialize(info.Kind == JsonTypeInfoKind.Dictionary ? "{}"u8 : "[]"u8, info);
+            return true;
         }
         catch (NotSupportedException)
         {
-            visit.Lose($"'{where}' is a '{info.Type}', which JSON can write but not read back; use an immutable or plain collection.");
+            return false;
         }
     }
 }

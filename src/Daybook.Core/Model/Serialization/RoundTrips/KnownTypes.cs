@@ -42,6 +42,9 @@ internal static class KnownTypes
     /// <summary>Whether the built-in converter can write values as the names of a JSON object.</summary>
     public static bool CanBeKey(Type type) => type.IsEnum || s_keys.Contains(type);
 
+    /// <summary>Whether it is a list, set or map of F#, for which JSON has converters.</summary>
+    public static bool IsFSharpCollection(Type type) => type.Namespace == "Microsoft.FSharp.Collections";
+
     /// <summary>Whether a type comes with the framework.</summary>
     public static bool IsOfFramework(Type type) =>
         type.Namespace is { } name && (name == "System" || name.StartsWith("System.", StringComparison.Ordinal));

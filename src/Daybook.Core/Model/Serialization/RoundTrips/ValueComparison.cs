@@ -97,7 +97,8 @@ internal sealed class ValueComparison
     private static FieldInfo[] FieldsOf(Type type) =>
     [
         .. StoredMembers.Fields(type).Where(field => !IsLeftOut(field)
-            && !(type.IsAssignableTo(typeof(IEnumerable)) && KnownTypes.IsOfFramework(field.DeclaringType!))),
+            && !(type.IsAssignableTo(typeof(IEnumerable))
+                && (KnownTypes.IsOfFramework(field.DeclaringType!) || KnownTypes.IsFSharpCollection(type)))),
     ];
 
     /// <summary>Other serializers have their own attributes, such as <c>[IgnoreDataMember]</c>.</summary>

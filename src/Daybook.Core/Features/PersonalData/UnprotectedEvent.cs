@@ -1,0 +1,8 @@
+namespace Daybook;
+
+/// <summary>A stored event that has personal data in plain text. Forgetting its subject does not erase that data; a redaction does.
+/// </summary>
+/// <param name="Stream">The stream of the event.</param>
+/// <param name="Version">Its version in that stream.</param>
+/// <param name="Fields">The members that are not encrypted, as a <see cref="RedactionRequest"/> takes them.</param>
+public sealed record UnprotectedEvent(StreamId Stream, long Version, IReadOnlyList<RedactedField> Fields);
