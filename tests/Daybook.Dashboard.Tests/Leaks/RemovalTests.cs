@@ -8,7 +8,7 @@ public sealed class RemovalTests
 {
     public static TheoryData<int> Redactions => Tier.Range(0, 63, sample: [0b01_1101, 0b10_0000]);
 
-    public static TheoryData<int> Erasures => Tier.Range(0, 31, sample: [0b0_0100]);
+    public static TheoryData<int> Erasures => Tier.Range(0, 31, sample: [0b0_0100, 0b0_0011]);
 
     public static TheoryData<int> Deletions => Tier.Range(0, 31, sample: [0b1_0101]);
 

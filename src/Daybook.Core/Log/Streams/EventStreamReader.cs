@@ -277,7 +277,10 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         watch?.Enter(recorded);
         try
         {
+            var before = state;
             model.TryFold(ref state, recorded);
+            if (model.Dependency is not null)
+                model.Codec.Transform.Folded(model, recorded.Stream, before, state, new EventData(recorded.Type, recorded.Data));
             return state;
         }
         catch (Exception e)
