@@ -14,8 +14,8 @@ public sealed class DisposalTests
 
     public static IEnumerable<object[]> Lives =>
         from lifetime in new[] { ServiceLifetime.Singleton, ServiceLifetime.Scoped }
-        from isRegistered in new[] { false, true }
-        from end in new[] { "stop", "dispose", "failed start" }
+        from isRegistered in (bool[])[false, true]
+        from end in (string[])["stop", "dispose", "failed start"]
         select new object[] { lifetime, isRegistered, end };
 
     [Theory, MemberData(nameof(Lives))]

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Daybook.Core.Model;
 using Microsoft.CodeAnalysis;
 
@@ -42,7 +43,7 @@ internal sealed class SymbolRoles
 
     private static bool IsOwn(ITypeSymbol type) => !$"{type.ContainingNamespace}.".StartsWith("System.", StringComparison.Ordinal);
 
-    private static IEnumerable<ITypeSymbol> ItemsOf(ITypeSymbol type) => type is IArrayTypeSymbol array ? [array.ElementType]
+    private static ImmutableArray<ITypeSymbol> ItemsOf(ITypeSymbol type) => type is IArrayTypeSymbol array ? [array.ElementType]
         : type is INamedTypeSymbol named && !IsOwn(type) ? named.TypeArguments
         : Symbols.ItemOf(type) is { } item ? [item] : [];
 

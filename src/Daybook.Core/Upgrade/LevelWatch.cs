@@ -51,7 +51,10 @@ internal sealed class LevelWatch(
             if (stored.Level < BookLevels.Newest && (stored.Raising is not null || await IsDueAsync(book, stopping).ConfigureAwait(false)))
             {
                 var raise = new LevelRaise(book, scheduler, time);
-                await (stored.Raising is null ? raise.RunAsync(stopping) : raise.ResumeAsync(stopping)).ConfigureAwait(false);
+                if (stored.Raising is null)
+                    await raise.RunAsync(stopping).ConfigureAwait(false);
+                else
+                    await raise.ResumeAsync(stopping).ConfigureAwait(false);
                 await level.RefreshAsync(stopping).ConfigureAwait(false);
             }
             _failures.End(out _);

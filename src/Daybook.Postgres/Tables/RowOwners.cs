@@ -56,8 +56,8 @@ internal sealed class RowOwners(SchemaName schema, BuildKey build, IReadOnlyList
             $"on conflict ({_names}) do update set {Tenant} = excluded.{Tenant}", owned);
     }
 
-    private static NpgsqlParameter Texts(IEnumerable<string?> values) =>
-        new NpgsqlParameter<string?[]> { TypedValue = [.. values], NpgsqlDbType = NpgsqlDbType.Array | NpgsqlDbType.Text };
+    private static NpgsqlParameter<string?[]> Texts(IEnumerable<string?> values) =>
+        new() { TypedValue = [.. values], NpgsqlDbType = NpgsqlDbType.Array | NpgsqlDbType.Text };
 
     private string Same(string other) => string.Join(" and ", keys.Select(key => $"{other}.{key.Name} = s.{key.Name}"));
 

@@ -44,8 +44,8 @@ public sealed class RemovalTests
         await using var book = await FillAsync(new Variant((seed << 1) | 1));
         var marked = book.Marked;
         await book.RestartAsync(); // these commands are decided on states that were folded from the store
-        foreach (var step in new[] { true, false }.Select(isFirst => new Step(Spot.Detail, Touch.None, isFirst)))
-            await marked.AskAsync(book.Book, step, book.Random);
+        foreach (var isFirst in (bool[])[true, false])
+            await marked.AskAsync(book.Book, new Step(Spot.Detail, Touch.None, isFirst), book.Random);
         var (before, control) = (await Readings.OfAsync(book.Book, marked), await Readings.OfAsync(book.Book, book.Control));
         Assert.Contains("CommandLookupExtensions.RejectionsOfAsync", await FindAsync(book, marked.Name));
 

@@ -38,7 +38,7 @@ internal sealed class ResultTexts
         }
         else if (result is DocumentQuery<Level> query)
         {
-            await AddAsync(query.PageAsync(100));
+            await AddAsync(query.PageAsync(100).AsTask());
         }
         else
         {

@@ -5,7 +5,6 @@ using System.Text.Json;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Reactions;
