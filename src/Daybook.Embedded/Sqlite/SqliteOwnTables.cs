@@ -1,4 +1,5 @@
 using Daybook.Projections;
+using SQLitePCL;
 
 namespace Daybook.Embedded.Sqlite;
 
@@ -8,13 +9,39 @@ internal static class SqliteOwnTables
 {
     private const string Row = "projection = ?1 AND version = ?2";
 
-    internal static List<string> All(SqliteSession session) =>
-        session["SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*'"].Texts();
-
     internal static List<string> Of(SqliteSession session, ProjectionId projection) => !SqliteSchema.Has(session, "daybook_tables") ? []
         : At(session, projection, $"SELECT name FROM daybook_tables WHERE {Row}").Texts();
 
-    internal static void Record(SqliteSession session, ProjectionId projection, string[] tables)
+    /// <summary>Runs the code that creates a version's tables, and records them. Those that <c>CREATE TABLE IF NOT EXISTS</c> has skipped
+    /// count only beside new ones, where they keep a rebuild from applying events to them twice.</summary>
+    internal static async ValueTask RecordAsync(SqliteSession session, ProjectionId projection, Func<ValueTask> create)
+    {
+        var (before, named) = (All(session), new HashSet<string>(StringComparer.OrdinalIgnoreCase));
+        _ = raw.sqlite3_set_authorizer(session.Handle, Note, null);
+        try
+        {
+            await create().ConfigureAwait(false);
+        }
+        finally
+        {
+            _ = raw.sqlite3_set_authorizer(session.Handle, (delegate_authorizer?)null, null);
+        }
+        var after = All(session);
+        var created = after.Except(before).ToList();
+        Record(session, projection, created.Count == 0 ? [] : [.. created.Union(after.Where(named.Contains))]);
+
+        int Note(object data, int action, utf8z table, utf8z detail, utf8z database, utf8z trigger)
+        {
+            if (action == raw.SQLITE_CREATE_TABLE)
+                named.Add(table.utf8_to_string());
+            return raw.SQLITE_OK;
+        }
+    }
+
+    private static List<string> All(SqliteSession session) =>
+        session["SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*'"].Texts();
+
+    private static void Record(SqliteSession session, ProjectionId projection, string[] tables)
     {
         session.Execute(
             "CREATE TABLE IF NOT EXISTS daybook_tables (projection TEXT NOT NULL, version INTEGER NOT NULL, name TEXT NOT NULL) STRICT");

@@ -69,9 +69,9 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
             scope =>
             {
                 if (IsLost(scope.Session))
-                throw SqliteErrors.Lost(Database.Path, Projection);
-            SqliteSchema.CreateTable(scope.Session, Projection);
-            Documents.Shapes.Check(scope.Session);
+                    throw SqliteErrors.Lost(Database.Path, Projection);
+                SqliteSchema.CreateTable(scope.Session, Projection);
+                Documents.Shapes.Check(scope.Session);
             },
             cancellationToken);
 

@@ -55,9 +55,8 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
     {
         try
         {
-            var before = SqliteOwnTables.All(session);
-            await code.CreateAsync(session.Connection, cancellationToken).ConfigureAwait(false);
-            SqliteOwnTables.Record(session, Projection, [.. SqliteOwnTables.All(session).Except(before)]);
+            await SqliteOwnTables.RecordAsync(session, Projection, () => code.CreateAsync(session.Connection, cancellationToken))
+                .ConfigureAwait(false);
         }
         catch (Exception error) when (SqliteErrors.Within(error) is { } refused && SqliteErrors.IsRefusal(refused))
         {

@@ -49,6 +49,7 @@ internal sealed partial class LossWatch(PostgresProjections sink, ILogger logger
         var own = sink.Writers.Select(writer => writer.Projection).ToHashSet();
         var found = await BuildDamage.FindAsync(connection, _database.Schema, builds, row => own.Contains(row.Key.Projection), token)
             .ConfigureAwait(false);
+        found.ForEach(each => _database.Losses.NoteStored(each.Build.Key.Projection));
         Watched = [.. found.SelectMany(build => build.Tables.Concat(build.Views))];
         var damaged = found.FindAll(build => build.Missing.Length > 0);
         if (_schemaSince is null)

@@ -10,30 +10,20 @@ namespace Daybook.Postgres.Repair;
 /// </summary>
 internal sealed class RawTables(SchemaName schema)
 {
-    private const string Tables = "relkind in ('r', 'p') and relpersistence <> 't' and not relispartition";
-
-    /// <summary>Runs the projection's code in the open transaction, and records the new tables that this session has locked.</summary>
-    internal async Task RecordAsync(NpgsqlConnection connection, BuildKey build, Func<ValueTask> create, CancellationToken token)
+    /// <summary>Records the tables of a version that starts in the open transaction. Those that existed already count only beside new ones,
+    /// where they keep a rebuild from applying events to them twice.</summary>
+    internal async Task RecordAsync(NpgsqlConnection connection, BuildKey build, RawSetup setup, CancellationToken token)
     {
-        var before = await connection.ScalarAsync($"select array(select oid::bigint from pg_class where {Tables})", token)
-            .ConfigureAwait(false);
-        await create().ConfigureAwait(false);
-        var created = await connection.ScalarAsync(
-            $"""
-            select array_agg(oid::bigint) from pg_class
-            where {Tables} and oid in (select relation from pg_locks where pid = pg_backend_pid() and mode = 'AccessExclusiveLock')
-                and oid::bigint <> all($1)
-            """,
-            token, before!).ConfigureAwait(false);
-        if (created is null)
+        if (setup.Created.Length == 0)
             return;
+        long[] tables = [.. setup.Created, .. setup.Found];
         await EnsureAsync(connection, token).ConfigureAwait(false);
         await connection.ExecuteAsync(
             $"""
             insert into {schema}.raw_tables
             select $1, $2, $3, format('%s.%I', relnamespace::regnamespace, relname), oid from pg_class where oid::bigint = any($4)
             """,
-            token, build.Projection.Name, build.Projection.Version, build.Number, created).ConfigureAwait(false);
+            token, build.Projection.Name, build.Projection.Version, build.Number, tables).ConfigureAwait(false);
     }
 
     /// <summary>The recorded tables. One that was renamed keeps its id, and one that was restored from a dump keeps its name.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Projections;
 
 namespace Daybook.Postgres.Schema;
@@ -5,6 +6,7 @@ namespace Daybook.Postgres.Schema;
 /// <summary>What the supervisor of the builds has found missing, for readers and health checks. Safe for many threads.</summary>
 internal sealed class SchemaLosses
 {
+    private readonly ConcurrentDictionary<ProjectionId, bool> _stored = new();
     private volatile Dictionary<ProjectionId, string> _missing = [];
     private long _layout;
 
@@ -20,6 +22,11 @@ internal sealed class SchemaLosses
             NoteChange();
         _missing = missing;
     }
+
+    /// <summary>Whether this process has ever seen the version in the schema.</summary>
+    internal bool WasStored(ProjectionId projection) => _stored.ContainsKey(projection);
+
+    internal void NoteStored(ProjectionId projection) => _stored[projection] = true;
 
     internal void NoteChange() => Interlocked.Increment(ref _layout);
 }

@@ -59,16 +59,24 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
     private async ValueTask MakeAsync(NpgsqlConnection connection, IProjectionTarget target, bool isNew,
         CancellationToken cancellationToken)
     {
-        ValueTask CreateAsync() => target.CreateAsync(connection, cancellationToken);
         if (target.Table is null)
-            await new RawTables(_schema).RecordAsync(connection, target.Build, CreateAsync, cancellationToken).ConfigureAwait(false);
+            await MakeRawAsync(connection, target, isNew, cancellationToken).ConfigureAwait(false);
         else
-            await CreateAsync().ConfigureAwait(false);
+            await target.CreateAsync(connection, cancellationToken).ConfigureAwait(false);
         await connection.ExecuteAsync(
             $"update {_schema}.builds set made = true where projection = $1 and version = $2 and build = $3", cancellationToken,
             Key(target.Build)).ConfigureAwait(false);
         if (isNew && target.Table is not null)
             await ShowAsync(connection, target, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Its tables may be outside the schema, and so outlive its checkpoints.</summary>
+    private async Task MakeRawAsync(NpgsqlConnection connection, IProjectionTarget target, bool isNew, CancellationToken token)
+    {
+        var setup = await RawSetup.RunAsync(connection, () => target.CreateAsync(connection, token), token).ConfigureAwait(false);
+        if (isNew && database.Losses.WasStored(target.Build.Projection))
+            await setup.RequireEmptyAsync(connection, target.Build, token).ConfigureAwait(false);
+        await new RawTables(_schema).RecordAsync(connection, target.Build, setup, token).ConfigureAwait(false);
     }
 
     /// <summary>Creates the view of a version whose name an earlier version of Daybook let the server truncate.</summary>

@@ -13,6 +13,8 @@ internal sealed class KindsBook(IHost host, bool isInPostgres) : IAsyncDisposabl
 {
     internal IDaybook Book => host.Services.GetRequiredService<IDaybook>();
 
+    internal IProjections Projections => host.Services.GetRequiredService<IProjections>();
+
     internal static async Task<KindsBook> StartAsync(Func<DaybookBuilder, DaybookBuilder> store, bool isInPostgres, Outage? outage = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);

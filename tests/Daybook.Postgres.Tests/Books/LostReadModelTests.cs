@@ -119,7 +119,7 @@ public sealed class LostReadModelTests(SharedPostgres postgres)
         },
         "the other read models were back");
 
-    private static async Task<string> TryAsync(Func<Task<string>> query)
+    internal static async Task<string> TryAsync(Func<Task<string>> query)
     {
         try
         {
