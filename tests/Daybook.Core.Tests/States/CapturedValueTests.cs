@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Collections.Specialized;
 using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
@@ -46,6 +47,12 @@ public sealed class CapturedValueTests
         ["printed record"] = n => Use(new Hidden(n), v => $"{v}".Length),
         ["number whose address is taken"] = n => () => int.Parse(n.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture),
         ["first of two delegates"] = n => Use((Action<int[]>)(a => a[0] = n) + (a => a[0]++), v => Run(v)),
+        ["name and value collection"] = n => Use(new NameValueCollection { ["a"] = new('x', n) }, v => v["a"]!.Length),
+        ["place of a null"] = n => Use(n == 1 ? [1, null] : new int?[] { null, 1 }, v => v[0] ?? 2),
+        ["end of an inner list"] = n => Use(n == 1 ? [[1], [2, 3]] : new int[][] { [1, 2], [3] }, v => v[0].Length),
+        ["key of an empty list"] = n => Use(new Dictionary<int, int[]> { [n] = [] }, v => v.Keys.First()),
+        ["printed object"] = n => Use<object>(new Printed(n), v => v.ToString()!.Length),
+        ["serialized object"] = n => Use(new Serialized { Value = n }, v => JsonSerializer.Serialize(v).Length),
         ["static property"] = n => After(Settings.Rate = n, () => Settings.Rate),
         ["static table"] = n => After(Settings.Table["a"] = n, () => Settings.Table["a"]),
     };
@@ -152,6 +159,16 @@ public sealed class CapturedValueTests
     private sealed record Rate(int Value) : IRate;
 
     private sealed record Hidden(int Value);
+
+    private sealed class Printed(int length)
+    {
+        public override string ToString() => new('x', length);
+    }
+
+    private sealed class Serialized
+    {
+        public int Value { get; init; }
+    }
 
     private sealed class Rates : List<int>;
 

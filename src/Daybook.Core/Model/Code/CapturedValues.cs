@@ -99,25 +99,31 @@ internal sealed class CapturedValues(CodeDigest digest)
         AddFields(at, value, done);
         if (at.Declared is { } declared && (Nullable.GetUnderlyingType(declared) ?? declared) != type)
         {
-            Later(() => digest.Calls.Expose(type, mayFormat: false));
+            Later(() => digest.Calls.Expose(type, mayFormat: true));
             Later(() => digest.Write($"{at.Role} is {digest.Members.NameOf(type)}"));
         }
         if (StoredMembers.Fields(type).Any(field => !digest.Origin.IsOwn(field.DeclaringType)))
             Later(() => Try(at, type, () => AddItems(at, value))); // it derives from a class of .NET that holds something
     }
 
-    /// <summary>Adds the fields that the code reads. .NET reads all of them when it compares a record or enumerates.</summary>
+    /// <summary>Adds the fields that the code reads. .NET reads all of them when it compares a record or enumerates. An object of which
+    /// the code reads nothing may be there for a serializer or other reflection, which reads its public members.</summary>
     private void AddFields(Place at, object value, HashSet<FieldInfo> done)
     {
         var fields = StoredMembers.Fields(value.GetType()).Where(field => digest.Origin.IsOwn(field.DeclaringType)).ToArray();
         var isRecord = value.GetType().GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object);
         var isWhole = _isCompleting && (value is IEnumerable || (isRecord && (at.IsItem || !fields.Any(IsRead))));
-        foreach (var field in fields.Where(field => isWhole || IsRead(field)).OrderBy(field => field.Name, StringComparer.Ordinal))
+        var isReflected = _isCompleting && at.Declared is not null && !CodeOrigin.HasGeneratedName(value.GetType()) && !fields.Any(IsRead);
+        foreach (var field in fields.Where(field => isWhole || IsRead(field) || (isReflected && IsPublic(field)))
+            .OrderBy(field => field.Name, StringComparer.Ordinal))
         {
             if (done.Add(field) && field.Name != "<>l__initialThreadId")
                 Add(at.In($".{field.Name}", field.FieldType), field.GetValue(value));
         }
     }
+
+    private bool IsPublic(FieldInfo field) => !digest.Counters.Contains(MemberText.DefinitionOf(field)) && (field.IsPublic
+        || Array.Exists(field.DeclaringType!.GetProperties(), property => property.Name == StoredMembers.NameOf(field)));
 
     private bool IsRead(FieldInfo declared)
     {
@@ -164,8 +170,17 @@ internal sealed class CapturedValues(CodeDigest digest)
             else
                 Later(() => AddParts(place, value, [("key", key), ("item", item)]));
         }
+        AddLayout(at, items);
         foreach (var (name, trait) in ValueItems.TraitsOf(value))
             Later(() => Add(at.In($".{name}", typeof(object)), trait));
+    }
+
+    /// <summary>The items of a list are written without their indexes, which hides where a null is and where an inner list ends.</summary>
+    private void AddLayout(Place at, (string? Name, object? Key, object? Item)[] items)
+    {
+        var nulls = string.Join(',', items.Index().Where(each => each.Item is ("", null, null)).Select(each => each.Index));
+        if (nulls.Length > 0 || at.Role.Contains("[]", StringComparison.Ordinal) || (at.IsItem && items.Length == 0))
+            Later(() => digest.Write(FormattableString.Invariant($"{at.Role} has {items.Length} items, with nulls at {nulls}")));
     }
 
     /// <summary>Reading a value may run code of the application, such as a static constructor.</summary>

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Specialized;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.InteropServices;
@@ -24,6 +25,8 @@ internal static class ValueItems
     {
         _ when value.GetType().Name == "ImmutableArray`1" && value.Equals(Activator.CreateInstance(value.GetType())) => [],
         IDictionary map => Sorted(map.Keys, key => map[key]),
+        NameValueCollection named => Sorted(named.AllKeys, key => named.GetValues((string)key)),
+        NameObjectCollectionBase => null, // it enumerates only its keys
         IEnumerable set when value is not IList && IsSet(value) => Sorted(set, item => item),
         IEnumerable items when IsCollection(value) => [.. items.Cast<object?>().Select(item => ((string?)"", (object?)null, item))],
         _ => null,
