@@ -97,6 +97,7 @@ internal sealed class MethodFlow(ValueFlow flow, MethodBase method)
         var node = isOwn ? ValueFlow.NodeOf(StoredMembers.NameOf(field)) : $"{field.DeclaringType!.Name}:{field.Name}";
         if (!stores)
         {
+            Use([node]);
             _stack.Add(isOwn || field.DeclaringType!.Name.StartsWith("<>c__", StringComparison.Ordinal) ? [node] : taken[0]);
             return;
         }
@@ -112,6 +113,7 @@ internal sealed class MethodFlow(ValueFlow flow, MethodBase method)
         var taken = Pop(called.GetParameters().Length + (hasTarget ? 1 : 0));
         var isOwn = hasTarget && flow.Owns(called);
         string[] given = called.Name == nameof(GetType) ? [] : [.. taken.Skip(isOwn ? 1 : 0).SelectMany(value => value)];
+        Use(isOwn ? [.. given, ValueFlow.NodeOf(called)] : given);
         if (isOwn)
             CallOwn(called, taken, returns);
         else if (called.IsConstructor && !creates && taken[0] is [var local] && _locals.ContainsValue(local))
@@ -124,6 +126,13 @@ internal sealed class MethodFlow(ValueFlow flow, MethodBase method)
         flow.Connect(given, result);
         _stack.Add(isOwn && given.Length == 0 ? [ValueFlow.NodeOf(called)]
             : [result, .. isOwn ? [ValueFlow.NodeOf(called)] : MayReturnArgument(called) ? taken[0].Where(IsTemporary) : []]);
+    }
+
+    /// <summary>Constructors and setters do not count, since they also read members only to validate them.</summary>
+    private void Use(string[] nodes)
+    {
+        if (method is MethodInfo { ReturnType: var type } && (!method.IsSpecialName || type != typeof(void)))
+            flow.AddUses(nodes, ValueFlow.NodeOf(method));
     }
 
     /// <summary>A builder returns itself, and a buffer a reference into itself.</summary>

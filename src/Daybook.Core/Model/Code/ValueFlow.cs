@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Text.Json.Serialization;
 
 namespace Daybook.Core.Model;
 
@@ -16,6 +17,7 @@ internal sealed class ValueFlow
 
     private readonly HashSet<(string From, string To)> _edges = [];
     private readonly HashSet<(string From, string To)> _copies = [];
+    private readonly HashSet<(string From, string To)> _uses = [];
     private readonly HashSet<MethodBase> _seen = [];
     private readonly Type[] _hierarchy;
     private int _temporaries;
@@ -23,7 +25,7 @@ internal sealed class ValueFlow
     public ValueFlow(Type type)
     {
         _hierarchy = [.. StoredMembers.Hierarchy(type)];
-        foreach (var method in Methods.Where(method => method.IsSpecialName && !CodeOrigin.IsGenerated(method)))
+        foreach (var method in Methods.Where(method => IsCalledByJson(method) && !CodeOrigin.IsGenerated(method)))
             Read(method);
     }
 
@@ -41,6 +43,9 @@ internal sealed class ValueFlow
     /// <summary>The nodes that may hold something of a node's value.</summary>
     public HashSet<string> Reached(string node) => Closure([node, Whole], _edges);
 
+    /// <summary>The same, and the getters that use such a node in any way, such as in a condition or to fill a buffer.</summary>
+    public HashSet<string> Users(string node) => Closure([node, Whole], _edges.Concat(_uses));
+
     /// <summary>The nodes whose value a node takes unchanged, as an argument for a base constructor or as the result of a getter.</summary>
     public HashSet<string> Originals(string node) => Closure([node], _copies.Select(copy => (copy.To, copy.From)));
 
@@ -49,6 +54,8 @@ internal sealed class ValueFlow
     public void Connect(IEnumerable<string> sources, string target) => _edges.UnionWith(sources.Select(source => (source, target)));
 
     public void AddCopy(string source, string target) => _copies.Add((source, target));
+
+    public void AddUses(IEnumerable<string> sources, string user) => _uses.UnionWith(sources.Select(source => (source, user)));
 
     /// <summary>Whether a member is declared by the type or one of its bases.</summary>
     public bool Owns(MemberInfo member) => _hierarchy.Contains(member.DeclaringType);
@@ -59,6 +66,9 @@ internal sealed class ValueFlow
         foreach (var method in Methods.Where(method => method.Name == called.Name))
             Read(method);
     }
+
+    private static bool IsCalledByJson(MethodBase method) => method.IsSpecialName
+        || MarkRules.Plain(method.Name) is nameof(IJsonOnSerializing.OnSerializing) or nameof(IJsonOnDeserialized.OnDeserialized);
 
     private static HashSet<string> Closure(HashSet<string> found, IEnumerable<(string From, string To)> edges)
     {

@@ -68,6 +68,18 @@ public sealed class IndirectMarkTests
     }
 
     [Fact]
+    public async Task Conditions_helpers_and_callbacks_pass_personal_data_on_but_a_validation_does_not()
+    {
+        await using var book = await OpenAsync<Treated>();
+        await book.Send(new Record<Treated>("ann", new("flu", 25, 3)));
+
+        var stored = JsonElement.Parse(await StoredAsync(book));
+
+        Assert.Equal(["$personal", "days", "fee", "nights"],
+            stored.EnumerateObject().Select(member => member.Name).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task Forgotten_subject_can_have_events_whose_computed_members_have_no_data()
     {
         await using var book = await OpenAsync<Joined>();

@@ -1,4 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using System.Text.Json.Serialization;
 
 namespace Daybook.Core.Tests.Subjects.Indirect;
 
@@ -33,6 +35,46 @@ public sealed record Met(
     [PersonalData(Subject = "Guest")] string? GuestName)
 {
     public string Both => $"{HostName} and {GuestName}";
+}
+
+[EventType("indirect.treated")]
+public sealed record Treated([PersonalData] string? Illness, decimal Fee, int Days) : IJsonOnSerializing
+{
+    public decimal Fee { get; } = Positive(Fee, Illness);
+
+    public int Nights => Days > 0 ? Days - 1 : 0;
+
+    public string Ward => Illness == "flu" ? "isolation" : "general";
+
+    public string Written
+    {
+        get
+        {
+            var text = new StringBuilder();
+            Write(text);
+            return text.ToString();
+        }
+    }
+
+    public IReadOnlyList<string?> Listed
+    {
+        get
+        {
+            List<string?> items = [];
+            Fill(items, Illness);
+            return items;
+        }
+    }
+
+    public string? Search { get; set; }
+
+    void IJsonOnSerializing.OnSerializing() => Search = Illness;
+
+    private static decimal Positive(decimal fee, string? cause) => fee > 0 ? fee : throw new ArgumentException($"{cause} needs a fee.");
+
+    private static void Fill(List<string?> items, string? item) => items.Add(item);
+
+    private void Write(StringBuilder text) => text.Append(Illness);
 }
 
 public abstract record WithEmail([PersonalData] string Email);

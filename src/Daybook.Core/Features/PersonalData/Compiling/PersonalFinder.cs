@@ -39,17 +39,23 @@ internal static class PersonalFinder
                 marks.TryAdd(original, mark);
         }
         var stored = info.Properties.Where(member => member.Get is not null).ToLookup(member => ValueFlow.NodeOf(member.ClrName()));
-        var reached = marks.Keys.ToDictionary(node => node, flow.Reached);
+        var (reached, users) = (marks.Keys.ToDictionary(node => node, flow.Reached), marks.Keys.ToDictionary(node => node, flow.Users));
         return [.. stored.SelectMany(same => same.Select(member => Find(same.Key, member))).OfType<FoundMember>()];
 
         FoundMember? Find(string node, JsonPropertyInfo member)
         {
             if (marks.TryGetValue(node, out var own))
                 return new(member, [own]);
-            var sources = marks.Keys.Where(source => reached[source].Contains(node)).ToList();
-            return sources.Count == 0 || (kept.Contains(node) && info.Reads(member)) ? null
+            // Nothing is lost with a member that is never read, so any use of personal data counts for it.
+            var sources = marks.Keys.Where(source => (info.Reads(member) ? reached : users)[source].Contains(node)).ToList();
+            return sources.Count == 0 || (kept.Contains(node) && info.Reads(member)) || IsGivenNumber(member) ? null
                 : new(member, [.. sources.Select(source => marks[source])])
                     { IsDerived = true, FollowsOthers = sources.All(stored.Contains) };
         }
     }
+
+    /// <summary>An amount that the caller must pass stays, even if the code that validates it also gets a name for its message.</summary>
+    private static bool IsGivenNumber(JsonPropertyInfo member) =>
+        member is { AssociatedParameter: { HasDefaultValue: false, IsMemberInitializer: false }, PropertyType: var type }
+        && (type.IsPrimitive || type.IsEnum || type == typeof(decimal));
 }
