@@ -88,6 +88,10 @@ internal sealed class BookModel(
         outcome is Outcome.Accepted { Result: EventData stored } && _results.TryGetValue(stored.Type, out var form) ? form.Open(outcome)
             : outcome;
 
+    /// <summary>Whether a stored result can be read as the type that its handler returns.</summary>
+    public bool CanRead(EventData result) =>
+        Open(new Outcome.Accepted(default, default, default) { Result = result }) is Outcome.Accepted { Result: not EventData };
+
     /// <summary>What the command with a fingerprint is called.</summary>
     public string NameOf(ulong fingerprint) =>
         _commands.Keys.Select(CommandFingerprint.NameOf).Append(CommandFingerprint.Append)

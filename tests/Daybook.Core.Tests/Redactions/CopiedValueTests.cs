@@ -52,6 +52,20 @@ public sealed class CopiedValueTests
     }
 
     [Fact]
+    public async Task Result_keeps_the_word_that_its_type_needs_and_is_reported()
+    {
+        await using var cards = await new CardBook { Configure = book => book.AddHandlers(typeof(Handlers)) }.OpenAsync();
+        var (pay, id) = (new PayAtTill("till-number-1", "CreditCard"), Books.NewId());
+        await cards.Book.SendAsync(pay, id);
+
+        var report = await cards.Book.Admin.RedactAsync(s_request);
+
+        var retried = Assert.IsType<Outcome.Accepted>(await cards.Book.SendAsync(pay, id));
+        Assert.Equal(new Slip("[redacted]", Tender.CreditCard), retried.Result);
+        Assert.Contains(report.Remains, place => place.Contains(id.ToString(), StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Value_leaves_encrypted_outcomes_and_timers_that_a_truncation_has_kept()
     {
         var (keys, id) = (new MemorySubjectKeyStore(), Books.NewId());
@@ -107,6 +121,10 @@ public sealed class CopiedValueTests
 
     public sealed record NoteAtTill(string Till, string Note);
 
+    public sealed record PayAtTill(string Till, string Note);
+
+    public sealed record Slip(string Note, Tender Tender);
+
     public sealed record PlanCount(string Till, string Note);
 
     public sealed record CountTill(string Till, string Note, Tender Tender);
@@ -116,6 +134,9 @@ public sealed class CopiedValueTests
     public static class Handlers
     {
         public static Decision Handle(NoteAtTill c, Till? till) => Decision.Emit(new NotedAtTill(c.Note));
+
+        public static Decision<Slip> Handle(PayAtTill c, Till? till) =>
+            Decision.Emit(new NotedAtTill(c.Note)).Return(new Slip(c.Note, Tender.CreditCard));
 
         public static Decision Handle(PlanCount c, Till till) =>
             Decision.Nothing.Schedule(new CountTill(c.Till, c.Note, Tender.CreditCard), CardHandlers.Renewal, "count");

@@ -48,7 +48,7 @@ internal sealed class EncryptedValues(SubjectKeyRing? ring)
         });
     }
 
-    /// <summary>The command of a timer with the members that can be decrypted.</summary>
+    /// <summary>A result or the command of a timer, with the members that can be decrypted.</summary>
     public byte[] Open(byte[] json)
     {
         if (!SealedBody.Is(json))

@@ -16,7 +16,7 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
     public bool WriteHeader(in JournalRecord record, RecordEncoder edited)
     {
         var command = record.Command;
-        if (command.Result() is not { } result || Redact(record, result.Data.Span) is not { } masked)
+        if (command.Result() is not { } result || Redact(record, result) is not { } masked)
         {
             edited.WriteRaw(command.Bytes);
             return false;
@@ -54,16 +54,39 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
         ? Encoding.UTF8.GetString(scope.Mask(bytes, reach) ?? bytes)
         : Old.Mask(detail, reach);
 
-    private byte[]? Redact(in JournalRecord record, ReadOnlySpan<byte> result)
+    private byte[]? Redact(in JournalRecord record, EventData result)
     {
         if (scope.Plan.HasCommand(record.Command.Id.Value))
-            return scope.Mask(result, Reach.All);
-        if (scope.Mask(result, Reach.Long) is not { } masked)
+            return Mask(result, Reach.All);
+        if (Mask(result, Reach.Long) is not { } masked)
             return null;
         if (record.Groups.Left == 0 || HasStream(record)
             || (record.Step == TransactionStep.Decided && scope.Commands.IsRelated(record.Command.Id)))
             return masked;
-        return HasEventWithValue(record) ? null : scope.Mask(result, Reach.Distinctive); // it changes when that event is redacted
+        return HasEventWithValue(record) ? null : Mask(result, Reach.Distinctive); // it changes when that event is redacted
+    }
+
+    /// <summary>A word stays if a retry could not read the result without it, as with the name of an enum's member or a derived type.
+    /// </summary>
+    private byte[]? Mask(EventData result, Reach reach)
+    {
+        var words = new List<string>();
+        var masked = Replace(token =>
+        {
+            if (token.Text.All(char.IsAsciiLetter))
+                words.Add(token.Pointer);
+            return true;
+        });
+        if (words.Count == 0 || IsReadable(masked) || !IsReadable(null))
+            return masked;
+        var needed = words.FindAll(word => !IsReadable(Replace(token => token.Pointer == word)));
+        return Replace(token => !needed.Contains(token.Pointer));
+
+        byte[]? Replace(Predicate<JsonToken> isWanted) => scope.Encrypted.Replace(
+            result.Data.Span, token => Old.ReplacementOf(token, reach) is { } json && isWanted(token) ? json : null);
+
+        bool IsReadable(byte[]? changed) =>
+            scope.Model.CanRead(result with { Data = scope.Encrypted.Open(changed ?? result.Data.ToArray()) });
     }
 
     private bool MayNameStream(in JournalRecord record)
