@@ -59,6 +59,9 @@ internal readonly ref struct DecidedCommand
     /// <summary>Null for an append.</summary>
     public required object? Command { get; init; }
 
+    /// <summary>Its options, with what was prepared for it.</summary>
+    public required CommandOptions Options { get; init; }
+
     public required Decision Decision { get; init; }
 
     /// <summary>The level at which its record is written.</summary>

@@ -160,7 +160,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         {
             Command = request.Command, Decision = decision, Result = (EventData?)request.Result, Targets = targets, States = states,
             Events = decision.IsRejected ? [] : verdict.Writes.SelectMany(static write => write.Events),
-            Level = context.Batches.Level,
+            Level = context.Batches.Level, Options = request.Options,
         });
         return recorded is null ? verdict
             : recorded is string detail ? verdict with { RecordedDetail = detail }

@@ -29,12 +29,12 @@ internal static class PersonalOutcomes
         var subject = (isWhole || isMarked) && events.Length == 0 && !first.Model.HoldsPersonalData && inStates is [var quoted, ..]
             ? new StreamId(quoted.Subject)
             : SubjectOf(events, first.Stream);
-        List<Quote> quotes = [.. QuotedSubjects.InMarked(texts, personal, decided.Command, events, subject), .. inStates];
+        List<Quote> quotes = [.. QuotedSubjects.InMarked(texts, personal, decided, events, subject), .. inStates];
         if (isWhole)
             quotes.Insert(0, new Quote(subject.Value, [], IsFromState: false));
         var canShare = decided.Level >= BookLevels.V04;
         if (isMarked && !isWhole)
-            return result!.Value with { Data = SealMarked(values, decision.Result!, json, subject, canShare ? quotes : []) };
+            return result!.Value with { Data = SealMarked(values, decision.Result!, json, subject, canShare ? quotes : null) };
         if (SealWhole(values, json.Span, quotes, canShare, isDetail: result is null) is not { } stored)
             return null;
         return result is { } whole ? whole with { Data = stored } : Encoding.UTF8.GetString(stored);
@@ -54,14 +54,18 @@ internal static class PersonalOutcomes
 
     /// <summary>Encrypts the marked members, and then the whole result if those would not erase all that it quotes: a marked member has
     /// the text of somebody else, or an unmarked one has marked text.</summary>
-    private static byte[] SealMarked(PersonalValues values, object result, ReadOnlyMemory<byte> json, StreamId subject, List<Quote> quotes)
+    /// <remarks>Below level 0.4.0 there are no quotes, and only the members are encrypted.</remarks>
+    private static byte[] SealMarked(PersonalValues values, object result, ReadOnlyMemory<byte> json, StreamId subject, List<Quote>? quotes)
     {
         var stored = values.Seal(result, json, subject);
+        if (quotes is null)
+            return stored;
         var (marked, unmarked) = (values.SubjectTextsOf(result, subject), JsonTexts.In(json.Span));
         marked.ForEach(each => unmarked.Remove(each.Text));
         var others = quotes.FindAll(quote => quote.Texts.Exists(text =>
             marked.Exists(each => JsonTexts.Quotes([each.Text], [text]) && !IsOf(each.Subject, text))
             || (!quote.IsFromState && JsonTexts.Quotes(unmarked, [text]))));
+        others.AddRange(QuotedSubjects.Among(unmarked, marked, isState: true));
         return KeysOf(values, others) switch
         {
             null => PersonalValues.ErasedWhole,

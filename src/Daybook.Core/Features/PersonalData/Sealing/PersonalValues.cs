@@ -126,6 +126,17 @@ internal sealed class PersonalValues(
         return options.With(PreparedAttribute.Header, Encoding.UTF8.GetString(JsonTexts.Redact(json, TextsOf(command))));
     }
 
+    /// <summary>The personal text of what was prepared for a command, with its subject.</summary>
+    public List<(string Subject, string Text)> PreparedTextsOf(object? command, CommandOptions options, StreamId subject)
+    {
+        if (command is null || options.Headers?.GetValueOrDefault(PreparedAttribute.Header) is not { } header
+            || prepared.GetValueOrDefault(command.GetType()) is not { } type)
+            return [];
+        return Wholes.Contains(type.ToString()) ? JsonTexts.In(Encoding.UTF8.GetBytes(header)).ConvertAll(text => (subject.Value, text))
+            : Has(type) ? SubjectTextsOf(serializer.Deserialize(type, Encoding.UTF8.GetBytes(header)), subject)
+            : [];
+    }
+
     /// <summary>The text in the marked members of a command.</summary>
     public List<string> TextsOf(object? command)
     {

@@ -11,15 +11,16 @@ internal sealed record Quote(string Subject, List<string> Texts, bool IsFromStat
 /// <summary>Finds the data subjects whom the outcome of a command quotes.</summary>
 internal static class QuotedSubjects
 {
-    /// <summary>Those whose text is in the marked members of the command or its events.</summary>
+    /// <summary>Those whose text is in the marked members of the command, its prepared value or its events.</summary>
     /// <param name="texts">The text of the outcome.</param>
     /// <param name="personal">The book's personal data.</param>
-    /// <param name="command">The command.</param>
+    /// <param name="decided">The command.</param>
     /// <param name="events">Its encrypted events.</param>
     /// <param name="subject">Whom the command is about if it has no <see cref="DataSubjectAttribute"/>.</param>
     public static List<Quote> InMarked(
-        List<string> texts, PersonalEvents personal, object? command, EventData[] events, StreamId subject) =>
-        Among(texts, personal.Values!.SubjectTextsOf(command, subject).Concat(events.SelectMany(personal.SubjectTextsOf)), isState: false);
+        List<string> texts, PersonalEvents personal, in DecidedCommand decided, EventData[] events, StreamId subject) =>
+        Among(texts, personal.Values!.SubjectTextsOf(decided.Command, subject).Concat(events.SelectMany(personal.SubjectTextsOf))
+            .Concat(personal.Values.PreparedTextsOf(decided.Command, decided.Options, subject)), isState: false);
 
     /// <summary>Those whose text is in the states that the command was decided on. A quote of only an aggregate's key has no
     /// text.</summary>
@@ -46,7 +47,7 @@ internal static class QuotedSubjects
         return quotes;
     }
 
-    private static List<Quote> Among(List<string> texts, IEnumerable<(string Subject, string Text)> personal, bool isState) =>
+    public static List<Quote> Among(List<string> texts, IEnumerable<(string Subject, string Text)> personal, bool isState) =>
     [
         .. personal.Where(each => JsonTexts.Quotes(texts, [each.Text])).GroupBy(each => each.Subject, each => each.Text)
             .Select(subject => new Quote(subject.Key, [.. subject], isState)),
