@@ -16,7 +16,7 @@ internal sealed class AsOfAudit(Life life)
     private static readonly string[] s_categories = ["account", "sensor", "alarm"];
 
     /// <summary>Below level 0.3.0 a book does not keep the times of the events that it deletes.</summary>
-    private readonly bool _keepsTimes = life.Expected.IsFinalized;
+    private readonly bool _keepsTimes = life.Expected.HasIndex;
     private readonly Dictionary<int, List<(string Stream, DateTimeOffset Time)>> _answeredIn = [];
 
     /// <summary>The time that the book is asked for. A seeded fault replaces it.</summary>

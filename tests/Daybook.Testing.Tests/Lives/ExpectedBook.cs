@@ -14,8 +14,10 @@ internal sealed record ExpectedBook
 
     public int Release { get; set; }
 
-    /// <summary>Whether the book has the newest level. A copy has the level of its source.</summary>
-    public bool IsFinalized { get; set; }
+    public required Version Level { get; set; }
+
+    /// <summary>Whether the level allows groups, removals and the stream index.</summary>
+    public bool HasIndex => Level >= Coordination.BookLevels.V03;
 
     /// <summary>How often a re-partitioning has changed what key prefixes mean. Their followers then take new names.</summary>
     public int PrefixChanges { get; set; }

@@ -18,10 +18,10 @@ internal sealed class Life
         var random = scheduler.NewRandom();
         application.Keys.Clear();
         Log = new LifeLog(() => Deployment!.Calendar.GetUtcNow(), trace);
-        var isFinalized = seed % 2 == 0; // groups need the newest level
-        var groups = isFinalized ? Grouping.All[seed / 2 % Grouping.All.Count] : Grouping.Spread;
+        var level = Levels.AtBirth(seed);
+        var groups = seed % 2 == 0 ? Grouping.All[seed / 2 % Grouping.All.Count] : Grouping.Spread;
         Deployment = new Deployment(scheduler, application, groups, random, Log);
-        Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease), IsFinalized = isFinalized };
+        Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease), Level = level };
         (Application, Clients, Rush) = (application, new Clients(this), new Rush(this));
         Past = new AsOfAudit(this);
     }

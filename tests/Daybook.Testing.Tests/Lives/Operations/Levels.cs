@@ -4,22 +4,25 @@ using Daybook.Core.Model;
 
 namespace Daybook.Testing.Tests.Lives;
 
-/// <summary>Begins a life at the previous level, finalizes its upgrade, and checks that nothing newer is written before that.</summary>
+/// <summary>Begins a life at an earlier level, finalizes its upgrade, and checks that nothing newer is written before that.</summary>
 internal sealed class Levels(Life life)
 {
     private Deployment Deployment => life.Deployment;
 
+    /// <summary>The level that a life begins at. Only even seeds have one that allows groups.</summary>
+    public static Version AtBirth(int seed) => seed % 2 != 0 ? BookLevels.V02 : seed % 10 == 8 ? BookLevels.V03 : BookLevels.Newest;
+
     /// <summary>Call it before the first process starts.</summary>
     public async Task PrepareAsync()
     {
-        if (!life.Expected.IsFinalized)
-            await Deployment.Site.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
+        if (life.Expected.Level < BookLevels.Newest)
+            await Deployment.Site.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new(life.Expected.Level)));
     }
 
     /// <summary>The process may crash while its partitions raise their journals.</summary>
     public async Task<bool> FinalizeAsync(Random random)
     {
-        if (life.Expected.IsFinalized)
+        if (life.Expected.Level == BookLevels.Newest)
             return false;
         await life.DuringWorkAsync(random, async () =>
         {
@@ -30,18 +33,19 @@ internal sealed class Levels(Life life)
             await Deployment.CrashAsync();
             await Deployment.StartAsync(life.Expected.Release);
         });
-        return life.Expected.IsFinalized = true;
+        life.Expected.Level = BookLevels.Newest;
+        return true;
     }
 
     public async Task CompareAsync(Inspection inspection)
     {
-        var expected = life.Expected.IsFinalized ? BookLevels.Newest : BookLevels.V02;
+        var expected = life.Expected.Level;
         inspection.Expect("level", "of the book", expected, (await StoredLevel.ReadAsync(Deployment.Site.Records, default)).Level);
         foreach (var status in inspection.Book.Partitions)
         {
             var journal = inspection.Book.OwnerOf(status.Partition).Journal;
             inspection.Expect("level", $"of partition {status.Partition}", expected, journal.Manifest.WritesAt);
-            if (life.Expected.IsFinalized || status.Head is not { } head || head <= journal.Manifest.Start)
+            if (life.Expected.HasIndex || status.Head is not { } head || head <= journal.Manifest.Start)
                 continue;
             await foreach (var entry in journal.ReadAsync(head.Plus(-1), head, default))
                 inspection.Expect("level", $"of the last entry of {status.Partition}", false, entry.Data.Span[1] == EntryFormat.Last);

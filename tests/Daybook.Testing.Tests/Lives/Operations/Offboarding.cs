@@ -24,7 +24,7 @@ internal sealed class Offboarding(Life life)
     public async Task<bool> RunAsync(Random random, Func<Task<bool>> acceptGaps)
     {
         await _guest.VisitAsync(random);
-        if (!life.Expected.IsFinalized)
+        if (!life.Expected.HasIndex)
         {
             var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await Admin.DeleteTenantAsync(_guest.Name));
             Expect("refusal", (ErrorCode.InvalidArgument, "accepted"), (refusal.Code, await _guest.KnockAsync()));

@@ -63,7 +63,7 @@ internal sealed class Redactions(Life life)
             await Deployment.Book.Client.Redactions.StartAsync(request, () => Task.CompletedTask, default);
             return true;
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument && !life.Expected.IsFinalized)
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument && !life.Expected.HasIndex)
         {
             return false;
         }

@@ -35,7 +35,7 @@ internal sealed class Repartitions(Life life)
     private async Task<Layout> ChooseAsync(Layout before, Random random)
     {
         var layout = before.Changed(random);
-        for (; !life.Expected.IsFinalized && layout.Groups != before.Groups; layout = before.Changed(random))
+        for (; !life.Expected.HasIndex && layout.Groups != before.Groups; layout = before.Changed(random))
         {
             var error = await Record.ExceptionAsync(() => RepartitionAsync(Deployment.NewSite(random, layout), default));
             if (error is not DaybookException { Code: ErrorCode.InvalidArgument })
