@@ -61,10 +61,7 @@ internal sealed partial class StoredMarksCheck(CheckedBook book, ILogger logger)
         from recorded in events
         let names = PlainValues.In(model.Codec.Personal, recorded)
         where names.Length > 0 && !recorded.IsCopy
-        select new UnprotectedEvent(recorded.Stream, recorded.Version.Value, Array.ConvertAll(names, FieldOf));
-
-    private static RedactedField FieldOf(string name) => new(name.AsSpan().ContainsAny("./*")
-        ? $"/{name.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal)}" : name);
+        select new UnprotectedEvent(recorded.Stream, recorded.Version.Value, BlankFields.Of(recorded, names));
 
     private async Task<CheckedMarks> ReportAsync(BookModel model, string marks, long unlisted, IAsyncEnumerable<RecordedEvent> events)
     {
