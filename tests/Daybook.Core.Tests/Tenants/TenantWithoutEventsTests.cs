@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Tests.Tenants;
 
