@@ -44,7 +44,8 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     internal BuildSupervisor(PostgresProjections sink, ProjectionHost host, TimeProvider time, ILogger logger)
     {
         (_sink, _database, _host, _time, _logger) = (sink, sink.Database, host, time, logger);
-        (_limits, _losses) = (new ShadowLimits(Scheduler), new LossWatch(sink, logger));
+        _limits = new ShadowLimits(Scheduler);
+        _losses = new LossWatch(sink.Database, () => sink.Writers.Select(writer => writer.Projection), logger);
         (_unsupervised, _switches) = (new ConditionLog(time), new AutomaticSwitches(_database, host, time, logger));
         _pace = new ProjectionPace(_database.Options.RebuildShare, time);
         _board = new RunBoard(_database,

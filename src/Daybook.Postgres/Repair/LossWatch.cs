@@ -8,13 +8,12 @@ namespace Daybook.Postgres.Repair;
 
 /// <summary>Reports the read models of this node whose tables or schema were dropped, and has them rebuilt. One caller at a time.</summary>
 /// <remarks>It uses the system's clock, because it keeps time with other processes.</remarks>
-internal sealed partial class LossWatch(PostgresProjections sink, ILogger logger)
+internal sealed partial class LossWatch(PostgresDatabase database, Func<IEnumerable<ProjectionId>> projections, ILogger logger)
 {
     /// <summary>How long something must be missing before it is repaired. A restore with <c>--clean</c> creates it sooner, and the readers
     /// of all processes stop trusting their last check meanwhile.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(3);
 
-    private readonly PostgresDatabase _database = sink.Database;
     private Dictionary<ProjectionId, long> _since = [];
     private long? _schemaSince;
     private bool _isPending;
@@ -34,22 +33,22 @@ internal sealed partial class LossWatch(PostgresProjections sink, ILogger logger
     /// <summary>Call it when a statement has missed a table. If the schema is gone, a later connection creates it.</summary>
     internal async Task MissAsync(PostgresException error, CancellationToken stop)
     {
-        var what = $"cannot be stored in {_database}: {error.MessageText}";
-        Report(sink.Writers.ToDictionary(writer => writer.Projection, _ => what));
+        var what = $"cannot be stored in {database}: {error.MessageText}";
+        Report(projections().ToDictionary(projection => projection, _ => what));
         if (!IsOver(_schemaSince ??= TimeProvider.System.GetTimestamp()))
             return;
         // This fails while the book's own tables are being restored.
-        await _database.InTransactionAsync(isDurable: false, _ => Task.FromResult(true), stop).ConfigureAwait(false);
-        _database.ForgetSchema();
+        await database.InTransactionAsync(isDurable: false, _ => Task.FromResult(true), stop).ConfigureAwait(false);
+        database.ForgetSchema();
     }
 
     /// <summary>Looks for the relations of the builds, and repairs what has been missing for long enough.</summary>
     internal async Task LookAsync(NpgsqlConnection connection, List<BuildRow> builds, CancellationToken token)
     {
-        var own = sink.Writers.Select(writer => writer.Projection).ToHashSet();
-        var found = await BuildDamage.FindAsync(connection, _database.Schema, builds, row => own.Contains(row.Key.Projection), token)
+        var own = projections().ToHashSet();
+        var found = await BuildDamage.FindAsync(connection, database.Schema, builds, row => own.Contains(row.Key.Projection), token)
             .ConfigureAwait(false);
-        found.ForEach(each => _database.Losses.NoteStored(each.Build.Key.Projection));
+        found.ForEach(each => database.Losses.NoteStored(each.Build.Key.Projection));
         Watched = [.. found.SelectMany(build => build.Tables.Concat(build.Views))];
         var damaged = found.FindAll(build => build.Missing.Length > 0);
         if (_schemaSince is null)
@@ -65,14 +64,14 @@ internal sealed partial class LossWatch(PostgresProjections sink, ILogger logger
 
     private static bool IsOver(long since) => TimeProvider.System.GetElapsedTime(since) >= s_grace;
 
-    private string Describe(BuildDamage damage) => $"lacks {string.Join(", ", damage.Missing)} in {_database}" +
+    private string Describe(BuildDamage damage) => $"lacks {string.Join(", ", damage.Missing)} in {database}" +
         (damage.Build.Kind == ProjectionKind.Raw && !damage.IsLost ? "; to rebuild it, drop its other tables or raise its version" : "");
 
     private void Report(Dictionary<ProjectionId, string> missing)
     {
-        foreach (var (projection, what) in missing.Where(each => !_database.Losses.Missing.ContainsKey(each.Key)))
+        foreach (var (projection, what) in missing.Where(each => !database.Losses.Missing.ContainsKey(each.Key)))
             LogMissing(logger, projection, what);
-        _database.Losses.Report(missing);
+        database.Losses.Report(missing);
     }
 
     /// <summary>A repair that fails must not keep the supervisor from its other work.</summary>
@@ -80,8 +79,8 @@ internal sealed partial class LossWatch(PostgresProjections sink, ILogger logger
     {
         try
         {
-            var done = await _database.InTransactionAsync(
-                isDurable: true, connection => new BuildRepair(connection, _database.Schema, build).RunAsync(token), token)
+            var done = await database.InTransactionAsync(
+                isDurable: true, connection => new BuildRepair(connection, database.Schema, build).RunAsync(token), token)
                 .ConfigureAwait(false);
             if (done is not null)
                 LogRepaired(logger, build, done);

@@ -112,7 +112,7 @@ internal sealed class PostgresDatabase : IAsyncDisposable
         }
         catch (Exception error) when (!ReferenceEquals(Meaning(error), error))
         {
-            _hasTimedOut = _hasTimedOut || ServerTimeouts.MayHaveCaused(error);
+            _hasTimedOut = _hasTimedOut || PostgresErrors.MayBeServerTimeout(error);
             throw Meaning(error);
         }
     }

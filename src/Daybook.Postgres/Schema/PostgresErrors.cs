@@ -26,6 +26,10 @@ internal static class PostgresErrors
         return (NpgsqlException?)error;
     }
 
+    /// <summary>The timeouts of transactions end the session, which a client that is sending sees only as a broken connection.</summary>
+    internal static bool MayBeServerTimeout(Exception error) => error is not OperationCanceledException && Within(error)
+        is PostgresException { SqlState: PostgresErrorCodes.QueryCanceled or "25P03" or "25P04" } or { InnerException: IOException };
+
     /// <summary>The table or the schema does not exist.</summary>
     internal static bool IsMissing(Exception error) =>
         error is PostgresException { SqlState: PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName };

@@ -20,10 +20,6 @@ internal static class ServerTimeouts
     private const string InSession = $"select setting, current_setting(setting) from unnest(array[{OfWork}, 'lock_timeout']) as setting " +
         "where current_setting(setting, true) <> '0' and pg_backend_pid() = $1";
 
-    /// <summary>The timeouts of transactions end the session, which a client that is sending sees only as a broken connection.</summary>
-    internal static bool MayHaveCaused(Exception error) => error is not OperationCanceledException && PostgresErrors.Within(error)
-        is PostgresException { SqlState: PostgresErrorCodes.QueryCanceled or "25P03" or "25P04" } or { InnerException: IOException };
-
     /// <summary>Runs a statement that cannot be part of a transaction and blocks no reader or writer, for as long as it takes.</summary>
     internal static async Task MaintainAsync(this NpgsqlConnection connection, string sql, CancellationToken cancellationToken)
     {

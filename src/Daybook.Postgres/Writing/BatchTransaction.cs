@@ -48,7 +48,7 @@ internal sealed class BatchTransaction(
             {
                 Volatile.Write(ref _careful, CarefulBatches);
             }
-            catch (Exception error) when (ServerTimeouts.MayHaveCaused(error))
+            catch (Exception error) when (PostgresErrors.MayBeServerTimeout(error))
             {
                 _liftsTimeouts = true;
                 throw;

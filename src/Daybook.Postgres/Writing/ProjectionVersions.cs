@@ -1,4 +1,3 @@
-using Daybook.Postgres.Repair;
 using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Npgsql;

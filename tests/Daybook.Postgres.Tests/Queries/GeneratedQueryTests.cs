@@ -1,11 +1,12 @@
-using System.Diagnostics;
 using System.Linq.Expressions;
 using System.Text.Json;
 using Daybook.Embedded.Sqlite;
+using Daybook.Postgres.Documents;
 using Daybook.Postgres.Queries;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
+using Daybook.Projections.Queries;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 
@@ -61,7 +62,7 @@ public sealed class GeneratedQueryTests(SharedPostgres postgres) : IAsyncLifetim
 
     [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData("SQLite"), InlineData("PostgreSQL")]
-    public async Task Long_list_is_not_searched_for_each_document(string sink)
+    public async Task Long_list_is_one_comparison(string sink)
     {
         var (model, bills) = await FillAsync(sink, 10_000);
         var (ids, twice) = (Enumerable.Range(9000, 9000).ToHashSet(), Enumerable.Range(19_000, 9000).ToHashSet());
@@ -73,12 +74,12 @@ public sealed class GeneratedQueryTests(SharedPostgres postgres) : IAsyncLifetim
         ];
         foreach (var condition in conditions)
         {
-            for (var run = 0; run < (sink == "SQLite" ? 1 : 12); run++) // a statement is prepared after a few runs
-            {
-                var start = Stopwatch.GetTimestamp();
-                Assert.Equal(bills.Count(condition.Compile()), await model.Query().Where(condition).CountAsync());
-                Assert.True(Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(5), $"{condition} is slow");
-            }
+            Assert.Equal(bills.Count(condition.Compile()), await model.Query().Where(condition).CountAsync());
+            if (model is not PostgresReadModel<Bill> inPostgres)
+                continue;
+            var statement = new Statement(inPostgres); // both sinks find their lists with the same code
+            await statement.Query().Where(condition).PageAsync(1);
+            Assert.InRange(statement.Text.Split([" and ", " or "], StringSplitOptions.None).Length, 1, 10);
         }
     }
 
@@ -134,5 +135,31 @@ public sealed class GeneratedQueryTests(SharedPostgres postgres) : IAsyncLifetim
         await writer.ApplyAsync(Batches.Of(0, name == Previous ? [.. old] : [.. bills]));
         await sink.Writer(new Bills()).StartAsync(default, new Epoch(1));
         return (sink.ReadModel(new Bills()), name == Previous ? JsonSerializer.SerializeToElement(old).Deserialize<List<Bill>>()! : bills);
+    }
+
+    /// <summary>Keeps the SQL of the last query, and finds nothing.</summary>
+    private sealed class Statement(PostgresReadModel<Bill> inner) : IQueryableReadModel<Bill>
+    {
+        public JsonSerializerOptions Json => inner.Json;
+
+        public bool SupportsChoices => true;
+
+        internal string Text { get => field ?? throw new InvalidOperationException("No query was translated."); private set; }
+
+        public ValueTask<Bill?> GetAsync(string key, CancellationToken cancellationToken = default) =>
+            inner.GetAsync(key, cancellationToken);
+
+        public IAsyncEnumerable<KeyValuePair<string, Bill>> QueryAsync(
+            string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
+            throw new InvalidOperationException("The query scans.");
+
+        public async ValueTask<IReadOnlyList<(QueryPosition Position, Bill Document)>> FindAsync(
+            QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default)
+        {
+            await using var command = new Npgsql.NpgsqlCommand();
+            (await inner.StatementAsync(plan, cancellationToken))(command).Find(after, limit);
+            Text = command.CommandText;
+            return [];
+        }
     }
 }

@@ -44,8 +44,7 @@ internal sealed class RunnerRetries(BatchSource source)
     private ParkedRetries Create(CancellationToken ending)
     {
         var (writer, context, partition) = (source.Setup.Writer, source.Setup.Context, source.Status.Published.Partition);
-        var key = FormattableString.Invariant(
-            $"{BookKeys.Attempts}/{writer.Projection.Name}.{partition}.v{writer.Projection.Version}b{writer.Build}");
+        var key = AttemptsState.KeyOf(writer.Projection, writer.Build, partition);
         return new ParkedRetries(
             writer.Projection, partition, new AttemptScope(key, source.Epoch, context, () => _machine.Checkpoint.Sum, () => ending),
             context.Book);

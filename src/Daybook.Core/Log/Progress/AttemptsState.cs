@@ -26,6 +26,9 @@ internal sealed record AttemptsState
     public static string KeyOf(string reaction, PartitionId partition) =>
         $"{BookKeys.Attempts}/{reaction[ProjectionId.ReactionPrefix.Length..]}.{partition}";
 
+    public static string KeyOf(ProjectionId projection, int build, PartitionId partition) =>
+        FormattableString.Invariant($"{BookKeys.Attempts}/{projection.Name}.{partition}.v{projection.Version}b{build}");
+
     /// <summary>Null for no record, and for one that cannot be read: its loss only starts the counts again.</summary>
     public static AttemptsState? TryParse(CoordinationRecord? record)
     {

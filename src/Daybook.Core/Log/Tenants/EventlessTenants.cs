@@ -5,7 +5,7 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// Finds the tenants that a journal has records of outside their streams: outcomes without events, and notices about their data subjects.
+/// Finds the tenants that a journal has records of outside their streams: outcomes without events, and notices in their scope.
 /// No index has those, so it reads the records, each of them once. Safe for many threads.
 /// </summary>
 /// <param name="listedRecords">How many of the last records a listing reads.</param>
@@ -71,17 +71,17 @@ internal sealed class EventlessTenants(int listedRecords = 250_000)
             return;
         var groups = record.Groups;
         var tenant = groups.Left == 0 ? record.Command.Header(TenantScope.Header) is [_, ..] scope ? Encoding.UTF8.GetString(scope) : null
-            : IsErasure(groups.Next()) ? record.Command.Metadata().Tenant
+            : IsScopedNotice(groups.Next()) ? record.Command.Metadata().Tenant
             : null;
         if (tenant is not null && TenantScope.IsName(tenant))
             names.Add(tenant);
     }
 
-    private static bool IsErasure(in EventGroup group)
+    private static bool IsScopedNotice(in EventGroup group)
     {
         var events = new RecordDecoder(group.Events);
         return EngineEvents.IsPartitionStream(group.Stream) && !group.HasExpired
-            && Ascii.Equals(StoredEvent.Read(ref events).Type, EngineEvents.Forgotten);
+            && EngineEvents.IsScopedNotice(StoredEvent.Read(ref events).Type);
     }
 
     private sealed record Known(JournalOffset From, JournalOffset End, HashSet<string> Names);

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Text;
 
 namespace Daybook.Core.Model;
 
@@ -41,6 +42,9 @@ internal static class EngineEvents
     /// <summary>Whether the engine has addressed an event to the application: a redaction, an erasure or a tenant's deletion.</summary>
     public static bool IsNotice(RecordedEvent recorded) =>
         IsPartitionStream(recorded.Stream) && (recorded.Type == Redacted || !Has(recorded.Type));
+
+    /// <summary>Whether a stored name in UTF-8 is that of a notice whose metadata names the tenant that has caused it.</summary>
+    public static bool IsScopedNotice(ReadOnlySpan<byte> type) => Ascii.Equals(type, Forgotten);
 
     /// <summary>Whether a reader that names the event's stream, or the category of that stream, gets the event.</summary>
     public static bool IsShownInStream(RecordedEvent recorded) => !Has(recorded.Type)

@@ -20,7 +20,8 @@ internal sealed class PartitionSurvey(RedactionScope scope)
             var (journal, manifest) = (owner.Journal.Reader, owner.Journal.Manifest);
             await foreach (var entry in TimerLedger.ReadAsync(journal, manifest, cancellationToken).ConfigureAwait(false))
                 await ExamineAsync(StoredRecords.Of(entry), cancellationToken).ConfigureAwait(false);
-            await ReadKeptOutcomesAsync(journal, manifest, cancellationToken).ConfigureAwait(false);
+            await foreach (var outcomes in StoredRecords.KeptOutcomesAsync(journal, manifest, cancellationToken).ConfigureAwait(false))
+                await ExamineAsync(outcomes, cancellationToken).ConfigureAwait(false);
             await ReadJournalAsync(new JournalCursor(journal, manifest.Start), owner.Feed.Head, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated or ErrorCode.NoSuchLedger)
@@ -32,18 +33,6 @@ internal sealed class PartitionSurvey(RedactionScope scope)
         if (scope.Encrypted.Unreadable > 0)
             _findings.Remains(Place.Unreadable);
         return _findings;
-    }
-
-    private async ValueTask ReadKeptOutcomesAsync(JournalReader journal, JournalManifest manifest, CancellationToken cancellationToken)
-    {
-        foreach (var run in manifest.Commands?.Runs.Where(run => run.HasOutcomes) ?? [])
-        {
-            await foreach (var block in new RunReader(journal.Store, run.Layout).ReadAllAsync(cancellationToken).ConfigureAwait(false))
-            {
-                var outcomes = StoredRecords.Of(block, offset => run.Includes(offset) && offset < manifest.Start);
-                await ExamineAsync(outcomes, cancellationToken).ConfigureAwait(false);
-            }
-        }
     }
 
     private async ValueTask ReadJournalAsync(JournalCursor cursor, JournalOffset end, CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
-using Daybook.Core.Log;
+using System.Runtime.CompilerServices;
 
-namespace Daybook.Core.Features;
+namespace Daybook.Core.Log;
 
 /// <summary>The records of a journal entry, or the kept outcomes in a block of the command index.</summary>
 internal sealed class StoredRecords
@@ -26,6 +26,17 @@ internal sealed class StoredRecords
                 all._records.Add((KeptOutcome.KindOf(item.Value.Span), item.Value[^KeptOutcome.BodyOf(item.Value.Span).Length..]));
         }
         return all;
+    }
+
+    /// <summary>Reads the outcomes that the command index keeps in place of truncated records.</summary>
+    public static async IAsyncEnumerable<StoredRecords> KeptOutcomesAsync(
+        JournalReader journal, JournalManifest manifest, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var run in manifest.Commands?.Runs.Where(run => run.HasOutcomes) ?? [])
+        {
+            await foreach (var block in new RunReader(journal.Store, run.Layout).ReadAllAsync(cancellationToken).ConfigureAwait(false))
+                yield return Of(block, offset => run.Includes(offset) && offset < manifest.Start);
+        }
     }
 
     public StoredRecords Visit(Visitor visitor)

@@ -1,8 +1,7 @@
-using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Npgsql;
 
-namespace Daybook.Postgres.Repair;
+namespace Daybook.Postgres.Schema;
 
 /// <summary>
 /// Records the tables that a raw projection creates, so that their loss is noticed. The first such projection creates the list. It is not

@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using Daybook.Postgres.Schema;
 using Npgsql;
 
-namespace Daybook.Postgres.Repair;
+namespace Daybook.Postgres.Schema;
 
 /// <summary>What the code that creates a raw projection's tables has done. Tables are given by their ids.</summary>
 /// <param name="Created">The new tables.</param>
