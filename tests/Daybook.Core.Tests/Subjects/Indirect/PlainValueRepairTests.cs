@@ -26,7 +26,7 @@ public sealed class PlainValueRepairTests
 
         Assert.Empty(await book.Admin.FindUnprotectedEventsAsync());
         Assert.Equal(new(default(DateOnly), new(default, default, "[redacted]"), default(TimeOnly)),
-            (await book.ReadAsync<Traveler>("ann")).State!.Last);
+            (await book.ReadAsync<Traveler>("ann")).State);
     }
 
     public sealed record Passport(Guid Id, DateTimeOffset Issued, string Office);
@@ -34,8 +34,8 @@ public sealed class PlainValueRepairTests
     [EventType(Type)]
     public sealed record CheckedIn([PersonalData] DateOnly? Born, [PersonalData] Passport? Passport, [PersonalData] TimeOnly? Wakes);
 
-    public sealed record Traveler(CheckedIn Last)
+    public sealed record Traveler(DateOnly? Born, Passport? Passport, TimeOnly? Wakes)
     {
-        public static Traveler Create(CheckedIn e) => new(e);
+        public static Traveler Create(CheckedIn e) => new(e.Born, e.Passport, e.Wakes);
     }
 }
