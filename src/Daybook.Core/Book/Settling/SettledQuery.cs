@@ -20,6 +20,8 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
     /// <summary>In real time, because a test may have stopped the book's clock.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(200);
 
+    public override bool Writes => false;
+
     public static SettledQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
     public override async ValueTask<SettledPartition> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)

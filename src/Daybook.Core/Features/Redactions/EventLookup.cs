@@ -21,6 +21,8 @@ internal sealed class OutcomePartitionQuery(Position position) : RpcRequest<Part
 {
     public const RpcKind Number = (RpcKind)102;
 
+    public override bool Writes => false;
+
     public static OutcomePartitionQuery Read(ref RecordDecoder decoder) => new(SentOutcome.ReadPosition(ref decoder));
 
     public override void Write(RecordEncoder encoder)

@@ -10,6 +10,8 @@ internal sealed class PlaceRemovalQuery(PartitionId partition, RemovalOrder? ord
 {
     public const RpcKind Number = (RpcKind)100;
 
+    public override bool Writes => order is not null;
+
     public static PlaceRemovalQuery Read(ref RecordDecoder decoder) => new(
         new PartitionId(decoder.ReadCount()),
         decoder.ReadByte() == 0 ? null : new RemovalOrder(decoder.ReadText(), decoder.ReadText(), decoder.ReadText()));
@@ -43,6 +45,8 @@ internal sealed class PlaceRemovalQuery(PartitionId partition, RemovalOrder? ord
 internal sealed class RemovalsQuery(PartitionId partition) : RpcRequest<RemovalStatus[]>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)101;
+
+    public override bool Writes => false;
 
     public static RemovalsQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 

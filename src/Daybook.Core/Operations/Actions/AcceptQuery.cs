@@ -9,6 +9,8 @@ internal sealed class AcceptQuery(string projection, PartitionId partition) : Rp
 {
     public const RpcKind Number = (RpcKind)72;
 
+    public override bool Writes => true;
+
     public static AcceptQuery Read(ref RecordDecoder decoder) => new(decoder.ReadText(), new PartitionId(decoder.ReadCount()));
 
     public override void Write(RecordEncoder encoder)

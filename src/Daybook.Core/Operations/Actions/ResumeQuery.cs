@@ -12,6 +12,8 @@ internal sealed class ResumeQuery(string projection, PartitionId partition, Jour
 {
     public const RpcKind Number = (RpcKind)15;
 
+    public override bool Writes => true;
+
     public override bool FollowsOwner => false;
 
     public static ResumeQuery Read(ref RecordDecoder decoder)

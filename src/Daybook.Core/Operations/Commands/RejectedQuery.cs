@@ -20,6 +20,8 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
     public const int MaxRecords = 1024;
     public const int MaxCommands = 20;
 
+    public override bool Writes => false;
+
     /// <summary>The only tenant whose commands are wanted; null for all. An owner of 0.2.0 must not get one.</summary>
     public string? Tenant { get; init; }
 

@@ -11,6 +11,8 @@ internal sealed class LockWaitsQuery(PartitionId partition) : RpcRequest<IReadOn
 
     public const RpcKind Number = (RpcKind)16;
 
+    public override bool Writes => false;
+
     public static LockWaitsQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
     public override ValueTask<IReadOnlyList<LockWait>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>

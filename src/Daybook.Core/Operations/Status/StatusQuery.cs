@@ -10,6 +10,8 @@ internal sealed class StatusQuery(PartitionId partition) : RpcRequest<ProcessSta
 {
     public const RpcKind Number = (RpcKind)14;
 
+    public override bool Writes => false;
+
     public override bool FollowsOwner => false;
 
     public static StatusQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));

@@ -12,6 +12,8 @@ internal sealed class DeadLettersQuery(PartitionId partition, string? reaction) 
 
     public const RpcKind Number = (RpcKind)80;
 
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     public static DeadLettersQuery Read(ref RecordDecoder decoder) =>

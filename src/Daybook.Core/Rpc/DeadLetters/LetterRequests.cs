@@ -23,6 +23,8 @@ internal sealed class ReplayLetterQuery(LetterAddress letter) : RpcRequest<Repla
 {
     public const RpcKind Number = (RpcKind)81;
 
+    public override bool Writes => true;
+
     public override bool MayBeSlow => true;
 
     public static ReplayLetterQuery Read(ref RecordDecoder decoder) => new(LetterAddress.Read(ref decoder));
@@ -46,6 +48,8 @@ internal sealed class ReplayLetterQuery(LetterAddress letter) : RpcRequest<Repla
 internal sealed class DropLetterQuery(LetterAddress letter) : RpcRequest<bool>(Number, letter.Partition)
 {
     public const RpcKind Number = (RpcKind)82;
+
+    public override bool Writes => true;
 
     public override bool MayBeSlow => true;
 

@@ -10,6 +10,8 @@ internal sealed class ParkedLettersQuery(PartitionId partition, string subscript
 
     public const RpcKind Number = (RpcKind)83;
 
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     public static ParkedLettersQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
@@ -54,6 +56,8 @@ internal sealed class ParkedLetterQuery(LetterAddress parked) : RpcRequest<Parke
 {
     public const RpcKind Number = (RpcKind)84;
 
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     public static ParkedLetterQuery Read(ref RecordDecoder decoder) => new(LetterAddress.Read(ref decoder));
@@ -81,6 +85,8 @@ internal sealed class DropParkedQuery(LetterAddress parked) : RpcRequest<bool>(N
 {
     public const RpcKind Number = (RpcKind)86;
 
+    public override bool Writes => true;
+
     public override bool MayBeSlow => true;
 
     public static DropParkedQuery Read(ref RecordDecoder decoder) => new(LetterAddress.Read(ref decoder));
@@ -102,6 +108,8 @@ internal sealed class DropParkedQuery(LetterAddress parked) : RpcRequest<bool>(N
 internal sealed class ParkedNotesQuery(PartitionId partition, string subscription) : RpcRequest<bool>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)85;
+
+    public override bool Writes => true;
 
     public override bool MayBeSlow => true;
 

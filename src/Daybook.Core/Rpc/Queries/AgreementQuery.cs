@@ -8,6 +8,8 @@ namespace Daybook.Core.Rpc;
 /// <param name="considers">Only checks whether the process could serve what is proposed.</param>
 internal sealed class AgreementQuery(PartitionId partition, bool considers) : RpcRequest<bool>(RpcKind.Agreement, partition)
 {
+    public override bool Writes => !considers;
+
     public override bool FollowsOwner => false;
 
     public static AgreementQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadByte() != 0);

@@ -9,6 +9,8 @@ internal sealed class CommandQuery(PartitionId partition, CommandId id) : RpcReq
 {
     public const RpcKind Number = (RpcKind)106;
 
+    public override bool Writes => false;
+
     public static CommandQuery Read(ref RecordDecoder decoder) =>
         new(new PartitionId(decoder.ReadCount()), new CommandId(decoder.ReadGuid()));
 

@@ -9,6 +9,8 @@ internal sealed class CommandSearchQuery(PartitionId partition, CommandSearch se
 {
     public const RpcKind Number = (RpcKind)107;
 
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     public static CommandSearchQuery Read(ref RecordDecoder decoder) => new(

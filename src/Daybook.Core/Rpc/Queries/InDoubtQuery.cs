@@ -10,6 +10,8 @@ internal sealed class InDoubtQuery(PartitionId partition, bool asksAgain) : RpcR
 {
     private const int LeastBytes = 3;
 
+    public override bool Writes => asksAgain;
+
     public static InDoubtQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadByte() != 0);
 
     public override void Write(RecordEncoder encoder)

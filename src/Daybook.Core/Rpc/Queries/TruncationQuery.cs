@@ -6,6 +6,8 @@ namespace Daybook.Core.Rpc;
 internal sealed class TruncationQuery(PartitionId partition, JournalOffset before)
     : RpcRequest<JournalOffset>(RpcKind.Truncation, partition)
 {
+    public override bool Writes => true;
+
     public override bool MayBeSlow => true;
 
     public static TruncationQuery Read(ref RecordDecoder decoder) =>

@@ -82,8 +82,7 @@ internal sealed class MessageInbox(
         }
         catch (Exception e)
         {
-            // A read that timed out is in doubt, but the transaction is not.
-            var why = e is InDoubtException or OperationCanceledException ? new(ErrorCode.Unavailable, e.Message, e) : ErrorOf(e);
+            var why = e is OperationCanceledException ? new(ErrorCode.Unavailable, e.Message, e) : ErrorOf(e);
             log.Refused(why);
             grant = grant.Refused(new DaybookException(why.Code, $"{why.Message} Nothing was written.", why));
         }

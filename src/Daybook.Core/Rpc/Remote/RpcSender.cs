@@ -77,8 +77,7 @@ internal sealed class RpcSender(
             while (true)
             {
                 var (isDone, answer) = await _retries.RunAsync(
-                    async timeout => Read(request,
-                        await call(request.Partition, frame ??= RpcFrame.Of(request, book(), ticket), timeout).ConfigureAwait(false)),
+                    timeout => AttemptAsync(request, frame ??= RpcFrame.Of(request, book(), ticket), timeout),
                     isEndless: request.Waits, cancellationToken).ConfigureAwait(false);
                 if (isDone)
                     return answer!;
@@ -88,6 +87,20 @@ internal sealed class RpcSender(
         finally
         {
             _admission.Leave();
+        }
+    }
+
+    /// <summary>The route only sees bytes, so it reports every lost response as in doubt.</summary>
+    private async ValueTask<(bool IsDone, TResponse? Answer)> AttemptAsync<TResponse>(
+        RpcRequest<TResponse> request, byte[] frame, TimeSpan timeout)
+    {
+        try
+        {
+            return Read(request, await call(request.Partition, frame, timeout).ConfigureAwait(false));
+        }
+        catch (InDoubtException e) when (!request.Writes)
+        {
+            throw new DaybookException(ErrorCode.Unavailable, e.Message, e.InnerException);
         }
     }
 

@@ -9,6 +9,8 @@ internal sealed class TenantOrderQuery(TenantOrder order, string? tenant)
 {
     public const RpcKind Number = (RpcKind)110;
 
+    public override bool Writes => order is not (TenantOrder.Look or TenantOrder.Wait);
+
     public override bool Waits => order == TenantOrder.Wait;
 
     public override bool MayBeSlow => !Waits;
@@ -37,6 +39,8 @@ internal sealed class TenantStepQuery(PartitionId partition, TenantStep step, st
 {
     public const RpcKind Number = (RpcKind)111;
 
+    public override bool Writes => true;
+
     public override bool MayBeSlow => true;
 
     public static TenantStepQuery Read(ref RecordDecoder decoder) =>
@@ -61,6 +65,8 @@ internal sealed class TenantStepQuery(PartitionId partition, TenantStep step, st
 internal sealed class TenantNamesQuery(PartitionId partition, bool readsAll) : RpcRequest<IReadOnlyCollection<string>>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)112;
+
+    public override bool Writes => false;
 
     public override bool MayBeSlow => true;
 

@@ -10,6 +10,8 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
 {
     public const RpcKind Number = (RpcKind)103;
 
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     public static SurveyQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());

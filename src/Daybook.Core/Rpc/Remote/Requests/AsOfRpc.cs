@@ -9,6 +9,8 @@ namespace Daybook.Core.Rpc;
 internal sealed class AsOfRpc(PartitionId partition, StreamId stream, AggregateModel model, AsOfPoint point)
     : RpcRequest<PastState>(RpcKind.AsOf, partition)
 {
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no aggregate has such streams here.</exception>

@@ -29,6 +29,8 @@ internal interface IAtomicProjections
 internal sealed class AtomicRpc(PartitionId lead, AtomicOrder order, string projection, Position position)
     : RpcRequest<bool>(RpcKind.Atomic, lead)
 {
+    public override bool Writes => order is not (AtomicOrder.Wait or AtomicOrder.Settle);
+
     public override bool Waits => order is AtomicOrder.Wait or AtomicOrder.Settle;
 
     public static AtomicRpc Read(ref RecordDecoder decoder)

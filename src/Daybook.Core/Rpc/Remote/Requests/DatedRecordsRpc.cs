@@ -10,6 +10,8 @@ internal sealed class DatedRecordsRpc(PartitionId partition, StreamId stream, As
 {
     private const int LeastRecordBytes = 19;
 
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     public static DatedRecordsRpc Read(ref RecordDecoder decoder) =>

@@ -13,6 +13,8 @@ internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVe
 {
     private const int EnoughBytes = 256 * 1024;
 
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     public static EventsRpc Read(ref RecordDecoder decoder)

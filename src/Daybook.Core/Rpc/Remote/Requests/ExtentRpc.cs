@@ -7,6 +7,8 @@ namespace Daybook.Core.Rpc;
 /// <summary>Which records a partition has, and which of them re-partitioning placed.</summary>
 internal sealed class ExtentRpc(PartitionId partition) : RpcRequest<JournalExtent>(RpcKind.Extent, partition)
 {
+    public override bool Writes => false;
+
     public static ExtentRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
     /// <summary>An owner that was replaced knows an earlier end. A confirmation fails there, because it needs the lease (invariant F4).

@@ -13,6 +13,8 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
     private const int MostRecords = 1000;
     private const int EnoughBytes = 1 << 20;
 
+    public override bool Writes => false;
+
     /// <summary>Set it only for an owner that <see cref="FeedRange.TakesFilters"/>.</summary>
     public RangeFilter? Filter { get; init; }
 

@@ -6,6 +6,8 @@ namespace Daybook.Core.Rpc;
 internal sealed class HistoryRpc(PartitionId partition, StreamId stream, long from, long to)
     : RpcRequest<List<RecordedEvent>>(RpcKind.History, partition)
 {
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     public static HistoryRpc Read(ref RecordDecoder decoder) =>

@@ -12,6 +12,8 @@ internal sealed class MomentRpc(PartitionId partition, Target[] targets) : RpcRe
     /// <summary>Less than a network drops.</summary>
     private const int MaxResponseBytes = 64 * 1024 * 1024;
 
+    public override bool Writes => false;
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no aggregate has such streams here.</exception>
     public static MomentRpc Read(ref RecordDecoder decoder, BookModel model)
     {

@@ -8,6 +8,8 @@ internal sealed class NamingRpc(PartitionId partition) : RpcRequest<BookNaming>(
 {
     private const byte NotChosen = byte.MaxValue;
 
+    public override bool Writes => false;
+
     public static NamingRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
     public override ValueTask<BookNaming> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>

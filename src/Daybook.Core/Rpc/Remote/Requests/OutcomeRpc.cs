@@ -6,6 +6,8 @@ namespace Daybook.Core.Rpc;
 /// <summary>What became of a command.</summary>
 internal sealed class OutcomeRpc(PartitionId partition, CommandId id) : RpcRequest<Outcome?>(RpcKind.Outcome, partition)
 {
+    public override bool Writes => false;
+
     public static OutcomeRpc Read(ref RecordDecoder decoder) =>
         new(new PartitionId(decoder.ReadCount()), new CommandId(decoder.ReadGuid()));
 

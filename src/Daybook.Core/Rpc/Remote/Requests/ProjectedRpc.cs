@@ -5,6 +5,8 @@ namespace Daybook.Core.Rpc;
 /// <summary>Whether a projection shows everything up to an event. Answered once it does.</summary>
 internal sealed class ProjectedRpc(string projection, Position position) : RpcRequest<bool>(RpcKind.Projected, position.Partition)
 {
+    public override bool Writes => false;
+
     public override bool Waits => true;
 
     public static ProjectedRpc Read(ref RecordDecoder decoder) => new(decoder.ReadText(), SentOutcome.ReadPosition(ref decoder));

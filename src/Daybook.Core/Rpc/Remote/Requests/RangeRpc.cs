@@ -7,6 +7,8 @@ namespace Daybook.Core.Rpc;
 /// <summary>Which records a partition has.</summary>
 internal sealed class RangeRpc(PartitionId partition) : RpcRequest<FeedRange>(RpcKind.Range, partition)
 {
+    public override bool Writes => false;
+
     public static RangeRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
     public override ValueTask<FeedRange> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)

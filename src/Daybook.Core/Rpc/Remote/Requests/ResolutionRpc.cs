@@ -7,6 +7,8 @@ namespace Daybook.Core.Rpc;
 internal sealed class ResolutionRpc(PartitionId participant, TransactionId transaction)
     : RpcRequest<JournalOffset>(RpcKind.Resolution, participant)
 {
+    public override bool Writes => false;
+
     public override bool Waits => true;
 
     public static ResolutionRpc Read(ref RecordDecoder decoder) =>

@@ -38,6 +38,10 @@ internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
     /// <summary>The partition whose owner can respond.</summary>
     public PartitionId Partition => partition;
 
+    /// <summary>Whether it may change anything. Only then is it in doubt when no response comes; a read fails as transient. Neither value
+    /// is a safe default.</summary>
+    public abstract bool Writes { get; }
+
     /// <summary>Whether the response comes only after something has happened, however long that takes:
     /// it is asked again until then.</summary>
     public virtual bool Waits => false;

@@ -8,6 +8,8 @@ namespace Daybook.Core.Rpc;
 internal sealed class StateRpc(PartitionId partition, StreamId stream, AggregateModel model, StreamVersion? at)
     : RpcRequest<(StreamVersion Version, object? State)>(RpcKind.State, partition)
 {
+    public override bool Writes => false;
+
     /// <summary>The owner caches the present state, so a repeated read finds it. An earlier one is folded for each read.</summary>
     public override bool MayBeSlow => at is not null;
 

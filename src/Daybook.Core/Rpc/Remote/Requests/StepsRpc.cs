@@ -13,6 +13,8 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int mo
     private const int MostRecords = 1000;
     private const int LeastStepBytes = 16;
 
+    public override bool Writes => false;
+
     /// <inheritdoc cref="FeedRpc.Filter"/>
     public RangeFilter? Filter { get; init; }
 

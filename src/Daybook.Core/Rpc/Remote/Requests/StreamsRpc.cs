@@ -12,6 +12,8 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCurso
 {
     private const int LeastStreamBytes = 11;
 
+    public override bool Writes => false;
+
     public override bool MayBeSlow => true;
 
     public static StreamsRpc Read(ref RecordDecoder decoder) =>

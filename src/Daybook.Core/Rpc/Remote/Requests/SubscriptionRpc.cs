@@ -7,6 +7,8 @@ namespace Daybook.Core.Rpc;
 internal sealed class SubscriptionRpc(PartitionId partition, string name, RecordChange? change)
     : RpcRequest<CoordinationRecord?>(RpcKind.Subscription, partition)
 {
+    public override bool Writes => change is not null;
+
     public static SubscriptionRpc Read(ref RecordDecoder decoder)
     {
         var (partition, name) = (new PartitionId(decoder.ReadCount()), decoder.ReadText());

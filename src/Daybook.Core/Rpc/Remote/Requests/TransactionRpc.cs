@@ -7,6 +7,8 @@ namespace Daybook.Core.Rpc;
 /// <summary>Finds the transaction of an accepted command in its coordinator's journal, which names the participants.</summary>
 internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTransaction?>(RpcKind.Transaction, position.Partition)
 {
+    public override bool Writes => false;
+
     public static TransactionRpc Read(ref RecordDecoder decoder) => new(SentOutcome.ReadPosition(ref decoder));
 
     public override void Write(RecordEncoder encoder)

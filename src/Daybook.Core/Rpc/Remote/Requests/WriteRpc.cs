@@ -8,6 +8,8 @@ namespace Daybook.Core.Rpc;
 /// <summary>A command or an append: the command travels by name and stored form, and is decided where its first aggregate is.</summary>
 internal sealed class WriteRpc(PartitionId partition, WriteRequest request, BookModel model) : RpcRequest<Outcome>(RpcKind.Write, partition)
 {
+    public override bool Writes => true;
+
     public CommandId Id => request.Id;
 
     /// <inheritdoc cref="Request.StartedAt"/>
