@@ -34,7 +34,7 @@ internal sealed class BookSurvey(RedactionPlan plan, IPartitionClient partitions
         var json = plan.ToJson();
         foreach (var some in partitions.Map.All.Chunk(AtOnce))
         {
-            var found = await Task.WhenAll(some.Select(each => AskAsync(new SurveyQuery(each, json), cancellationToken)))
+            var found = await Task.WhenAll(some.Select(each => SearchAsync(new SurveyQuery(each, json), cancellationToken)))
                 .ConfigureAwait(false);
             _findings.Add(found.SelectMany(each => each ?? []));
             _skipped.AddRange(some.Where((_, i) => found[i] is null));
@@ -43,21 +43,29 @@ internal sealed class BookSurvey(RedactionPlan plan, IPartitionClient partitions
 
     private string Describe(Finding finding) => plan.Old.Hide(FindingTexts.Of(finding));
 
+    /// <returns>Null if the owner runs 0.3.0, which reports an unknown request with the same code as damaged data. Neither the book's
+    /// level nor its list of processes says which release owns a partition.</returns>
+    private async Task<List<Finding>?> SearchAsync(SurveyQuery query, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await AskAsync(SurveyQuery.Empty(query.Partition), cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat)
+        {
+            return null;
+        }
+        return await AskAsync(query, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Another removal may restart the partition meanwhile.</summary>
-    /// <returns>Null if the owner runs 0.3.0. That reports an unknown request as damaged, and only its message tells the two apart.
-    /// </returns>
-    private async Task<List<Finding>?> AskAsync(SurveyQuery query, CancellationToken cancellationToken)
+    private async Task<List<Finding>> AskAsync(SurveyQuery query, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
                 return await partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false);
-            }
-            catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat
-                && e.Message.Contains("A request from another process ", StringComparison.Ordinal))
-            {
-                return null;
             }
             catch (DaybookException e) when (e.IsTransient && attempt < Attempts)
             {
