@@ -20,6 +20,8 @@ public static class ClientExtensions
     /// does not host the book. Injects <see cref="IDaybook"/>, <see cref="IEventStore"/>, <see cref="IProjections"/> and the read model
     /// of every projection added, which mean the same as in a silo.
     /// </summary>
+    /// <remarks>Adds health checks tagged <c>ready</c>, <c>live</c> and <c>progress</c>. If the book is repartitioned or restored, calls
+    /// and reads fail with <see cref="ErrorCode.OtherBook"/>, and <c>live</c> fails until the client is restarted.</remarks>
     /// <param name="builder">The host's builder.</param>
     /// <param name="configure">Registers the handlers whose commands are sent and whose aggregates are read: those of the silos, or some of
     /// them. To read documents, add their projections and choose where the silos keep them. The client runs no projection,
@@ -45,7 +47,8 @@ public static class ClientExtensions
         services.AddSingleton<ClusterNetwork>(provider => provider.GetRequiredService<SpreadNetwork>());
         services.AddGrainService<RouteService>(); // only a silo starts it
         OtherErrorsCodec.AddTo(services);
-        HostedBook.AddTo(services, provider => provider.GetServices<BookHost>().First(), isClient: true); // AddDaybook may add another
+        HostedBook.AddTo(services, HostOf, isClient: true);
+        ClientHealthCheck.AddTo(services, HostOf);
         if (services.Any(service => service.ServiceType == typeof(ILocalSiloDetails)))
             SiloExtensions.StartBookFirst(services);
         GrainRegistration.Of(book)?.AddTo(services);
@@ -53,14 +56,16 @@ public static class ClientExtensions
         return builder;
     }
 
+    private static BookHost HostOf(IServiceProvider services) => services.GetServices<BookHost>().First(); // AddDaybook may add another
+
     private static SpreadNetwork NewNetwork(IServiceProvider services, Scheduler scheduler) =>
         services.GetService<ILocalSiloDetails>() is null
             ? ActivatorUtilities.CreateInstance<ClientNetwork>(services, scheduler)
             : ActivatorUtilities.CreateInstance<SiloNetwork>(services, scheduler);
 
-    private static async Task<(Guid Book, int Partitions, PlacementRule Placement)> DescribeAsync(IServiceProvider services)
+    private static async Task<(Guid Book, int Partitions, PlacementRule Placement)> DescribeAsync(IServiceProvider services, Guid? known)
     {
-        var described = await services.GetRequiredService<SpreadNetwork>().DescribeAsync().ConfigureAwait(false);
+        var described = await services.GetRequiredService<SpreadNetwork>().DescribeAsync(known).ConfigureAwait(false);
         return (described.Book, described.Partitions, PlacementRule.FromStored(described.Placement));
     }
 }

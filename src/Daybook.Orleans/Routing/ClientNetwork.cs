@@ -27,10 +27,11 @@ internal sealed class ClientNetwork : SpreadNetwork, IRouteClient
         return _lanes.Silos;
     }
 
-    public override async Task<BookDescription> DescribeAsync()
+    public override async Task<BookDescription> DescribeAsync(Guid? known)
     {
-        await _lanes.SearchAsync().ConfigureAwait(false);
-        var described = await _lanes.Any.DescribeAsync().ConfigureAwait(false);
+        if (!_hasStarted)
+            await _lanes.SearchAsync().ConfigureAwait(false);
+        var described = await Descriptions.FirstAsync(_lanes.All, lane => lane.DescribeAsync(), known).ConfigureAwait(false);
         _hasStarted = true;
         return described;
     }

@@ -27,6 +27,9 @@ internal sealed class GatewayLanes(Func<int, ILaneGrain> laneWith, Action<SiloAd
     /// <summary>The lane that responded last.</summary>
     public ILaneGrain Any => _latest ?? laneWith(Volatile.Read(ref _lastKey) & (Keys - 1));
 
+    /// <summary>One lane for each gateway that has responded; never empty.</summary>
+    public IEnumerable<ILaneGrain> All => _lanes.Values.DefaultIfEmpty(Any);
+
     public ILaneGrain To(SiloAddress silo) => _lanes.GetValueOrDefault(silo) ?? Any;
 
     /// <summary>Checks where the lanes lead, and tries another one if a silo has none. It does not wait for the results.</summary>

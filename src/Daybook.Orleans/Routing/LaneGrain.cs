@@ -57,7 +57,23 @@ internal sealed class LaneGrain(IServiceProvider services) : Grain, ILaneGrain
 
     public Task<LaneView> LookAsync() => Task.FromResult(new LaneView(_silos.Self, [.. _silos.Active()]));
 
-    public Task<BookDescription> DescribeAsync() => _remote.Of(_silos.Nearest()).DescribeAsync();
+    /// <summary>A client may reach only this gateway, so the other silos are asked if this one cannot tell.</summary>
+    public async Task<BookDescription> DescribeAsync()
+    {
+        var silos = _silos.Active();
+        if (silos.Remove(_silos.Self))
+        {
+            try
+            {
+                return await _remote.Of(_silos.Self).DescribeAsync().ConfigureAwait(true);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException && silos.Count > 0)
+            {
+                // This silo's own log and health check report why.
+            }
+        }
+        return await Descriptions.FirstAsync(silos, silo => _remote.Of(silo).DescribeAsync(), known: null).ConfigureAwait(true);
+    }
 
     public Task MoveAsync(int partition, int beside) => _remote.Of(_silos.Nearest()).MoveAsync(partition, beside);
 }

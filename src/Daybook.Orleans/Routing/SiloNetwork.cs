@@ -26,7 +26,8 @@ internal sealed class SiloNetwork(
     public override bool HasLeft(object peer) =>
         StatusOf(self.SiloAddress) == SiloStatus.Dead || (peer is SiloAddress silo && StatusOf(silo) == SiloStatus.Dead);
 
-    public override Task<BookDescription> DescribeAsync() => _remote.Of(_silos.Nearest()).DescribeAsync();
+    public override Task<BookDescription> DescribeAsync(Guid? known) =>
+        Descriptions.FirstAsync(_silos.Active(), silo => _remote.Of(silo).DescribeAsync(), known);
 
     protected override Task RequestMoveAsync(int partition, int beside) => _remote.Of(_silos.Nearest()).MoveAsync(partition, beside);
 

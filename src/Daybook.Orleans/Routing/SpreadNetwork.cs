@@ -8,8 +8,9 @@ namespace Daybook.Orleans.Routing;
 internal abstract class SpreadNetwork(Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
     : ClusterNetwork(scheduler, time, logging)
 {
-    /// <inheritdoc cref="IPartitionService.DescribeAsync"/>
-    public abstract Task<BookDescription> DescribeAsync();
+    /// <summary>Asks the silos which book they have.</summary>
+    /// <param name="known">The book to prefer if they disagree; null for any.</param>
+    public abstract Task<BookDescription> DescribeAsync(Guid? known);
 
     public sealed override async ValueTask MoveAsync(PartitionId partition, PartitionId beside, CancellationToken cancellationToken)
     {

@@ -141,11 +141,11 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>Registers a <see cref="BookHost"/> that is a client of a cluster, and the services that it provides.</summary>
     /// <param name="services">The container.</param>
     /// <param name="network">Reaches the cluster.</param>
-    /// <param name="describe">Asks the cluster which book it has.</param>
+    /// <param name="describe">Asks the cluster which book it has. Gets the id to prefer if the silos disagree.</param>
     public void RegisterClient(
         IServiceCollection services, Func<IServiceProvider, ClusterNetwork> network,
-        Func<IServiceProvider, Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe) => Register(services, null,
-        (provider, time, logging) => new RemoteBookHost(builder, provider, network(provider), () => describe(provider), time, logging));
+        Func<IServiceProvider, Guid?, Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe) => Register(services, null,
+        (provider, time, logging) => new RemoteBookHost(builder, provider, network(provider), id => describe(provider, id), time, logging));
 
     /// <summary>Replaces the parts that depend on where the book runs: in a cluster or in a simulation.</summary>
     public void UseSeams(Func<IServiceProvider?, BookSeams> seams) => _seams = seams;

@@ -47,6 +47,9 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
     public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout) =>
         new(_route.AskAsync(partition, request, timeout));
 
+    /// <inheritdoc cref="Route.IsOwned"/>
+    public bool IsOwned(PartitionId partition) => _route.IsOwned(partition);
+
     public void Send(PartitionId to, byte[] message) => _route.Send(to, message);
 
     public virtual ValueTask MoveAsync(PartitionId partition, PartitionId beside, CancellationToken cancellationToken) =>

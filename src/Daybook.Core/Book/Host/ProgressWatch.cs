@@ -60,6 +60,20 @@ internal sealed class ProgressWatch(TimeProvider time)
         return found;
     }
 
+    /// <summary>Why a client of silos must restart, and why it cannot serve calls now; each null if that is not so.</summary>
+    public static (string? Restart, string? NotReady) StateOfClient(BookHost client) =>
+        (((RemoteBookHost)client).Connection.Replaced, ((RemoteBookHost)client).Connection.WhyNotReady);
+
+    /// <summary>What is stuck, as far as a client of silos can tell.</summary>
+    public static async Task<IReadOnlyDictionary<string, object>> LookAtClientAsync(BookHost client, CancellationToken cancellationToken)
+    {
+        var host = (RemoteBookHost)client;
+        var found = await host.FindProblemsAsync(cancellationToken).ConfigureAwait(false);
+        if (host.Remote is { } remote)
+            AddUnanswered(found, remote);
+        return found;
+    }
+
     /// <summary>Whether the owner of a partition runs a projection. One owner runs an atomic projection for all partitions.</summary>
     public static bool RunsOn(Book book, ProjectionId projection, PartitionId partition) =>
         partition == AtomicSource.Lead || !book.Running.IsAtomic(projection.Name);

@@ -1,6 +1,6 @@
 using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
-using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -10,18 +10,20 @@ namespace Daybook;
 /// <see cref="DaybookOptions.RequestTimeout"/>.
 /// </summary>
 internal sealed class RemoteBookHost(
-    DaybookBuilder builder, IServiceProvider services, IPartitionNetwork network,
-    Func<Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe, TimeProvider time, ILoggerFactory logging)
+    DaybookBuilder builder, IServiceProvider services, ClusterNetwork network,
+    Func<Guid?, Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe, TimeProvider time, ILoggerFactory logging)
     : BookHost
 {
-    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(1600));
-
     private readonly BookModel _model = builder.BuildModel();
     private readonly BookClosing _closing = new();
-    private readonly Signal _connected = new(builder.Scheduler);
     private Task _connecting = Task.CompletedTask;
     private ReadModels? _readModels;
-    private volatile string _why = "the host has not started yet";
+
+    public ClientConnection Connection { get; } = new(
+        network, describe, builder.Setup.Options.RequestTimeout, builder.Scheduler, time, logging.CreateLogger(LogCategories.Rpc));
+
+    /// <summary>Null until it has connected.</summary>
+    public RemotePartitions? Remote => Client?.Partitions as RemotePartitions;
 
     public override Book? Local => null;
 
@@ -47,14 +49,33 @@ internal sealed class RemoteBookHost(
 
     public override async ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken)
     {
-        if (Client is { } connected)
+        if (Client is { } connected && Connection.Replaced is null)
             return connected;
         _closing.Check();
         StartEarly();
-        var late = builder.Scheduler.DelayAsync(builder.Setup.Options.RequestTimeout, time, cancellationToken);
-        await Task.WhenAny(_connected.WaitForAsync(() => Client is not null, cancellationToken).AsTask(), late).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        return Client ?? throw new DaybookException(ErrorCode.Unavailable, $"Not connected to a silo yet: {_why}. Nothing was written.");
+        await Connection.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+        return Client!;
+    }
+
+    /// <summary>The partitions without an owner, and read models that cannot be opened or belong to another book.</summary>
+    public async Task<Dictionary<string, object>> FindProblemsAsync(CancellationToken cancellationToken)
+    {
+        var found = (Remote?.Map.All ?? []).Where(partition => !network.IsOwned(partition))
+            .ToDictionary(partition => $"partition {partition}", _ => (object)"has no owner that responds");
+        try
+        {
+            foreach (var gate in _readModels?.Opened().Gates.Values.Where(gate => gate.Sampler is not null) ?? [])
+            {
+                var book = await Connection.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+                if (gate.MismatchIn(await gate.Sampler!.NowAsync(cancellationToken).ConfigureAwait(false), book) is { } mismatch)
+                    found[$"projection {gate.Projection}"] = mismatch.Message;
+            }
+        }
+        catch (DaybookException e)
+        {
+            found["read models"] = e.Message;
+        }
+        return found;
     }
 
     protected override void Open()
@@ -64,11 +85,12 @@ internal sealed class RemoteBookHost(
             var site = new ReadModelSite(() => Client?.Partitions.Map.Count, IsSpread: true)
             {
                 WaitAtOwner = (projection, position, token) => Client?.Partitions.ProjectedAsync(projection, position, token) ?? default,
+                ConfirmBook = Connection.ConfirmAsync,
             };
             _readModels = builder.ReadModels(services, site, _closing, time, logging);
             _readModels.Opening.Start();
         }
-        _connecting = ConnectAsync(_closing.Token);
+        _connecting = Connection.RunAsync(Connect, _closing.Token);
     }
 
     protected override async Task CloseAsync()
@@ -82,25 +104,11 @@ internal sealed class RemoteBookHost(
             await client.Models.Objects.ReleaseAsync().ConfigureAwait(false);
     }
 
-    private async Task ConnectAsync(CancellationToken stopping)
+    private void Connect(Guid book, int partitions, PlacementRule placement)
     {
-        await builder.Scheduler.YieldAsync().ConfigureAwait(false);
-        for (var attempt = 1; Client is null && !stopping.IsCancellationRequested; attempt++)
-        {
-            try
-            {
-                var options = builder.Setup.Options;
-                (var book, options.Partitions, options.Placement) = await describe().WaitAsync(stopping).ConfigureAwait(false);
-                var models = new CurrentModel(_model, new InjectedObjects(services) { Time = time }) { Ambient = Ambient };
-                Client = BookClient.Remote(models, book, network, _closing, options, builder.Scheduler, time, observedAs: "");
-                _connected.Raise();
-            }
-            catch (Exception e)
-            {
-                _why = e.Message;
-                await builder.Scheduler.DelayAsync(s_backoff.After(attempt), time, stopping)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
+        var options = builder.Setup.Options;
+        (options.Partitions, options.Placement) = (partitions, placement);
+        var models = new CurrentModel(_model, new InjectedObjects(services) { Time = time }) { Ambient = Ambient };
+        Client = BookClient.Remote(models, book, Connection, _closing, options, builder.Scheduler, time, observedAs: "");
     }
 }

@@ -18,6 +18,9 @@ internal sealed class OwnerTable<TPeer>
     public TPeer? OwnerOf(PartitionId partition) =>
         _owners is var owners && partition.Value < owners.Length ? owners[partition.Value] : null;
 
+    /// <summary>Whether a process owns the partition, rather than waits for it. Only for the writer.</summary>
+    public bool IsOwned(PartitionId partition) => _claims.Exists(each => each.Claims[partition.Value] == Claim.Owning);
+
     /// <summary>Replaces the claims of a process.</summary>
     /// <returns>Whether they have changed.</returns>
     public bool Note(TPeer peer, Claims claims)

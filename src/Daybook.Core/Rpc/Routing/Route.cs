@@ -35,6 +35,13 @@ internal sealed class Route
     /// <returns>Null if no process claims the partition.</returns>
     public object? OwnerOf(PartitionId partition) => _owners.OwnerOf(partition)?.Peer;
 
+    /// <summary>Whether a process that responds owns the partition, rather than waits for it.</summary>
+    public bool IsOwned(PartitionId partition)
+    {
+        lock (_lock)
+            return _owners.IsOwned(partition);
+    }
+
     public Task<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
     {
         var (response, now) = (new Promise<byte[]>(_scheduler), Now);

@@ -46,13 +46,21 @@ internal sealed class ReadModelGate
 
     private long Layout => _sink?.Layout ?? 0;
 
+    private bool IsTrusted => _isTrusted && Layout == Interlocked.Read(ref _passedIn) && (Sampler is null
+        || _time.GetElapsedTime(Interlocked.Read(ref _passedAt)) < (Sampler.IsBusy ? s_trustedWhileRenewed : s_trusted));
+
     /// <summary>Returns when the read model may be read.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up.</exception>
     public ValueTask PassAsync(CancellationToken cancellationToken) =>
-        _isTrusted && Layout == Interlocked.Read(ref _passedIn) && (Sampler is null
-            || _time.GetElapsedTime(Interlocked.Read(ref _passedAt)) < (Sampler.IsBusy ? s_trustedWhileRenewed : s_trusted))
-            ? default
-            : WaitAsync(cancellationToken);
+        _site.ConfirmBook is { } confirm ? PassInClientAsync(confirm(cancellationToken), cancellationToken)
+        : IsTrusted ? default
+        : WaitAsync(null, cancellationToken);
+
+    /// <summary>The error for a client whose read model was built from another book; null if it was not.</summary>
+    public DaybookException? MismatchIn(VersionSurvey survey, Guid book) => survey.BookOtherThan(book) is not { } other ? null
+        : new DaybookException(ErrorCode.OtherBook,
+            $"The read model of projection {Projection} was built from book {other}, but the silos have book {book}. Give this client " +
+            "the database and schema that the silos use now. If it has those, rebuild the read model.");
 
     /// <summary>Why the version has not caught up as far as all processes can tell, whatever its readers see meanwhile.</summary>
     public VersionLag? LagIn(VersionSurvey survey)
@@ -61,7 +69,14 @@ internal sealed class ReadModelGate
         return _judge.LagOf([], survey, survey, isFirst: true) is { Kind: not LagKind.Trailing } lag ? lag : null;
     }
 
-    private async ValueTask WaitAsync(CancellationToken cancellationToken)
+    private async ValueTask PassInClientAsync(ValueTask<Guid> confirming, CancellationToken cancellationToken)
+    {
+        var book = await confirming.ConfigureAwait(false);
+        if (!IsTrusted)
+            await WaitAsync(book, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask WaitAsync(Guid? book, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(_patience, _time);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
@@ -71,7 +86,7 @@ internal sealed class ReadModelGate
         for (var attempt = 1; ; attempt++)
         {
             var attachments = _host.Attachments;
-            (var lag, first) = await JudgeAsync(first, late.IsCancellationRequested, cancellationToken).ConfigureAwait(false);
+            (var lag, first) = await JudgeAsync(book, first, late.IsCancellationRequested, cancellationToken).ConfigureAwait(false);
             if (lag is null)
                 return;
             if (lag == s_unnoticed)
@@ -90,7 +105,7 @@ internal sealed class ReadModelGate
     }
 
     private async ValueTask<(VersionLag? Lag, VersionSurvey? First)> JudgeAsync(
-        VersionSurvey? first, bool isLate, CancellationToken cancellationToken)
+        Guid? book, VersionSurvey? first, bool isLate, CancellationToken cancellationToken)
     {
         var (began, layout, runs) = (_time.GetTimestamp(), Layout, _host.RunsOf(Projection.Name));
         if (_host.IsStopped || runs.Values.Any(run => run.Status.Code == ErrorCode.OtherBook))
@@ -99,6 +114,11 @@ internal sealed class ReadModelGate
             return (_judge.LagOf(runs) ?? (runs.Count > 0 ? Pass(began, layout, isLasting: true) : null), null);
         if (await TrySurveyAsync(Sampler, cancellationToken).ConfigureAwait(false) is not { } now)
             return default;
+        if (book is { } confirmed && MismatchIn(now, confirmed) is { } mismatch)
+        {
+            _isTrusted = false;
+            throw mismatch;
+        }
         var lag = now.IsBorrowing ? _judge.BorrowedLagOf(now) : _judge.LagOf(runs, now, first ?? now, isFirst: !_hasPassed);
         _announcement.Observe(now);
         if (lag is null && !_hasPassed && now is { IsBorrowing: false, HasRival: true } && !_announcement.IsNoticed && !isLate)

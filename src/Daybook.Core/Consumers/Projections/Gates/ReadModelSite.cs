@@ -11,6 +11,9 @@ internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
     /// <summary>Waits on the owner of a partition until a projection shows a record, which makes it store its checkpoint.</summary>
     public Func<string, Position, CancellationToken, ValueTask> WaitAtOwner { get; init; } = static (_, _, _) => default;
 
+    /// <summary>In a client, returns the id of its book once the silos have confirmed it, or throws. Null in other processes.</summary>
+    public Func<CancellationToken, ValueTask<Guid>>? ConfirmBook { get; init; }
+
     /// <summary>Where no owner runs the versions of this process; null if nothing looks for that.</summary>
     public Vacancies? Vacancies { get; init; }
 }

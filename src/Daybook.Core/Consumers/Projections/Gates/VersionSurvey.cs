@@ -46,6 +46,10 @@ internal sealed class VersionSurvey
     /// <summary>The checkpoint of the documents that readers of the version see.</summary>
     public VersionCheckpoint? SeenOn(PartitionId partition) => (IsBorrowing ? _lent : _own).GetValueOrDefault(partition);
 
+    /// <summary>The book that readers of the version see documents of, if it is not the given one.</summary>
+    public string? BookOtherThan(Guid book) => (IsBorrowing ? _lent : _own).Values.Select(each => each.Book)
+        .FirstOrDefault(found => found?.StartsWith(book.ToString("D"), StringComparison.Ordinal) == false);
+
     /// <summary>Whether the owner with an epoch has claimed the version.</summary>
     public bool IsClaimedBy(PartitionId partition, Epoch owner) => (OwnOn(partition)?.Epoch ?? default) >= owner;
 
