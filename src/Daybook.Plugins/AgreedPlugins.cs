@@ -32,6 +32,25 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
             ? (Parse(record.Value.Span, record.Key), record.Version)
             : null;
 
+    /// <summary>Writes the files of plugins to ledgers, and returns a record that names them.</summary>
+    public static async ValueTask<AgreedPlugins> UploadAsync(
+        StoredBook book, IEnumerable<PluginPackage> packages, CancellationToken cancellationToken)
+    {
+        var plugins = new List<AgreedPlugin>();
+        foreach (var package in packages)
+        {
+            var ledger = await PackageLedger.WriteAsync(book, package.All, cancellationToken).ConfigureAwait(false);
+            plugins.Add(new AgreedPlugin(package.Name, package.Manifest.Version, ledger));
+        }
+        return new(plugins);
+    }
+
+    /// <summary>Adds the remedy to an error that the record causes.</summary>
+    public static DaybookException Unusable(DaybookException cause) => new(cause.Code,
+        $"{cause.Message} Nodes run the plugins that the book has recorded, not those in their folders. If no node can run them, stop " +
+        "all nodes and run 'daybook plugins record remove', so that the next start records its folder, or 'daybook plugins record " +
+        "replace'.", cause);
+
     /// <summary>Replaces the record.</summary>
     /// <param name="book">Keeps it.</param>
     /// <param name="version">The version that was read; null to create it.</param>
@@ -70,7 +89,7 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
         }
         catch (JsonException e)
         {
-            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' is not a list of plugins: {e.Message}", e);
+            throw Unusable(new(ErrorCode.Corrupted, $"The coordination record '{key}' is not a list of plugins: {e.Message}", e));
         }
     }
 

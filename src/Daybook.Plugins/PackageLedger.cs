@@ -28,6 +28,18 @@ internal static class PackageLedger
         using var archive = new MemoryStream();
         await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
             archive.Write(entry.Data.Span);
+        try
+        {
+            return Extract(archive);
+        }
+        catch (Exception e) when (e is InvalidDataException or IOException or ArgumentException)
+        {
+            throw new DaybookException(ErrorCode.Corrupted, $"Ledger {ledger} does not contain a plugin: {e.Message}", e);
+        }
+    }
+
+    private static SortedDictionary<string, byte[]> Extract(MemoryStream archive)
+    {
         using var zip = new ZipArchive(archive, ZipArchiveMode.Read);
         var files = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         foreach (var file in zip.Entries)
@@ -37,7 +49,7 @@ internal static class PackageLedger
             content.ReadExactly(bytes);
             files.Add(file.FullName, bytes);
         }
-        return files;
+        return files.ContainsKey(PluginManifest.FileName) ? files : throw new InvalidDataException("It has no manifest.");
     }
 
     private static byte[] Archive(IReadOnlyDictionary<string, byte[]> files)

@@ -17,8 +17,9 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
     private readonly ILogger _log = host.Logging.CreateLogger<PluginAgreement>();
     private readonly PluginRecordWarning _size = new(host.Logging.CreateLogger<PluginAgreement>());
     private readonly AsyncLock _agreeing = new(host.Scheduler);
+    private readonly bool _hasFolder = Directory.Exists(folder);
     private volatile StoredBook? _storage;
-    private long _tried;
+    private (AgreedPlugin Plugin, long? Version)? _tried;
 
     /// <summary>What was agreed on when this silo looked last.</summary>
     public AgreedPlugins Last { get; private set; } = new([]);
@@ -36,22 +37,21 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         if (_storage is null)
             _ = KeepAsync();
         _storage = storage;
-        var (agreed, version) = await AgreedPlugins.ReadAsync(storage, cancellationToken).ConfigureAwait(false)
-            ?? await BeginAsync(cancellationToken).ConfigureAwait(false);
-        _size.Observe(agreed, version);
+        var (agreed, version) = await ReadAsync(cancellationToken).ConfigureAwait(false);
+        _size.Observe(agreed, version ?? 0);
         if (!considers)
             await ServeAsync(agreed, cancellationToken).ConfigureAwait(false);
-        else if (agreed.Proposed is { } proposed && version != _tried)
+        else if (agreed.Proposed is { } proposed && (proposed, version) != _tried)
         {
             await TryAsync(agreed.With(proposed), cancellationToken).ConfigureAwait(false);
-            _tried = version; // each partition asks
+            _tried = (proposed, version); // each partition asks
         }
     }
 
     public async ValueTask LoadAsync(PluginPackage package, CancellationToken cancellationToken)
     {
         var ledger = await PackageLedger.WriteAsync(Storage, package.All, cancellationToken).ConfigureAwait(false);
-        (AgreedPlugins Plugins, long Version) accepted;
+        (AgreedPlugins Plugins, long? Version) accepted;
         try
         {
             accepted = await ProposeAsync(
@@ -82,18 +82,20 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         await DecideAsync((agreed.Without(name), version), cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Asks every owner whether another version can serve.</summary>
+    /// <summary>Tries another version here, and then asks every owner to.</summary>
     /// <returns>What will have been agreed on, and the version of the record that it replaces.</returns>
-    private async ValueTask<(AgreedPlugins Plugins, long Version)> ProposeAsync(
+    private async ValueTask<(AgreedPlugins Plugins, long? Version)> ProposeAsync(
         Func<AgreedPlugins, AgreedPlugin> change, CancellationToken cancellationToken)
     {
         var (agreed, version) = await ReadAsync(cancellationToken).ConfigureAwait(false);
         var next = change(agreed);
         next = next with { Previous = next.Previous is { } previous ? previous with { Previous = null } : null };
+        await TryAsync(agreed.With(next), cancellationToken).ConfigureAwait(false);
         version = await (agreed with { Proposed = next }).WriteAsync(Storage, version, cancellationToken).ConfigureAwait(false);
         try
         {
-            await AgreeAsync(Storage, considers: true, cancellationToken).ConfigureAwait(false);
+            using (await _agreeing.EnterAsync(cancellationToken).ConfigureAwait(false))
+                _tried = (next, version);
             await host.AgreeEverywhereAsync(considers: true, cancellationToken).ConfigureAwait(false);
         }
         catch
@@ -107,7 +109,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
 
     /// <summary>Writes what is agreed on from now on, and has this silo and all owners serve it. One that cannot be reached does so before
     /// it owns another partition, or within seconds.</summary>
-    private async ValueTask DecideAsync((AgreedPlugins Plugins, long Version) next, CancellationToken cancellationToken)
+    private async ValueTask DecideAsync((AgreedPlugins Plugins, long? Version) next, CancellationToken cancellationToken)
     {
         await next.Plugins.WriteAsync(Storage, next.Version, cancellationToken).ConfigureAwait(false);
         await AgreeAsync(Storage, considers: false, cancellationToken).ConfigureAwait(false);
@@ -121,6 +123,12 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         {
             await host.ChangeAsync(now => NextAsync(now, agreed, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
+        catch (DaybookException e) when (e.Code is ErrorCode.InvalidArgument or ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
+        {
+            var unusable = AgreedPlugins.Unusable(e);
+            host.StepDown(unusable);
+            throw unusable;
+        }
         catch (DaybookException e)
         {
             host.StepDown(e);
@@ -131,27 +139,28 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
     private ValueTask TryAsync(AgreedPlugins next, CancellationToken cancellationToken) =>
         host.CheckAsync(now => NextAsync(now, next, cancellationToken), cancellationToken);
 
-    private async ValueTask<(AgreedPlugins Plugins, long Version)> ReadAsync(CancellationToken cancellationToken) =>
+    private async ValueTask<(AgreedPlugins Plugins, long? Version)> ReadAsync(CancellationToken cancellationToken) =>
         await AgreedPlugins.ReadAsync(Storage, cancellationToken).ConfigureAwait(false)
-        ?? throw new DaybookException(ErrorCode.Unavailable, "The silos have not agreed on plugins yet; try again.");
+        ?? await BeginAsync(cancellationToken).ConfigureAwait(false);
 
-    /// <summary>The first silo of a book proposes what its folder has.</summary>
-    private async ValueTask<(AgreedPlugins Plugins, long Version)> BeginAsync(CancellationToken cancellationToken)
+    /// <summary>The first silo of a book tries what its folder has, and records it. A missing folder may be a mistyped path, so it is not
+    /// recorded as empty.</summary>
+    private async ValueTask<(AgreedPlugins Plugins, long? Version)> BeginAsync(CancellationToken cancellationToken)
     {
-        var first = new AgreedPlugins([]);
-        foreach (var package in Directory.Exists(folder) ? PluginPackage.AllIn(folder, host.Options) : [])
-        {
-            first = first.With(new AgreedPlugin(
-                package.Name, package.Manifest.Version, await PackageLedger.WriteAsync(Storage, package.All, cancellationToken)
-                    .ConfigureAwait(false)));
-        }
+        if (!_hasFolder || !Directory.Exists(folder))
+            return (new AgreedPlugins([]), null);
+        var packages = PluginPackage.AllIn(folder, host.Options).ToList();
+        await host.CheckAsync(_ => new(packages.ConvertAll(package => new LoadedPlugin(package, host))), cancellationToken)
+            .ConfigureAwait(false);
+        var first = await AgreedPlugins.UploadAsync(Storage, packages, cancellationToken).ConfigureAwait(false);
         try
         {
             return (first, await first.WriteAsync(Storage, null, cancellationToken).ConfigureAwait(false));
         }
         catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch) // another silo was faster
         {
-            return await ReadAsync(cancellationToken).ConfigureAwait(false);
+            return await AgreedPlugins.ReadAsync(Storage, cancellationToken).ConfigureAwait(false)
+                ?? throw new DaybookException(ErrorCode.Unavailable, "The silos have not agreed on plugins yet; try again.");
         }
     }
 

@@ -12,7 +12,7 @@ internal static class PluginCommands
 {
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable) =>
-        new("plugins", "List and sign plugins.") { List(variable), Sign() };
+        new("plugins", "List, sign and repair plugins.") { List(variable), Sign(), PluginRecordCommands.Create() };
 
     private static Command List(Func<string, string?> variable)
     {

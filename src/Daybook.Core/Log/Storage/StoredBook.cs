@@ -278,6 +278,10 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     public ValueTask<CoordinationRecord> WritePluginsAsync(byte[] value, long? version, CancellationToken cancellationToken) =>
         Coordinator.PutAsync(BookKeys.Plugins, value, version, cancellationToken);
 
+    /// <inheritdoc cref="ICoordinator.DeleteAsync"/>
+    public ValueTask DeletePluginsAsync(long version, CancellationToken cancellationToken) =>
+        Coordinator.DeleteAsync(BookKeys.Plugins, version, cancellationToken);
+
     /// <summary>Creates a ledger for the files of a plugin. It belongs to no partition, so no owner deletes it.</summary>
     public ValueTask<ILedgerWriter> CreatePluginLedgerAsync(CancellationToken cancellationToken) =>
         Ledgers.CreateAsync(new LedgerOrigin { Purpose = LedgerPurpose.Plugin, Book = Id, Partition = -1 }.ToBytes(), cancellationToken);
