@@ -55,6 +55,9 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
     public Task<IHost> AddPlainAsync(Action<IServiceCollection>? services = null) =>
         AddSiloAsync(builder => services?.Invoke(builder.Services));
 
+    /// <summary>Starts a silo that is a client of the book.</summary>
+    public Task<IHost> AddClientSiloAsync() => AddSiloAsync(builder => builder.AddDaybookClient(book => Configure(book)));
+
     private async Task<IHost> AddSiloAsync(Action<IHostApplicationBuilder> add)
     {
         var (silo, gateway) = (_ports.Take(), _ports.Take());

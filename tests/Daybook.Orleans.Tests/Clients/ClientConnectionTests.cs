@@ -1,0 +1,71 @@
+using Daybook.Core.Rpc;
+using Daybook.Orleans.Partitions;
+using Daybook.Orleans.Routing;
+using Daybook.Scheduling;
+using Daybook.Testing.Time;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Daybook.Orleans.Tests.Clients;
+
+/// <summary>What a client concludes from the responses of silos.</summary>
+public sealed class ClientConnectionTests
+{
+    private static readonly Guid s_book = Guid.NewGuid(), s_other = Guid.NewGuid();
+
+    [Theory, InlineData("silent"), InlineData("no owner"), InlineData("other book")]
+    public async Task Book_is_not_confirmed_during_a_fault_and_is_again_afterwards(string fault)
+    {
+        var (time, now) = (new ManualTime(), "well");
+        using var network = new Network(time);
+        using var stopping = new CancellationTokenSource();
+        var connection = new ClientConnection(network, Describe, TimeSpan.FromSeconds(5), Scheduler.ThreadPool, time, NullLogger.Instance);
+        Assert.NotNull(connection.WhyNotReady);
+        var running = connection.RunAsync((_, _, _) => { }, stopping.Token);
+        await UntilAsync(() => connection.WhyNotReady is null);
+
+        now = fault;
+        await UntilAsync(() => connection.WhyNotReady is not null && connection.ConfirmAsync(default).AsTask().IsFaulted);
+        var error = await Assert.ThrowsAsync<DaybookException>(() => connection.ConfirmAsync(default).AsTask());
+        Assert.Equal((fault != "other book", fault != "other book"), (error.IsTransient, connection.Replaced is null));
+
+        now = "well";
+        await UntilAsync(() => connection.WhyNotReady is null && connection.ConfirmAsync(default).AsTask().IsCompletedSuccessfully);
+        await stopping.CancelAsync();
+        await running;
+
+        Task<(Guid, int, PlacementRule)> Describe(Guid? known)
+        {
+            network.Receive("silo", new LetterFrame(Claims.Of(1, _ => now == "no owner" ? Claim.Waiting : Claim.Owning), []).ToBytes());
+            return now == "silent" ? throw new TimeoutException()
+                : Task.FromResult((now == "other book" ? s_other : s_book, 1, PlacementRule.Spread));
+        }
+
+        Task UntilAsync(Func<bool> holds) => Wait.UntilAsync(() =>
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return holds();
+        }, $"the client has noticed '{now}'");
+    }
+
+    [Fact]
+    public async Task One_silo_with_the_known_book_outweighs_broken_silent_and_foreign_ones()
+    {
+        var (right, silent) = (new TaskCompletionSource<BookDescription>(), new TaskCompletionSource<BookDescription>());
+        Task<BookDescription>[] bad =
+            [Task.FromException<BookDescription>(new TimeoutException()), Task.FromResult(new BookDescription(s_other, 1, null))];
+
+        var asking = Descriptions.FirstAsync(bad.Concat([silent.Task, right.Task]), silo => silo, s_book);
+        right.SetResult(new BookDescription(s_book, 1, null));
+
+        Assert.Equal(s_book, (await asking).Book);
+        Assert.Equal(s_other, (await Descriptions.FirstAsync(bad, silo => silo, s_book)).Book);
+        await Assert.ThrowsAsync<TimeoutException>(() => Descriptions.FirstAsync(bad[..1], silo => silo, s_book));
+    }
+
+    private sealed class Network(TimeProvider time) : ClusterNetwork(Scheduler.ThreadPool, time, NullLoggerFactory.Instance)
+    {
+        public override IEnumerable<object> Candidates() => [];
+
+        protected override Task SendAsync(object peer, byte[] frame) => Task.CompletedTask;
+    }
+}
