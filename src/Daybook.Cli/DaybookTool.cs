@@ -8,6 +8,7 @@ using Daybook.Cli.Completion;
 using Daybook.Cli.Copies;
 using Daybook.Cli.Databases;
 using Daybook.Cli.DeadLetters;
+using Daybook.Cli.Deleting;
 using Daybook.Cli.Diagnosis;
 using Daybook.Cli.Events;
 using Daybook.Cli.Importing;
@@ -137,6 +138,7 @@ internal static class DaybookTool
             KeyCommands.Create(),
             SchemaCommand.Create(),
             FailoverCommands.Create(),
+            DeleteCommand.Create(),
             CompletionCommands.Script(),
         };
         tool.Subcommands.Add(CompletionCommands.Complete(tool));

@@ -14,7 +14,8 @@ namespace Daybook.BookKeeper.Store;
 /// An append is acknowledged once Qa bookies have it on their device. Errors are those of the contract; their messages name ledger,
 /// entry and bookie.
 /// </remarks>
-public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLedgers, ICopyChecker, ISharedLedgerIds, IAsyncDisposable
+public sealed partial class BookKeeperLedgerStore
+    : ILedgerStore, IReplicatedLedgers, ICopyChecker, ISharedLedgerIds, INamedLedgers, IAsyncDisposable
 {
     private const string Application = "application";
     private const string BookName = "book";
@@ -104,6 +105,18 @@ public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLed
             [.. fragment.Bookies.Where(bookie => !running.Contains(bookie)).Select(Text)]))];
 
         static string Text(BookieId bookie) => bookie.ToString();
+    }
+
+    string INamedLedgers.Name => _options.Book;
+
+    async IAsyncEnumerable<NamedLedger> INamedLedgers.ListAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var ledger in _client.ListAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (await _client.DescribeAsync(ledger, cancellationToken).ConfigureAwait(false) is { CustomMetadata: var custom }
+                && custom.TryGetValue(BookName, out var book))
+                yield return new(ledger, Encoding.UTF8.GetString(book.Span), custom.GetValueOrDefault(BookKeeperReader.CreatorMetadata));
+        }
     }
 
     ValueTask<CopyCheck> ICopyChecker.CheckCopiesAsync(LedgerId ledger, bool readsAll, CancellationToken cancellationToken) =>

@@ -11,7 +11,7 @@ internal static class PromoteCommand
 {
     public static Command Create()
     {
-        var from = new BookPlace { IsWritable = true };
+        var from = new BookPlace { IsWritable = true, AcceptsDeleted = true };
         var to = new Option<string>("--to") { HelpName = "PLACE", Required = true,
             Description = $"The target: {PostgresAddress.Form} or zookeeper://HOST:PORT,…/ROOT." };
         var command = new Command("promote",

@@ -18,7 +18,7 @@ internal static class RepartitionCommand
 {
     public static Command Create(Func<string, string?> variable)
     {
-        var from = new BookPlace { IsWritable = true };
+        var from = new BookPlace { IsWritable = true, AcceptsDeleted = true };
         var to = new Option<string>("--to") { HelpName = "PLACE", Required = true,
             Description = $"The location of the new book: {AddressSchemes.Stores}." };
         var partitions = new Option<int?>("--partitions") { HelpName = "NUMBER",

@@ -22,6 +22,9 @@ internal sealed class BookPlace(string? orElse = null)
     /// <summary>Whether the command changes the book. Default false: a book in a folder is opened read-only.</summary>
     public bool IsWritable { get; init; }
 
+    /// <summary>Whether a deleted book opens too, so that a move can finish its last step. Default false.</summary>
+    public bool AcceptsDeleted { get; init; }
+
     /// <summary>The clock for a <see cref="FolderSnapshot"/> of a folder that is in use. Default null: such a folder is an error.</summary>
     public TimeProvider? SnapshotClock { get; init; }
 
@@ -57,6 +60,8 @@ internal sealed class BookPlace(string? orElse = null)
             : await OpenReadOnlyAsync(Find(words)!, cancellationToken).ConfigureAwait(false);
         try
         {
+            if (!AcceptsDeleted)
+                await book.Stored.ExpectNotDeletedAsync(cancellationToken).ConfigureAwait(false);
             return readsAll || Under(words) is not null
                 ? await book.WithTiersAsync(Under(words), cancellationToken).ConfigureAwait(false) : book;
         }

@@ -8,6 +8,8 @@ namespace Daybook.Cli.Databases;
 /// <summary><c>daybook failover</c>: the words of <see cref="PostgresFailover"/>.</summary>
 internal static class FailoverCommands
 {
+    private const string ForceWarning = "--force stops a running book: its processes accept no commands until you restart them.";
+
     public static Command Create() => new("failover", "Resume a book that stopped because PostgreSQL may have lost commits.")
     {
         AcceptLoss(),
@@ -18,7 +20,10 @@ internal static class FailoverCommands
 
     private static Command AcceptLoss()
     {
-        var force = new Option<bool>("--force") { Description = "Even if the book is not stopped, as after restoring a snapshot." };
+        var force = new Option<bool>("--force")
+        {
+            Description = $"Even if the book is not stopped, as after restoring a snapshot. {ForceWarning}",
+        };
         var command = Resuming("accept-loss", "Continue with what the server has. The book gets a new id, as after a restore.",
             AcceptAsync, "The loss is accepted, and the book has a new id. Restart all of its processes.");
         command.Add(force);
@@ -28,6 +33,7 @@ internal static class FailoverCommands
         {
             if (!words.GetValue(force))
                 return await PostgresFailover.AcceptLossAsync(options, token).ConfigureAwait(false);
+            await words.InvocationConfiguration.Error.WriteLineAsync($"Warning: {ForceWarning}").ConfigureAwait(false);
             await PostgresFailover.StartNewHistoryAsync(options, token).ConfigureAwait(false);
             return true;
         }

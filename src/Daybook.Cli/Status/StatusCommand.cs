@@ -16,8 +16,9 @@ internal static class StatusCommand
         var report = new Report<PartitionSummary>(
             ("partition", each => each.Partition), ("epoch", each => each.Epoch), ("first record", each => each.First),
             ("next record", each => each.Next),
-            ("ledgers", each => each.Ledgers), ("to replay", each => each.Replayed), ("owner", each => each.Owner));
-        var command = new Command("status", "Show the owner and journal range of each partition, and the placement rule.");
+            ("ledgers", each => each.Ledgers), ("to replay", each => each.Replayed), ("owner", each => each.Owner),
+            ("address", each => each.Address));
+        var command = new Command("status", "Show the owner, its address and the journal range of each partition, and the placement rule.");
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>

@@ -15,7 +15,7 @@ namespace Daybook.Embedded.Coordination;
 /// <remarks>All records are in one file. After a failed write it reads the file and writes it once more before it does anything else,
 /// because what is in the folder is unknown.</remarks>
 public sealed partial class LocalCoordinator
-    : ICoordinator, IProcessList, ILocatedCoordinator, ILevelAwareCoordinator, IPurgingStore, IAsyncDisposable
+    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, ILevelAwareCoordinator, IPurgingStore, IAsyncDisposable
 {
     private readonly CoordinationStore _store;
     private readonly Scheduler _scheduler;
@@ -102,6 +102,9 @@ public sealed partial class LocalCoordinator
     /// <summary>Only this process can use it.</summary>
     ValueTask<IReadOnlyList<RunningProcess>> IProcessList.ListProcessesAsync(CancellationToken cancellationToken) =>
         new([RunningProcess.Here]);
+
+    async ValueTask<IReadOnlyList<string>> IRecordList.ListAllAsync(CancellationToken cancellationToken) =>
+        [.. (await _store.StateAsync()).Records.Keys];
 
     ValueTask<string> ILocatedCoordinator.LocateAsync(CancellationToken cancellationToken) => new(_location);
 

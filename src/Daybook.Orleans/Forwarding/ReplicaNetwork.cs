@@ -33,6 +33,8 @@ internal sealed partial class ReplicaNetwork(
 
     public override bool HasOneOwner => true;
 
+    public override string ListensAt => self.SiloAddress.Endpoint.ToString();
+
     /// <summary>Below level 0.3.0 it is also true while a lone replica waits for the book, so that a deploy stops the old owner.</summary>
     public override bool ReachesOwner => _connected.IsWithin(patience) || relay.WasFoundWithin(patience);
 

@@ -20,6 +20,8 @@ internal sealed class SiloNetwork(
 
     public override bool IsMember => StatusOf(self.SiloAddress) == SiloStatus.Active;
 
+    public override string ListensAt => self.SiloAddress.Endpoint.ToString();
+
     public override IEnumerable<object> Candidates() =>
         StatusOf(self.SiloAddress) is SiloStatus.Active or SiloStatus.ShuttingDown or SiloStatus.Stopping ? _silos.Active() : [];
 

@@ -58,6 +58,8 @@ internal sealed class LeaseKeeper : ITestifyingSession, IAsyncDisposable
 
     private DaybookException Closed => new(ErrorCode.Closed, $"The coordinator in the {_database} was closed.");
 
+    internal void Advertise(string address) => _table.Process = RunningProcess.Here with { Address = address };
+
     public void NoteShutdown() => _validAtShutdown ??= _leases.Valid();
 
     /// <exception cref="DaybookException">The server has been unavailable for a lease time, or cannot be used.</exception>

@@ -28,14 +28,16 @@ internal sealed class LeaseTable(StoreDatabase database)
 
     internal long AcknowledgedBeat => Volatile.Read(ref _acknowledged);
 
+    internal RunningProcess Process { get; set; } = RunningProcess.Here;
+
     internal Guid Session { get; } = database.Options.Scheduler.NewId();
 
     /// <summary>Null if nobody holds the lease, or if it has expired by the server's clock.</summary>
-    internal static async Task<string?> HolderOfAsync(StoreDatabase database, string name, CancellationToken cancellationToken) =>
+    internal static async Task<RunningProcess?> HolderOfAsync(StoreDatabase database, string name, CancellationToken cancellationToken) =>
         (await database.ReadAsync(
             $"select holder from {database.Schema}.leases join {database.Schema}.sessions on id = session " +
             "where name = $1 and renewed_at + lease_time > now()",
-            row => RunningProcess.Parse(row.GetString(0)).Name, cancellationToken, name).ConfigureAwait(false)).SingleOrDefault();
+            row => RunningProcess.Parse(row.GetString(0)), cancellationToken, name).ConfigureAwait(false)).SingleOrDefault();
 
     /// <summary>The processes whose sessions have not expired by the server's clock.</summary>
     internal static Task<List<RunningProcess>> ListProcessesAsync(StoreDatabase database, CancellationToken cancellationToken) =>
@@ -48,7 +50,7 @@ internal sealed class LeaseTable(StoreDatabase database)
     {
         if (expired.Length > 0)
             database.Pool.Watch.Request(); // a renewal that has arrived in part keeps its session locked
-        var renewal = new Statement<LeaseRow[]>(_renew, Read, Session, ++_beat, RunningProcess.Here.Label, database.Options.LeaseTime,
+        var renewal = new Statement<LeaseRow[]>(_renew, Read, Session, ++_beat, Process.Label, database.Options.LeaseTime,
             held, wanted, Array.ConvertAll(expired, session => session.Id), Array.ConvertAll(expired, session => session.Beat));
         var rows = await _connection.RunAsync(renewal with { Writes = true, CallsGuard = true }, null, cancellationToken)
             .ConfigureAwait(false);

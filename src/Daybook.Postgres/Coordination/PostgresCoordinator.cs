@@ -4,7 +4,7 @@ using Daybook.Postgres.Store;
 namespace Daybook.Postgres.Coordination;
 
 /// <summary>Coordination records and leases in PostgreSQL. It uses no session state, so it works through PgBouncer.</summary>
-public sealed class PostgresCoordinator : ICoordinator, IProcessList, ILocatedCoordinator, IStoppableStore, IAsyncDisposable
+public sealed class PostgresCoordinator : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IStoppableStore, IAsyncDisposable
 {
     private readonly StoreDatabase _database;
     private readonly RecordTable _records;
@@ -65,13 +65,21 @@ public sealed class PostgresCoordinator : ICoordinator, IProcessList, ILocatedCo
     public async ValueTask<string?> HolderOfAsync(string name, CancellationToken cancellationToken = default)
     {
         CoordinationKey.Check(name);
-        return await LeaseTable.HolderOfAsync(_database, name, cancellationToken).ConfigureAwait(false);
+        return (await LeaseTable.HolderOfAsync(_database, name, cancellationToken).ConfigureAwait(false))?.Name;
     }
 
     TimeSpan? IProcessList.LeaseTime => _database.Options.LeaseTime;
 
     async ValueTask<IReadOnlyList<RunningProcess>> IProcessList.ListProcessesAsync(CancellationToken cancellationToken) =>
         await LeaseTable.ListProcessesAsync(_database, cancellationToken).ConfigureAwait(false);
+
+    void IProcessList.Advertise(string address) => _leases.Advertise(address);
+
+    async ValueTask<RunningProcess?> IProcessList.FindHolderAsync(string name, CancellationToken cancellationToken) =>
+        await LeaseTable.HolderOfAsync(_database, name, cancellationToken).ConfigureAwait(false);
+
+    async ValueTask<IReadOnlyList<string>> IRecordList.ListAllAsync(CancellationToken cancellationToken) =>
+        await _records.ListAllAsync(cancellationToken).ConfigureAwait(false);
 
     /// <summary>A standby has the same cluster, database and table ids as its primary. A dump or a template gets other ones.</summary>
     async ValueTask<string> ILocatedCoordinator.LocateAsync(CancellationToken cancellationToken) => (await _database.ReadAsync($"""

@@ -46,6 +46,9 @@ internal sealed class RecordTable(StoreDatabase database)
         $"select key from {_table} where key > $1 and key < $2 and strpos(substr(key, length($1) + 1), '/') = 0 order by key",
         row => row.GetString(0), cancellationToken, prefix.Length == 0 ? "" : $"{prefix}/", prefix.Length == 0 ? "~" : $"{prefix}0");
 
+    internal Task<List<string>> ListAllAsync(CancellationToken cancellationToken) =>
+        database.ReadAsync($"select key from {_table} where key < '~'", row => row.GetString(0), cancellationToken);
+
     private async Task<long?> WriteAsync(string sql, string key, object[] parameters, CancellationToken cancellationToken)
     {
         try

@@ -8,6 +8,8 @@ internal readonly record struct RecordPaths(string Records)
 {
     public string Shelf(string prefix) => $"{Records}/{(prefix.Length == 0 ? ":" : prefix.Replace('/', ':'))}";
 
+    public static string PrefixOf(string shelfName) => shelfName == ":" ? "" : shelfName.Replace(':', '/');
+
     public string ShelfOf(string key) => Shelf(key.LastIndexOf('/') is var slash and >= 0 ? key[..slash] : "");
 
     public string Node(string key) => $"{ShelfOf(key)}/{key[(key.LastIndexOf('/') + 1)..]}";

@@ -95,6 +95,15 @@ internal sealed class RecordStore(RecordPaths paths)
             _known[key] = found;
     }
 
+    /// <summary>The prefixes that have a shelf, in no order.</summary>
+    public async Task<IEnumerable<string>> PrefixesAsync(ZooKeeperClient client, CancellationToken cancellationToken)
+    {
+        var shelves = await client.AskFreshAsync(
+            paths.Records, () => client.ChildrenAsync(paths.Records, cancellationToken), cancellationToken)
+            .OrNullAsync().ConfigureAwait(false);
+        return (shelves?.Names ?? []).Select(RecordPaths.PrefixOf);
+    }
+
     /// <summary>The names on a shelf, in no order.</summary>
     public async Task<IReadOnlyList<string>> ListAsync(ZooKeeperClient client, string prefix, CancellationToken cancellationToken)
     {

@@ -15,17 +15,16 @@ namespace Daybook.ZooKeeper.Coordination;
 /// with <see cref="InDoubtException"/> if it is a write that may have been carried out. Cancelling a write leaves its outcome open too.
 /// Every read sees what was answered before it, to any client (invariant C8); decide by writes all the same.
 /// </remarks>
-public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IAsyncDisposable
+public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordList, IAsyncDisposable
 {
     /// <summary>The longest reply, which is the listing of a shelf: about six million records of offloaded ledgers.</summary>
     private const int ListingBytes = 64 * 1024 * 1024;
-
-    private static readonly byte[] s_process = Encoding.UTF8.GetBytes(RunningProcess.Here.Label);
 
     private readonly SessionKeeper _sessions;
     private readonly RecordStore _store;
     private readonly RecordWriter _writer;
     private readonly ZooKeeperLeases _leases;
+    private volatile byte[] _process = Encoding.UTF8.GetBytes(RunningProcess.Here.Label);
 
     private ZooKeeperCoordinator(SessionKeeper sessions, string root)
     {
@@ -118,7 +117,7 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IAsyncDis
         CoordinationKey.Check(name);
         try
         {
-            return await _leases.AcquireAsync(name, s_process, cancellationToken: cancellationToken).ConfigureAwait(false);
+            return await _leases.AcquireAsync(name, _process, cancellationToken: cancellationToken).ConfigureAwait(false);
         }
         catch (ZooKeeperException e)
         {
@@ -131,17 +130,33 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IAsyncDis
     }
 
     /// <inheritdoc/>
-    public async ValueTask<string?> HolderOfAsync(string name, CancellationToken cancellationToken = default)
+    public async ValueTask<string?> HolderOfAsync(string name, CancellationToken cancellationToken = default) =>
+        (await ((IProcessList)this).FindHolderAsync(name, cancellationToken).ConfigureAwait(false))?.Name;
+
+    void IProcessList.Advertise(string address) =>
+        _process = Encoding.UTF8.GetBytes((RunningProcess.Here with { Address = address }).Label);
+
+    async ValueTask<RunningProcess?> IProcessList.FindHolderAsync(string name, CancellationToken cancellationToken)
     {
         CoordinationKey.Check(name);
         var payload = await OnSessionAsync(
             $"lease '{name}'", client => _leases.HolderAsync(client, name, cancellationToken), cancellationToken).ConfigureAwait(false);
-        return payload is { Length: > 0 } ? ProcessOf(payload).Name : null;
+        return payload is { Length: > 0 } ? ProcessOf(payload) : null;
     }
 
     async ValueTask<IReadOnlyList<RunningProcess>> IProcessList.ListProcessesAsync(CancellationToken cancellationToken) =>
         (await OnSessionAsync("the leases", client => _leases.AllPayloadsAsync(client, cancellationToken), cancellationToken)
             .ConfigureAwait(false)).ConvertAll(ProcessOf);
+
+    async ValueTask<IReadOnlyList<string>> IRecordList.ListAllAsync(CancellationToken cancellationToken)
+    {
+        var keys = new List<string>();
+        var prefixes = await OnSessionAsync("the records", client => _store.PrefixesAsync(client, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        foreach (var prefix in prefixes)
+            keys.AddRange(await ListAsync(prefix, cancellationToken).ConfigureAwait(false));
+        return keys;
+    }
 
     /// <summary>Closes the session; every lease ends with it.</summary>
     public ValueTask DisposeAsync() => _sessions.DisposeAsync();

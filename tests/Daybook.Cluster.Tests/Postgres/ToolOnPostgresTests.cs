@@ -67,6 +67,17 @@ public sealed class ToolOnPostgresTests(PostgresTest.SharedPostgres shared) : Po
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task Only_a_forced_loss_warns_that_it_stops_a_running_book()
+    {
+        var place = await NewPlaceAsync();
+        await (await place.Book().OpenAsync()).DisposeAsync();
+        string[] words = ["failover", "accept-loss", "--book", place.Address];
+
+        Assert.DoesNotContain("Warning", await ToolAsync(0, words), StringComparison.Ordinal);
+        Assert.StartsWith("Warning: --force stops a running book", await ToolAsync(0, [.. words, "--force"]), StringComparison.Ordinal);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Mistyped_schema_is_an_error_and_is_not_created()
     {
         var (place, other) = (await NewPlaceAsync(), await NewPlaceAsync());
@@ -74,6 +85,7 @@ public sealed class ToolOnPostgresTests(PostgresTest.SharedPostgres shared) : Po
         [
             ["status"], ["bench"], ["backup", "--to", Folder["backups"]], ["promote", "--to", other.Address],
             ["repartition", "--to", other.Address, "--partitions", "3"], ["reactions", "retire", "thanks"], ["failover", "accept-loss"],
+            ["delete", "--dry-run"],
         ];
         foreach (var command in commands)
             Assert.Contains("has no book", await ToolAsync(2, [.. command, "--book", place.Address]), StringComparison.Ordinal);

@@ -8,7 +8,11 @@ namespace Daybook.Dashboard.Tests.Documentation;
 internal static partial class DocumentedLines
 {
     /// <summary>The steps of these runbooks depend on each other, so tests of their own run them in order.</summary>
-    private static readonly string[] s_runInOrder = ["changing-an-event.md", "rolling-back.md", "restoring-replicas.md", "offboarding.md"];
+    private static readonly string[] s_runInOrder =
+    [
+        "changing-an-event.md", "rolling-back.md", "restoring-replicas.md", "offboarding.md",
+        "setting-up-a-cluster.md", "replacing-a-bookie.md", "restoring-a-cluster.md", "deleting-a-book.md",
+    ];
 
     /// <summary>All, each once. Text that only names a command, such as <c>daybook keys copy</c>, is not among them.</summary>
     public static IReadOnlyList<string> All { get; } =

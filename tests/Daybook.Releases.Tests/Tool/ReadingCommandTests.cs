@@ -14,7 +14,7 @@ public sealed class ReadingCommandTests
         "redact",
         "import marten", "import jsonl", "promote", "repartition", "restore", "ledgers replicate", "ledgers show", "transactions resolve",
         "dead-letters replay", "dead-letters drop", "failover accept-loss", "failover no-loss", "upgrade finalize",
-        "copy separate", "copy adopt", "side-effects on",
+        "copy separate", "copy adopt", "side-effects on", "delete",
         "tenants suspend", "tenants resume", "tenants delete",
     ];
 

@@ -31,6 +31,8 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
 
     public virtual bool HasOneOwner => false;
 
+    public virtual string? ListensAt => null;
+
     public virtual bool ReachesOwner => false;
 
     public virtual bool IsMember => true;

@@ -12,6 +12,9 @@ internal interface IPartitionNetwork
     /// <summary>Whether this process has joined the cluster and not begun to leave it.</summary>
     bool IsMember => true;
 
+    /// <summary>Where the other processes reach this one, for operators; null if it does not listen.</summary>
+    string? ListensAt => null;
+
     /// <summary>Names the book that gets what other processes send to this one.</summary>
     void Serve(BookNode node)
     {

@@ -44,6 +44,8 @@ internal static partial class BookFactory
             book => DeletedEventsWarning.RunAsync(book, plan.Retention is not null, plan.Logger, cancellationToken)).ConfigureAwait(false);
         try
         {
+            if (plan.Seams.Network?.ListensAt is { } address)
+                storage.Advertise(address);
             if (plan.Seams.Network is { HasOneOwner: false })
                 await MixedCluster.RefuseAsync(storage, cancellationToken).ConfigureAwait(false);
             await BookFeatures.AdmitAsync(storage, plan, cancellationToken).ConfigureAwait(false);

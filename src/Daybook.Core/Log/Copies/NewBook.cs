@@ -18,6 +18,8 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
     /// days.</summary>
     public const long EpochGap = 1_000_000;
 
+    public const string RestoreMarker = "a restore that has not ended, of book ";
+
     private readonly ICoordinator _coordinator = stores.Coordinator;
     private readonly ConcurrentDictionary<PartitionId, (long? Version, byte[]? Bytes)> _manifests = new();
     private long _markerVersion;
@@ -26,7 +28,7 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
     {
         CopyKind.Promotion => "a promotion that has not ended, of ",
         CopyKind.Repartition => "a re-partitioning that has not ended, into ",
-        _ => "a restore that has not ended, of book ",
+        _ => RestoreMarker,
     };
 
     /// <summary>Checks that the stores are empty, or hold an interrupted attempt that this one may replace. Writes nothing.</summary>
@@ -35,7 +37,10 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
     public async ValueTask<CoordinationRecord?> FindEarlierAsync(CancellationToken cancellationToken)
     {
         if (await _coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is { } found)
+        {
+            BookIdentity.ExpectNotDeleted(Encoding.ASCII.GetString(found.Value.Span));
             return IdIn(found) is { } earlier && MayReplace(earlier) ? found : throw Occupied();
+        }
         var isUsed = await _coordinator.ReadAsync(BookKeys.Partitions, cancellationToken).ConfigureAwait(false) is not null
             || (stores.Ledgers.ListsLocally
                 && await stores.Ledgers.ListAsync(cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false));

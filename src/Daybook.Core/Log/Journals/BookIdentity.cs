@@ -12,8 +12,29 @@ internal static class BookIdentity
     /// <summary>Stands in the place of the id of a book that goes on elsewhere.</summary>
     internal const string Promoted = "promoted";
 
+    private const string DeletedInfix = "; deleted ";
+
     /// <summary>The same, with the id that it has there.</summary>
     internal static string PromotedTo(Guid book) => $"{Promoted} {book:D}";
+
+    /// <summary>Replaces the record of a deleted book. It begins like that of an ended book, which earlier releases refuse too, and keeps
+    /// the successor's id, so that an interrupted move can still be finished.</summary>
+    internal static string Tombstone(string record, Guid book) => $"{(HasEnded(record) ? record : Promoted)}{DeletedInfix}{book:D}";
+
+    /// <summary>The id in a <see cref="Tombstone"/>; null for any other record.</summary>
+    internal static Guid? DeletedIn(string record) =>
+        record.Split(DeletedInfix) is [_, var text] && Guid.TryParseExact(text, "D", out var id) ? id : null;
+
+    internal static bool HasEnded(string record) => record.StartsWith(Promoted, StringComparison.Ordinal);
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the record is a <see cref="Tombstone"/>.</exception>
+    internal static void ExpectNotDeleted(string record)
+    {
+        if (DeletedIn(record) is { } id)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The book {id} at this location was deleted with 'daybook delete'. Use the location of the book that replaced it, or " +
+                "a new folder, schema or root.");
+    }
 
     /// <summary>Reads the book's id, or gives the book one.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/> when the book goes on elsewhere;
@@ -36,11 +57,12 @@ internal static class BookIdentity
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>.</exception>
     public static void ExpectHere(string record)
     {
-        if (record.StartsWith(Promoted, StringComparison.Ordinal))
+        ExpectNotDeleted(record);
+        if (HasEnded(record))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "This book was promoted to other stores and goes on there. Open it with those stores. If it does not open there, the " +
                 "move was interrupted: run 'daybook promote' or 'daybook repartition' again with the same locations. Once it opens " +
-                "there, what is left here can be deleted, except for the keys of personal data.");
+                "there, what is left here can be deleted with 'daybook delete'.");
     }
 
     /// <summary>Rejects a book that was promoted to other stores. It writes nothing.</summary>

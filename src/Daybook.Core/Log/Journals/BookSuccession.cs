@@ -86,7 +86,8 @@ internal sealed class BookSuccession : IAsyncDisposable
         if (await from.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is not { } left
             || await to.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is not { } made
             || Text(made) is not { Length: > IdLength } mark || mark.StartsWith(BookIdentity.Promoted, StringComparison.Ordinal)
-            || !Guid.TryParseExact(mark[^IdLength..], "D", out var id) || Text(left) != BookIdentity.PromotedTo(id))
+            || !Guid.TryParseExact(mark[^IdLength..], "D", out var id)
+            || !Text(left).StartsWith(BookIdentity.PromotedTo(id), StringComparison.Ordinal))
             return false;
         await BeginAsync(to, id, made.Version, cancellationToken).ConfigureAwait(false);
         return true;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Ledgers;
@@ -217,6 +218,15 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     public ValueTask<string?> HolderOfAsync(PartitionId partition, CancellationToken cancellationToken) =>
         Coordinator.HolderOfAsync(BookKeys.PartitionLease(partition), cancellationToken);
 
+    /// <inheritdoc cref="IProcessList.Advertise"/>
+    public void Advertise(string address) => (Coordinator as IProcessList)?.Advertise(address);
+
+    /// <summary>Where a partition's owner listens; null if it has no address, or no longer holds the lease.</summary>
+    public async ValueTask<string?> AddressOfAsync(PartitionId partition, string? owner, CancellationToken cancellationToken) =>
+        owner is not null && Coordinator is IProcessList list
+        && await list.FindHolderAsync(BookKeys.PartitionLease(partition), cancellationToken).ConfigureAwait(false) is { } holder
+        && holder.Name == owner ? holder.Address : null;
+
     public async ValueTask<IEnumerable<string>> ListSubscriptionsAsync(CancellationToken cancellationToken) =>
         (await Coordinator.ListAsync(BookKeys.Subscriptions, cancellationToken).ConfigureAwait(false))
             .Select(key => key[(BookKeys.Subscriptions.Length + 1)..]);
@@ -248,6 +258,13 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     public async ValueTask<Guid?> ReadIdAsync(CancellationToken cancellationToken) =>
         await Coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is { } record
             && Guid.TryParse(record.Value.Span, out var id) ? id : null;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book was deleted.</exception>
+    public async ValueTask ExpectNotDeletedAsync(CancellationToken cancellationToken)
+    {
+        if (await Coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is { } record)
+            BookIdentity.ExpectNotDeleted(Encoding.ASCII.GetString(record.Value.Span));
+    }
 
     /// <summary>Whether only releases have opened it that keep the progress of reactions in the sink alone.</summary>
     public async ValueTask<bool> PredatesProgressAsync(CancellationToken cancellationToken) =>
@@ -310,9 +327,11 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
         {
             return await new LedgerAudit(Ledgers, Coordinator).RunAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException mismatch) when (!hasTiers && mismatch.Code == ErrorCode.Corrupted)
+        catch (DaybookException mismatch) when (mismatch.Code == ErrorCode.Corrupted)
         {
-            await new OffloadedLedgers(Coordinator).ExpectNoneAsync(cancellationToken).ConfigureAwait(false);
+            await ExpectNotDeletedAsync(cancellationToken).ConfigureAwait(false); // an interrupted deletion looks like damage
+            if (!hasTiers)
+                await new OffloadedLedgers(Coordinator).ExpectNoneAsync(cancellationToken).ConfigureAwait(false);
             throw;
         }
     }

@@ -30,7 +30,11 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
                 ? await RunAsync(PartitionQueries.Details, [("partition", Text(partition))], token).ConfigureAwait(false)
                 : null;
             var row = rows[partition];
-            return PartitionSummary.Of(partition, row.Owner, row.Epoch, row.Head, details?.Journal) with { Placement = rule };
+            return PartitionSummary.Of(partition, row.Owner, row.Epoch, row.Head, details?.Journal) with
+            {
+                Placement = rule,
+                Address = details?.Owner == row.Owner ? details?.Address : null,
+            };
         }, cancellationToken).ConfigureAwait(false);
     }
 

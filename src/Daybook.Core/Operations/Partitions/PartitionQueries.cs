@@ -40,7 +40,12 @@ internal static class PartitionQueries
         return new PartitionReport(
             status.OwnedBy, status.Epoch?.Value, status.Head?.Value, look.TroubleOf(status), [.. others.Order(StringComparer.Ordinal)],
             [.. projections], [.. waits.Select(wait => new LockWaitRow(wait.Stream.Value, wait.Holder, wait.Waiting))],
-            await JournalAsync(book, status.Partition, cancellationToken).ConfigureAwait(false), look.Load.Partitions[number]);
+            await JournalAsync(book, status.Partition, cancellationToken).ConfigureAwait(false), look.Load.Partitions[number])
+        {
+            Address = book.Stored is { } stored
+                ? await stored.AddressOfAsync(status.Partition, status.OwnedBy, cancellationToken).ConfigureAwait(false)
+                : null,
+        };
     }
 
     private static async Task<JournalReport?> JournalAsync(RunningBook book, PartitionId partition, CancellationToken cancellationToken) =>

@@ -36,7 +36,12 @@ internal sealed record PartitionRow(int Partition, string? Owner, long? Epoch, l
 /// <param name="Load">Its recent commands; null until they are known.</param>
 internal sealed record PartitionReport(
     string? Owner, long? Epoch, long? Head, string? Trouble, IReadOnlyList<string> OtherProcesses, IReadOnlyList<ProjectionRow> Projections,
-    IReadOnlyList<LockWaitRow> LockWaits, JournalReport? Journal, RecentLoad? Load = null);
+    IReadOnlyList<LockWaitRow> LockWaits, JournalReport? Journal, RecentLoad? Load = null)
+{
+    /// <inheritdoc cref="PartitionSummary.Address"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Address { get; init; }
+}
 
 /// <summary>An aggregate that requests wait for.</summary>
 /// <param name="Stream">Its stream.</param>
@@ -81,6 +86,9 @@ internal sealed record PartitionSummary(int Partition, string? Owner, long? Epoc
 {
     /// <summary>The text of the book's placement rule.</summary>
     public string Placement { get; init; } = PlacementRule.Spread.ToString();
+
+    /// <summary>Where its owner listens; null unless that is a silo or replica, and the coordinator could be asked.</summary>
+    public string? Address { get; init; }
 
     public static PartitionSummary Of(int partition, string? owner, long? epoch, long? head, JournalReport? journal) =>
         new(partition, owner, epoch, journal?.Start, head, journal?.Ledgers.Count, head - journal?.RecoveryPoint);

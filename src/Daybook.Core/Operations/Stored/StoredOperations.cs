@@ -28,6 +28,7 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
                     i, owner, journal.Epoch.Value, next.Value, JournalReport.Of(journal.Start, journal.RecoveryPoint, journal.Ledgers))
                 : PartitionSummary.Of(
                     i, owner, (await book.ReadJournalAsync(partition, cancellationToken).ConfigureAwait(false))?.Epoch.Value, null, null);
+            rows[i] = rows[i] with { Address = await book.AddressOfAsync(partition, owner, cancellationToken).ConfigureAwait(false) };
         }
         return Array.ConvertAll(rows, row => row with { Placement = map.Rule.ToString() });
     }
