@@ -34,6 +34,7 @@ public static class SiloExtensions
                     $"The book '{key}' cannot be spread over silos: a cluster has one book. Add it without a key, or keep it on one " +
                     "machine.");
             StartBookFirst(services);
+            services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloAdmission>();
             if (BuildTool.IsRunning)
                 DeferredSilo.AddTo(services);
         });
@@ -41,7 +42,7 @@ public static class SiloExtensions
         return book;
     }
 
-    /// <summary>Makes the partitions of a book grains.</summary>
+    /// <summary>Spreads the partitions of a book over the silos.</summary>
     internal static void Spread(DaybookBuilder book)
     {
         book.Setup.JoinCluster(ServiceOf<ClusterNetwork>, ServiceOf<SiloCache>);
@@ -50,7 +51,7 @@ public static class SiloExtensions
 
     private static void AddTo(IServiceCollection services, DaybookBuilder book)
     {
-        services.AddSingleton(provider => Create<SiloPartitions>(provider, book.Setup.Options.Partitions, book.Scheduler));
+        services.AddSingleton(provider => Create<SiloPartitions>(provider, book.Scheduler));
         services.AddSingleton<ClusterNetwork>(provider => Create<SiloNetwork>(provider, book.Scheduler));
         services.AddGrainService<RouteService>();
         services.AddSingleton<BookSilos>();
@@ -71,8 +72,8 @@ public static class SiloExtensions
     }
 
     /// <summary>
-    /// Partitions have the directory of Orleans that hands its entries over when silos come and go. The usual one forgets some, and
-    /// deactivates their grains. Its entries are no longer leased to a silo that is dead: the lease of the partition is.
+    /// Silos of 0.3.0 keep the grains of partitions in Orleans' distributed directory, and expect every silo of the book to hold its range.
+    /// Its entries are not leased to a dead silo, because the partition has a lease of its own.
     /// </summary>
     private static void AddDirectory(IServiceCollection services)
     {

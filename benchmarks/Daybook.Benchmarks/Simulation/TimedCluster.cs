@@ -1,7 +1,5 @@
 using System.Collections.ObjectModel;
-using System.Net;
 using Daybook.Memory;
-using Daybook.Orleans.Partitions;
 using Daybook.Testing.Simulation;
 
 namespace Daybook.Benchmarks.Simulation;
@@ -14,7 +12,7 @@ internal sealed class TimedCluster
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromHours(1);
 
-    private readonly Dictionary<SiloAddress, TimedNode> _nodes = [];
+    private readonly Dictionary<string, TimedNode> _nodes = [];
     private readonly TimedProcess _clientProcess;
     private readonly TimedNetwork _clientNetwork;
     private TimedNode[] _places = [];
@@ -93,7 +91,7 @@ internal sealed class TimedCluster
         Book? first = null;
         for (var number = 1; number <= nodes; number++)
         {
-            var node = _nodes[SiloAddress.New(new IPEndPoint(IPAddress.Loopback, number), 1)] = new TimedNode(this, first?.Model);
+            var node = _nodes[$"127.0.0.1:{number}"] = new TimedNode(this, first?.Model);
             await node.Book.ReadyAsync();
             first ??= node.Book;
         }
@@ -108,7 +106,7 @@ internal sealed class TimedCluster
 
     /// <summary>Places the partitions as silos do.</summary>
     private TimedNode[] Place() =>
-        Array.ConvertAll(PartitionPlaces.Of(Partitions, _nodes.Keys, ReadOnlyDictionary<int, string>.Empty), silo => _nodes[silo]);
+        Array.ConvertAll(PartitionPlaces.Of(Partitions, [.. _nodes.Keys], ReadOnlyDictionary<int, string>.Empty), Nodes.ElementAt);
 
     /// <summary>As on silos, a living owner releases its partition once the next one has caught up with the journal.</summary>
     private async Task MoveAsync(PartitionId partition, TimedNode to)

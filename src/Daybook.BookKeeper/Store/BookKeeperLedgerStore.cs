@@ -24,7 +24,7 @@ public sealed partial class BookKeeperLedgerStore
     private readonly BookKeeperStoreOptions _options;
     private readonly ReadOnlyMemory<byte> _name;
 
-    private BookKeeperLedgerStore(BookKeeperClient client, BookKeeperStoreOptions options)
+    internal BookKeeperLedgerStore(BookKeeperClient client, BookKeeperStoreOptions options)
     {
         (_client, _options) = (client, options);
         _name = Encoding.UTF8.GetBytes(options.Book);

@@ -8,7 +8,7 @@ namespace Daybook.Orleans.Caching;
 /// Makes one cache of those of all silos: rendezvous hashing chooses the silo that caches an object of the under-store, and the others read
 /// it from there. One that does not answer is left out for some seconds; what it has cached is read from the under-store meanwhile.
 /// </summary>
-internal sealed class SiloCache(IServiceProvider services, BookSilos silos, TimeProvider time) : ICachePeers
+internal sealed class SiloCache(IServiceProvider services, BookSilos silos, SiloPartitions partitions, TimeProvider time) : ICachePeers
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(5);
 
@@ -20,7 +20,7 @@ internal sealed class SiloCache(IServiceProvider services, BookSilos silos, Time
 
     public async ValueTask<byte[]?> ReadAsync(CachedPages pages, CancellationToken cancellationToken)
     {
-        if (PlaceOf(pages, silos.Active()) is not { } silo || silo.Equals(silos.Self) || IsSilent(silo))
+        if (PlaceOf(pages, partitions.Serving) is not { } silo || silo.Equals(silos.Self) || IsSilent(silo))
             return null;
         try
         {
@@ -49,7 +49,7 @@ internal sealed class SiloCache(IServiceProvider services, BookSilos silos, Time
 
     /// <summary>The silo that caches an object; null where there is none.</summary>
     internal static SiloAddress? PlaceOf(CachedPages pages, IReadOnlyCollection<SiloAddress> silos) =>
-        silos.MaxBy(silo => PartitionPlaces.Score(silo, ((ulong)pages.Ledger.Value << 20) + (ulong)pages.Object));
+        silos.MaxBy(silo => (BookNode.WeightOf(BookSilos.AddressOf(silo), ((ulong)pages.Ledger.Value << 20) + (ulong)pages.Object), silo));
 
     private bool IsSilent(SiloAddress silo) => _silent.TryGetValue(silo, out var since) && time.GetElapsedTime(since) < s_pause;
 }

@@ -38,29 +38,11 @@ internal sealed class AggregatePlacement : PlacementStrategy
 internal sealed class AggregatePlacementAttribute() : PlacementAttribute(new AggregatePlacement());
 
 /// <summary>Answers Orleans when it activates the grain of an aggregate.</summary>
-internal sealed class AggregateDirector(SiloPartitions partitions, BookSilos book, IGrainFactory grains) : IPlacementDirector
+internal sealed class AggregateDirector(SiloPartitions partitions) : IPlacementDirector
 {
-    private volatile Placed? _last;
-
     public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {
         var partition = partitions.Of(StreamId.For(((AggregatePlacement)strategy).Category, target.GrainIdentity.Key.ToString()!));
-        var owner = PlacesOn(book.Among(context.GetCompatibleSilos(OwnerOf(partition))))[partition.Value];
-        var able = book.Among(context.GetCompatibleSilos(target));
-        return Task.FromResult(able.Contains(owner) ? owner : able[partition.Value % able.Length]);
+        return Task.FromResult(partitions.Choose(partition, context.GetCompatibleSilos(target)));
     }
-
-    private PlacementTarget OwnerOf(PartitionId partition) =>
-        new(grains.GetGrain<IPartitionGrain>(partition.Value).GetGrainId(), [], default, 0);
-
-    /// <summary>The places are many to compute, and silos change rarely.</summary>
-    private SiloAddress[] PlacesOn(SiloAddress[] silos)
-    {
-        var moved = partitions.Node.Moved;
-        if (_last is not { } last || last.Moved != moved || !last.Silos.AsSpan().SequenceEqual(silos))
-            _last = last = new Placed(silos, moved, PartitionPlaces.Of(partitions.Count, silos, moved));
-        return last.Places;
-    }
-
-    private sealed record Placed(SiloAddress[] Silos, IReadOnlyDictionary<int, string> Moved, SiloAddress[] Places);
 }

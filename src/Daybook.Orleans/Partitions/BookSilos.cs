@@ -21,11 +21,20 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
     /// <summary>This one.</summary>
     public SiloAddress Self => self.SiloAddress;
 
+    /// <summary>Stays the same when the silo restarts.</summary>
+    public static string AddressOf(SiloAddress silo) => silo.Endpoint.ToString();
+
+    /// <summary>Whether a silo runs 0.3.0.</summary>
+    public bool PlacesByGrains(SiloAddress silo) => Marked([silo], mark => mark == BookLevels.V03.ToString()).Any();
+
     /// <summary>Those that are active.</summary>
     public HashSet<SiloAddress> Active() => [.. WithBook(AllActive())];
 
     /// <summary>The active silos that host the book with a release before 0.3.0. They get no partitions.</summary>
     public IEnumerable<SiloAddress> Older() => Marked(AllActive(), mark => mark == OlderMark);
+
+    /// <summary>Whether it is known of every active silo if it has the book.</summary>
+    public bool AreKnown() => AllActive().All(manifests.Current.Silos.ContainsKey);
 
     /// <summary>Whether an active silo lacks the book.</summary>
     public bool HasOthers() => members.CurrentSnapshot.Members.Values.Count(member => member.Status == SiloStatus.Active) > Active().Count;
@@ -40,19 +49,8 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
     /// <exception cref="OrleansException">There is none.</exception>
     public SiloAddress Nearest() => Among(AllActive()) is var silos && silos.Contains(Self) ? Self : silos[0];
 
-    /// <summary>Waits until this silo has learned of all active ones whether they can have partitions. Before, it would place some
-    /// partitions as if a silo were not there, and move them again a moment later.</summary>
-    public async Task KnownAsync(CancellationToken cancellationToken)
-    {
-        await foreach (var manifest in manifests.Updates.WithCancellation(cancellationToken).ConfigureAwait(false))
-        {
-            if (members.CurrentSnapshot.Members.Values.All(
-                member => member.Status != SiloStatus.Active || manifest.Silos.ContainsKey(member.SiloAddress)))
-                return;
-        }
-    }
-
-    private IEnumerable<SiloAddress> AllActive() =>
+    /// <summary>The active silos, with or without the book.</summary>
+    public IEnumerable<SiloAddress> AllActive() =>
         members.CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress);
 
     private IEnumerable<SiloAddress> WithBook(IEnumerable<SiloAddress> silos) => Marked(silos, mark => mark != OlderMark);

@@ -1,6 +1,6 @@
 namespace Daybook.Orleans.Partitions;
 
-/// <summary>Places a partition of the cluster's book on a silo, and carries no traffic. Its key is the partition's number.</summary>
+/// <summary>Places a partition on a silo of 0.3.0, and carries no traffic. Its key is the partition's number.</summary>
 [Alias("daybook.partition")]
 internal interface IPartitionGrain : IGrainWithIntegerKey
 {

@@ -5,36 +5,23 @@ using Orleans.Placement;
 namespace Daybook.Orleans.Partitions;
 
 /// <summary>
-/// Has the silo of its activation own a partition. Orleans may activate it twice for a while: the lease of the partition decides which of
-/// the two silos owns it, and its journal keeps the other one from writing.
+/// Exists for silos of 0.3.0, which own a partition where its grain is active. Here an activation has no effect, and makes way for the silo
+/// that asks for it.
 /// </summary>
 [GrainDirectory(Directory)]
 [PartitionPlacement]
 [Reentrant]
-[CollectionAgeLimit(AlwaysActive = true)]
 [Immovable(ImmovableKind.Any)]
-internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos) : Grain, IPartitionGrain
+internal sealed class PartitionGrain(SiloPartitions silo) : Grain, IPartitionGrain
 {
     /// <summary>The grain directory of partitions.</summary>
     public const string Directory = "daybook.partitions";
 
-    /// <summary>Begins with the activation.</summary>
-    public Stay Stay { get; private set; }
-
-    private PartitionId Partition => new((int)this.GetPrimaryKeyLong());
-
-    public override Task OnActivateAsync(CancellationToken cancellationToken)
+    public Task ActivateAsync()
     {
-        Stay = new Stay(silo.Time);
-        silo.Take(Partition, this);
+        DeactivateOnIdle();
         return Task.CompletedTask;
     }
 
-    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
-        silo.ReleaseAsync(Partition, this);
-
-    public Task ActivateAsync() => Task.CompletedTask;
-
-    public Task BringAsync(int partition) => silo.Node.RecordMoveAsync(
-        new PartitionId(partition), PartitionPlaces.AddressOf(silos.Self), silos.Active().Select(PartitionPlaces.AddressOf)).AsTask();
+    public Task BringAsync(int partition) => silo.MoveAsync(new PartitionId(partition), new PartitionId((int)this.GetPrimaryKeyLong()));
 }

@@ -3,7 +3,7 @@ using Orleans.Runtime.Placement;
 
 namespace Daybook.Orleans.Partitions;
 
-/// <summary>Places the grain of a partition where <see cref="PartitionPlaces"/> has it.</summary>
+/// <summary>Places the grain of a partition where the partition belongs.</summary>
 [GenerateSerializer]
 [Immutable]
 internal sealed class PartitionPlacement : PlacementStrategy;
@@ -13,12 +13,8 @@ internal sealed class PartitionPlacement : PlacementStrategy;
 internal sealed class PartitionPlacementAttribute() : PlacementAttribute(new PartitionPlacement());
 
 /// <summary>Answers Orleans when it activates the grain of a partition.</summary>
-internal sealed class PartitionDirector(SiloPartitions silo, BookSilos book) : IPlacementDirector
+internal sealed class PartitionDirector(SiloPartitions silo) : IPlacementDirector
 {
-    public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
-    {
-        var silos = book.Among(context.GetCompatibleSilos(target));
-        var partition = (int)target.GrainIdentity.GetIntegerKey();
-        return Task.FromResult(PartitionPlaces.Of(Math.Max(silo.Count, partition + 1), silos, silo.Node.Moved)[partition]);
-    }
+    public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context) =>
+        Task.FromResult(silo.Choose(new PartitionId((int)target.GrainIdentity.GetIntegerKey()), context.GetCompatibleSilos(target)));
 }

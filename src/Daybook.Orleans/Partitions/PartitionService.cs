@@ -18,6 +18,11 @@ internal interface IPartitionService : IGrainService
     [ResponseTimeout("00:00:05")]
     Task<bool> FollowAsync(int partition);
 
+    /// <summary>Which book the silo has, and whether it can serve. Silos of 0.3.0 are not asked.</summary>
+    [Alias("report")]
+    [ResponseTimeout("00:00:03")]
+    Task<byte[]> ReportAsync();
+
     /// <summary>What a client needs to know of the book.</summary>
     [Alias("describe")]
     [ResponseTimeout("00:00:05")]
@@ -30,21 +35,16 @@ internal interface IPartitionService : IGrainService
 }
 
 /// <inheritdoc cref="IPartitionService"/>
-internal sealed class PartitionService(
-    GrainId id, global::Orleans.Runtime.Silo silo, ILoggerFactory logging, SiloPartitions partitions, IGrainFactory grains)
+internal sealed class PartitionService(GrainId id, global::Orleans.Runtime.Silo silo, ILoggerFactory logging, SiloPartitions partitions)
     : GrainService(id, silo, logging), IPartitionService
 {
-    private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(2);
+    public Task<bool> FollowAsync(int partition) => partitions.Placer.FollowAsync(new PartitionId(partition));
 
-    public Task<bool> FollowAsync(int partition)
-    {
-        partitions.Node.WarmUp();
-        return partitions.FollowAsync(new PartitionId(partition), s_longest).AsTask();
-    }
+    public Task<byte[]> ReportAsync() => Task.FromResult(partitions.Placer.Report());
 
     public Task<BookDescription> DescribeAsync() => Task.FromResult(partitions.Describe());
 
-    public Task MoveAsync(int partition, int beside) => grains.GetGrain<IPartitionGrain>(beside).BringAsync(partition);
+    public Task MoveAsync(int partition, int beside) => partitions.MoveAsync(new PartitionId(partition), new PartitionId(beside));
 }
 
 /// <summary>Reaches the silos that have partitions, or get them next.</summary>
@@ -59,6 +59,19 @@ internal sealed class RemoteSilos(IServiceProvider services)
         var following = Of(silo).FollowAsync(partition.Value);
         await ((Task)following).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return following.IsCompletedSuccessfully && await following.ConfigureAwait(false);
+    }
+
+    /// <returns>Null if the silo cannot name its book yet.</returns>
+    public async Task<Guid?> BookOfAsync(SiloAddress silo)
+    {
+        try
+        {
+            return (await Of(silo).DescribeAsync().ConfigureAwait(false)).Book;
+        }
+        catch (DaybookException)
+        {
+            return null;
+        }
     }
 
     public IPartitionService Of(SiloAddress silo) => _services.Of(silo);

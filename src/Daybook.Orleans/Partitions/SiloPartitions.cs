@@ -1,17 +1,11 @@
-using System.Collections.Concurrent;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Partitions;
 
-/// <summary>The partitions whose grains are active in this silo.</summary>
-internal sealed class SiloPartitions(IBookHost host, int count, Scheduler scheduler, TimeProvider time)
+/// <summary>The book of this silo, and where its partitions should be.</summary>
+internal sealed class SiloPartitions(IBookHost host, BookSilos silos, RemoteSilos remote, Scheduler scheduler, TimeProvider time)
 {
-    private readonly ConcurrentDictionary<PartitionId, PartitionGrain> _active = new();
-    private readonly Lock _lock = new();
-    private bool _isLeaving;
-
-    /// <summary>The number of partitions of the book.</summary>
-    public int Count => count;
+    private SiloPlacer? _placer;
 
     public Scheduler Scheduler => scheduler;
 
@@ -23,50 +17,39 @@ internal sealed class SiloPartitions(IBookHost host, int count, Scheduler schedu
     /// <inheritdoc cref="Book"/>
     public BookNode Node => host.Node;
 
+    /// <inheritdoc cref="Book"/>
+    public SiloPlacer Placer => _placer
+        ?? LazyInitializer.EnsureInitialized(ref _placer, () => new(Node, silos, remote, scheduler, scheduler.RunningClock(time)));
+
+    /// <summary>The silos that have this book and can serve it; empty until that is known.</summary>
+    public IReadOnlyList<SiloAddress> Serving => _placer?.Serving ?? [];
+
     /// <summary>The partition of a stream.</summary>
     public PartitionId Of(StreamId stream) => Node.PartitionOf(stream);
 
-    /// <summary>Whether the partition of a stream is active here.</summary>
-    public bool Has(StreamId stream) => _active.ContainsKey(Of(stream));
+    /// <summary>Whether the partition of a stream belongs on this silo.</summary>
+    public bool Has(StreamId stream) => silos.Self.Equals(PlaceOf(Of(stream)));
 
-    /// <summary>The active grains.</summary>
-    public IReadOnlyDictionary<PartitionId, PartitionGrain> Active => _active;
-
-    /// <summary>Whether partitions stay owned after their grains are deactivated, until the book is closed.</summary>
-    public bool OutlivesGrains { get; set; }
-
-    public void Take(PartitionId partition, PartitionGrain grain)
+    /// <summary>The silo of a partition if it is among the given ones, and otherwise one of those, preferably one that serves.</summary>
+    public SiloAddress Choose(PartitionId partition, IEnumerable<SiloAddress> compatible)
     {
-        Node.Start(partition);
-        _active[partition] = grain;
+        var able = silos.Among(compatible);
+        if (PlaceOf(partition) is { } place && able.Contains(place))
+            return place;
+        var preferred = able.Intersect(Serving).ToArray() is [_, ..] serving ? serving : able;
+        return preferred[partition.Value % preferred.Length];
     }
 
-    /// <inheritdoc cref="BookNode.FollowAsync"/>
-    public ValueTask<bool> FollowAsync(PartitionId partition, TimeSpan limit)
-    {
-        lock (_lock)
-            return _isLeaving ? new(false) : Node.FollowAsync(partition, limit);
-    }
+    /// <summary>Records that an operator wants a partition on the silo of another one.</summary>
+    public Task MoveAsync(PartitionId partition, PartitionId beside) => PlaceOf(beside) is { } silo
+        ? Node.RecordMoveAsync(partition, BookSilos.AddressOf(silo), silos.Active().Select(BookSilos.AddressOf)).AsTask()
+        : throw new DaybookException(ErrorCode.Unavailable, $"Partition {beside} has no silo at the moment; nothing was moved.");
 
-    /// <summary>
-    /// Gives up the partitions whose grains have not arrived, and follows no more. The grains will not come to a silo that is leaving, and
-    /// it would keep their leases from the next owners until its book is closed.
-    /// </summary>
-    public Task StopFollowingAsync()
-    {
-        lock (_lock)
-            _isLeaving = true;
-        return Task.WhenAll(Enumerable.Range(0, count).Select(number => new PartitionId(number))
-            .Where(partition => !_active.ContainsKey(partition)).Select(partition => Node.StopAsync(partition).AsTask()));
-    }
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: this silo's book is not known to be the
+    /// cluster's.</exception>
+    public BookDescription Describe() => Placer.WhyNotAdmitted is { } why
+        ? throw new DaybookException(ErrorCode.Unavailable, why.Message)
+        : new(Node.Book, Node.Partitions, Node.Placement.ToStored());
 
-    /// <summary>Ends the ownership and releases the lease, so that the next silo need not wait for either.</summary>
-    public async Task ReleaseAsync(PartitionId partition, PartitionGrain grain)
-    {
-        if (_active.TryRemove(KeyValuePair.Create(partition, grain)) && !OutlivesGrains)
-            await Node.StopAsync(partition).ConfigureAwait(false);
-    }
-
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store of the book is not open yet.</exception>
-    public BookDescription Describe() => new(Node.Book, count, Node.Placement.ToStored());
+    private SiloAddress? PlaceOf(PartitionId partition) => _placer?.Places.ElementAtOrDefault(partition.Value);
 }

@@ -41,6 +41,15 @@ public sealed record ClusterSettings
     /// <summary>What all processes take for the time of day; null for clocks that go on and differ by minutes.</summary>
     internal TimeProvider? Clock { get; init; }
 
+    /// <summary>Whether a node can lose each of its links. A spread book is then placed as on silos, instead of by leases alone.</summary>
+    internal bool HasLinks { get; init; }
+
+    /// <summary>Whether the processes of a book with one owner forward to it, as replicas do.</summary>
+    internal bool Forwards { get; init; }
+
+    /// <summary>Whether the book keeps its number of partitions and its limits, instead of getting small random ones.</summary>
+    internal bool KeepsOptions { get; init; }
+
     internal ClusterBug Bug { get; init; }
 
     /// <summary>Wraps the store of read models for each process, so that a test sees every commit.</summary>

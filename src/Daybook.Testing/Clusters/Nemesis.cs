@@ -56,13 +56,26 @@ internal sealed class Nemesis(SimulatedWorld world, IReadOnlyList<SimulatedNode>
         if (node >= nodes.Count)
             node = nodes.ToList().FindIndex(one => one.OwnsBook) is var owner and >= 0 ? owner : node % nodes.Count;
         Faults.Add(number);
-        Break(node, duration, how);
+        if (world.Settings.HasLinks && _random.Next(3) > 0)
+            BreakLink(node, duration *= 6); // often long enough for partitions to move
+        else
+            Break(node, duration, how);
         await Task.Delay(duration, world.Scheduler.Time).ConfigureAwait(false);
         if (_isStopped)
             return;
         world.Ledgers.Slowest = TimeSpan.FromMilliseconds(5);
         nodes[node].Heal();
     }
+
+    private void BreakLink(int node, TimeSpan duration)
+    {
+        var target = _random.GetItems(Enum.GetValues<LinkTarget>(), 1)[0];
+        var fault = nodes[node][target].Fault = _random.GetItems(Enum.GetValues<LinkFault>()[1..], 1)[0];
+        Note(node, $"link to {target} broken ({fault})", duration);
+    }
+
+    private void Note(int node, string fault, TimeSpan duration) => _log.Add(
+        $"  {Faults[^1]} at {world.Scheduler.Time.GetUtcNow():m:ss.fff}: node {node}, {fault}, for {duration.TotalSeconds:0.000} s\n");
 
     private void Break(int node, TimeSpan duration, int how)
     {
@@ -79,8 +92,7 @@ internal sealed class Nemesis(SimulatedWorld world, IReadOnlyList<SimulatedNode>
         };
         string[] names = ["crashed", "crashed", "frozen", "cut off", "lost its leases", "an append failed", "slow appends", "stopped",
             "gave a partition away"];
-        _log.Add($"  {Faults[^1]} at {world.Scheduler.Time.GetUtcNow():m:ss.fff}: node {node}, {names[Math.Min(how, names.Length - 1)]}, " +
-            $"for {duration.TotalSeconds:0.000} s\n");
+        Note(node, names[Math.Min(how, names.Length - 1)], duration);
         fault();
     }
 }

@@ -21,19 +21,24 @@ internal sealed class ProcessCoordinator(
     public async ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default)
     {
         await ReachAsync(cancellationToken).ConfigureAwait(false);
-        await records.DeleteAsync(key, expectedVersion, cancellationToken).ConfigureAwait(false);
+        await session.Link.CallAsync(session.Process, () => records.DeleteAsync(key, expectedVersion, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     public ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default) =>
         ReachAsync(() => records.ListAsync(prefix, cancellationToken), cancellationToken);
 
-    public ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default) =>
-        ReachAsync(() => leases.AcquireAsync(session, name, cancellationToken), cancellationToken);
+    public async ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default)
+    {
+        await ReachAsync(cancellationToken).ConfigureAwait(false);
+        await session.Link.PassAsync(LinkFault.Both, session.Process, cancellationToken).ConfigureAwait(false);
+        return await leases.AcquireAsync(session, name, cancellationToken).ConfigureAwait(false);
+    }
 
     private async ValueTask<T> ReachAsync<T>(Func<ValueTask<T>> call, CancellationToken cancellationToken)
     {
         await ReachAsync(cancellationToken).ConfigureAwait(false);
-        return await call().ConfigureAwait(false);
+        return await session.Link.CallAsync(session.Process, call, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Waits while the process is cut off.</summary>

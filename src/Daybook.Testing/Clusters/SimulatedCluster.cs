@@ -47,6 +47,8 @@ public sealed class SimulatedCluster
     /// <summary>The book in each process that is up.</summary>
     internal IEnumerable<Book> Books => _nodes.Select(node => node.Book).OfType<Book>();
 
+    internal IReadOnlyList<SimulatedNode> Nodes => _nodes;
+
     /// <summary>The seeded bug, for those that a workload commits itself.</summary>
     internal ClusterBug Bug => _world.Settings.Bug;
 

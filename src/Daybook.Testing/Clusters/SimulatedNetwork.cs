@@ -17,6 +17,10 @@ internal readonly record struct SimulatedAddress(int Node, int Run);
 internal sealed class SimulatedNetwork(SimulatedAddress self, SimulatedProcess process, SimulatedWorld world)
     : ClusterNetwork(process, process.Time, NullLoggerFactory.Instance)
 {
+    public override bool HasOneOwner => world.Settings.Forwards;
+
+    public override bool ReachesOwner => HasOneOwner && OwnerOf(default) is not null;
+
     public override IEnumerable<object> Candidates() => world.Nodes.Select(node => (object)node.Address);
 
     protected override Task SendAsync(object peer, byte[] frame)
@@ -31,7 +35,7 @@ internal sealed class SimulatedNetwork(SimulatedAddress self, SimulatedProcess p
     {
         if (world.Faults.Happens(world.Faults.Delayed))
             await Task.Delay(world.Faults.Delay(), world.Scheduler.Time).ConfigureAwait(false);
-        if (world.Nodes[to.Node] is var receiver && receiver.Address == to)
+        if (world.Nodes[to.Node] is var receiver && receiver.Address == to && world.Nodes[self.Node].Reaches(receiver))
             receiver.Run(node => node.Network!.Receive(self, frame));
     }
 }

@@ -6,6 +6,7 @@ namespace Daybook.Testing.Clusters;
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and clients may still look at it.")]
 internal sealed class SimulatedNode(SimulatedWorld world, int number)
 {
+    private readonly SimulatedLink[] _links = Array.ConvertAll(Enum.GetValues<LinkTarget>(), _ => new SimulatedLink());
     private SimulatedProcess? _process;
     private SimulatedSession? _session;
     private CancellationTokenSource _gone = new();
@@ -16,8 +17,14 @@ internal sealed class SimulatedNode(SimulatedWorld world, int number)
     /// <summary>The address of the last process.</summary>
     public SimulatedAddress Address { get; private set; }
 
-    /// <summary>Connects the last process to the others; null unless the book is spread.</summary>
+    /// <summary>Connects the last process to the others; null unless the book is spread or forwards.</summary>
     public SimulatedNetwork? Network { get; private set; }
+
+    /// <summary>Places the partitions for the last process; null if only leases do.</summary>
+    public SimulatedPlacer? Placer { get; private set; }
+
+    /// <summary>One of its links. They outlast its processes.</summary>
+    public SimulatedLink this[LinkTarget target] => _links[(int)target];
 
     /// <summary>The cluster's access to that book.</summary>
     public BookNode? Node => Book is { } book ? IBookHost.Of(book).Node : null;
@@ -41,13 +48,22 @@ internal sealed class SimulatedNode(SimulatedWorld world, int number)
         var skew = TimeSpan.FromMinutes(world.Random.Next(-10, 11));
         _gone = new CancellationTokenSource();
         _process = new SimulatedProcess(world.Scheduler, skew, world.Settings.Clock);
-        _session = new SimulatedSession(_process, world.Scheduler) { TrustsDeadLeases = world.Settings.Bug == ClusterBug.TrustedDeadLease };
+        _session = new SimulatedSession(_process, world.Scheduler)
+        {
+            TrustsDeadLeases = world.Settings.Bug == ClusterBug.TrustedDeadLease, Link = this[LinkTarget.Coordinator],
+        };
         Address = new SimulatedAddress(number, world.Settings.Bug == ClusterBug.ReusedAddress ? 0 : Address.Run + 1);
-        Network = world.Settings.IsSpread ? new SimulatedNetwork(Address, _process, world) : null;
-        Book = world.Open(_process, _session, Network);
-        for (var partition = 0; world.Settings.IsSpread && partition < world.Partitions; partition++)
-            Node!.Start(new PartitionId(partition)); // as if each had an activation everywhere: only leases decide
+        Network = world.Settings.IsSpread || world.Settings.Forwards ? new SimulatedNetwork(Address, _process, world) : null;
+        Book = world.Open(_process, _session, this);
+        if (world.Settings is { IsSpread: true, HasLinks: true })
+            _ = (Placer = new SimulatedPlacer(this, _process, world)).RunAsync();
+        else if (Network is not null)
+            Node!.StartAll(); // as if the nodes disagreed about every place: only leases decide
     }
+
+    /// <summary>Whether what this node sends arrives at another one.</summary>
+    public bool Reaches(SimulatedNode other) => other == this
+        || !(this[LinkTarget.Peers].Fault.HasFlag(LinkFault.Outgoing) || other[LinkTarget.Peers].Fault.HasFlag(LinkFault.Incoming));
 
     /// <summary>Does something on a thread of the process, if there is one.</summary>
     public void Run(Action<SimulatedNode> work) => _process?.Queue(() => work(this));
@@ -102,6 +118,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, int number)
     public void Heal()
     {
         Cut(TimeSpan.Zero);
+        Array.ForEach(_links, link => link.Fault = LinkFault.None);
         _process?.Thaw();
         Start();
     }

@@ -30,6 +30,9 @@ internal sealed class SimulatedSession
 
     public SimulatedProcess Process => _process;
 
+    /// <summary>The way to the coordinator. No renewal succeeds while it has a fault.</summary>
+    public SimulatedLink Link { get; init; } = new();
+
     /// <summary>Until then the process does not reach the coordinator.</summary>
     public DateTimeOffset CutUntil { get; set; }
 
@@ -70,7 +73,7 @@ internal sealed class SimulatedSession
     {
         if (HasExpired || !IsValid)
             LoseAll();
-        if (!IsCut)
+        if (!IsCut && Link.Fault == LinkFault.None)
             Extend();
     }
 

@@ -22,16 +22,16 @@ internal sealed class SimulatedWorld
         (_builder, Settings, Scheduler) = (builder, settings, new SimulatedScheduler(Spread(seed)));
         Random = Scheduler.NewRandom();
         _leases = new SimulatedLeases(settings.Bug);
-        IsOrdered = settings.IsOrdered ?? Random.Next(2) == 0;
+        IsOrdered = !settings.HasLinks && (settings.IsOrdered ?? Random.Next(2) == 0);
         Ledgers = new SimulatedLedgers(Scheduler, Random, IsOrdered, IsOrdered || settings.Bug == ClusterBug.FalseOrder)
         {
             DropsFence = settings.Bug == ClusterBug.DroppedFence,
             SkipsFlush = settings.Bug == ClusterBug.SkippedFlush ? static _ => true : settings.SkipsFlush,
         };
         Faults = new SimulatedFaults(Random);
-        Partitions = Random.Next(1, 5);
+        Partitions = settings.KeepsOptions ? builder.Setup.Options.Partitions : Random.Next(1, 5);
         builder.Configure(options => options.Partitions = Partitions);
-        _books = new BookSimulation(builder, Random);
+        _books = new BookSimulation(builder, Random) { KeepsLimits = settings.KeepsOptions };
     }
 
     public ClusterSettings Settings { get; }
@@ -52,14 +52,15 @@ internal sealed class SimulatedWorld
     public IReadOnlyList<SimulatedNode> Nodes { get; set; } = [];
 
     /// <summary>Opens the book in a process.</summary>
-    public Book Open(SimulatedProcess process, SimulatedSession session, SimulatedNetwork? network)
+    public Book Open(SimulatedProcess process, SimulatedSession session, SimulatedNode node)
     {
         _builder.UseScheduler(process).UseSubjectKeysByDefault(_subjectKeys)
-            .UseLedgers(_ => new(Ledgers.For(process)))
+            .UseLedgers(_ => new(
+                Settings.HasLinks ? new LinkedLedgers(Ledgers.For(process), node[LinkTarget.Ledgers], process) : Ledgers.For(process)))
             .UseCoordinator(_ => new(new ProcessCoordinator(_records, _leases, session, Settings.Tamper)))
-            .UseProjectionSink(_ => new(
-                Settings.Bug == ClusterBug.HastyReadModel ? new HastyProjections(_projections) : Settings.WatchSink(_projections)));
-        return _books.Start(process.Time, new SimulatedTransport(process, Faults).Send, network);
+            .UseProjectionSink(_ => new(Settings.HasLinks ? new LinkedProjections(_projections, node[LinkTarget.ReadModels], process)
+                : Settings.Bug == ClusterBug.HastyReadModel ? new HastyProjections(_projections) : Settings.WatchSink(_projections)));
+        return _books.Start(process.Time, new SimulatedTransport(process, Faults).Send, node.Network);
     }
 
     /// <summary>Checks what must hold of the journals when nothing is sent any more.</summary>

@@ -70,7 +70,15 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
             .Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromSeconds(5)));
         add(builder);
         var host = builder.Build();
-        await host.StartAsync();
+        try
+        {
+            await host.StartAsync();
+        }
+        catch
+        {
+            host.Dispose();
+            throw;
+        }
         _silos.Add(host);
         return host;
     }

@@ -4,15 +4,15 @@ using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
-/// <summary>The lease of a partition and its grain end up on the same silo.</summary>
+/// <summary>A silo waits for the leases of exactly the partitions that it should have.</summary>
 public sealed class PartitionKeeperTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact, Soak]
-    public async Task Partition_that_was_stopped_under_its_grain_is_started_again()
+    public async Task Partition_that_was_stopped_on_its_silo_is_started_again()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 1);
         var (silo, partitions) = (cluster.Silos[0], cluster.Silos[0].Services.GetRequiredService<SiloPartitions>());
-        await Wait.UntilAsync(() => partitions.Active.Count == 8 && MemoryCluster.OwnedBy(silo) == 8, "the silo has all partitions");
+        await Wait.UntilAsync(() => MemoryCluster.OwnedBy(silo) == 8, "the silo has all partitions");
         var before = MemoryCluster.StatusOf(silo)[7].Epoch;
 
         await partitions.Node.StopAsync(new PartitionId(7));
@@ -21,17 +21,17 @@ public sealed class PartitionKeeperTests(ITestOutputHelper output) : ClusterTest
     }
 
     [Fact, Soak]
-    public async Task Silo_that_leaves_waits_for_no_lease_of_a_grain_that_is_elsewhere()
+    public async Task Silo_that_leaves_waits_for_no_lease_of_a_partition_that_is_elsewhere()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);
         var (silo, partitions) = (cluster.Silos[1], cluster.Silos[1].Services.GetRequiredService<SiloPartitions>());
         await Wait.UntilAsync(() => cluster.Silos.All(each => MemoryCluster.OwnedBy(each) == 4), "each silo has its share");
         var other = MemoryCluster.StatusOf(silo).First(status => !status.IsOwned).Partition;
-        await partitions.FollowAsync(other, TimeSpan.Zero);
+        await partitions.Placer.FollowAsync(other);
 
-        await partitions.StopFollowingAsync();
+        await silo.Services.GetRequiredService<global::Orleans.Runtime.Silo>().StopAsync(CancellationToken.None);
 
-        Assert.False(await partitions.FollowAsync(other, Wait.Limit));
+        Assert.False(await partitions.Placer.FollowAsync(other));
         Assert.Equal((false, null), (partitions.Node.Owns(other), MemoryCluster.StatusOf(silo)[other.Value].Error));
     }
 }

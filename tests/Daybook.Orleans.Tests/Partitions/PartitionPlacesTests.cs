@@ -34,17 +34,20 @@ public sealed class PartitionPlacesTests
     {
         var silos = Enumerable.Range(0, 3).Select(Silo).ToArray();
         var to = silos.First(silo => !silo.Equals(PlacesOn(8, silos)[5]));
-        var moved = new Dictionary<int, string> { [5] = PartitionPlaces.AddressOf(to) };
+        var moved = new Dictionary<int, string> { [5] = BookSilos.AddressOf(to) };
 
-        Assert.Equal(to, PartitionPlaces.Of(8, silos, moved)[5]);
+        Assert.Equal(to, PlacesOn(8, silos, moved)[5]);
         Assert.Equal(PlacesOn(8, [.. silos.Where(silo => !silo.Equals(to))]),
-            PartitionPlaces.Of(8, [.. silos.Where(silo => !silo.Equals(to))], moved));
-        Assert.All(PartitionPlaces.Of(8, silos, Enumerable.Range(0, 8).ToDictionary(partition => partition, _ => moved[5])),
+            PlacesOn(8, [.. silos.Where(silo => !silo.Equals(to))], moved));
+        Assert.All(PlacesOn(8, silos, Enumerable.Range(0, 8).ToDictionary(partition => partition, _ => moved[5])),
             silo => Assert.Equal(to, silo));
     }
 
     private static SiloAddress[] PlacesOn(int partitions, params SiloAddress[] silos) =>
-        PartitionPlaces.Of(partitions, silos, new Dictionary<int, string>());
+        PlacesOn(partitions, silos, new Dictionary<int, string>());
+
+    private static SiloAddress[] PlacesOn(int partitions, SiloAddress[] silos, Dictionary<int, string> moved) =>
+        Array.ConvertAll(PartitionPlaces.Of(partitions, Array.ConvertAll(silos, BookSilos.AddressOf), moved), index => silos[index]);
 
     private static SiloAddress Silo(int number) => SiloAddress.New(new IPEndPoint(IPAddress.Parse($"10.0.0.{number + 1}"), 11111), 1);
 }

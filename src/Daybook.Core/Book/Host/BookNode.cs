@@ -30,14 +30,27 @@ internal sealed class BookNode(
 
     public required CurrentLevel CurrentLevel { private get; init; }
 
+    public required ServingWatch Serving { get; init; }
+
     /// <inheritdoc cref="Core.Log.CurrentLevel"/>
     public Version Level => CurrentLevel.Value;
 
     /// <summary>The book's stores; null until they are open.</summary>
     public StoredBook? Stores => Storage.Value;
 
-    /// <inheritdoc cref="PartitionRouter.Stop"/>
-    public DaybookException? Stop => router.Stop;
+    /// <summary>Null once the stores are open.</summary>
+    public DaybookException? WhyNotOpen => Storage.Why;
+
+    /// <summary>Why the store or the cluster has stopped the book in this process, with the remedy; null while neither has.</summary>
+    public DaybookException? Stop => router.Stop ?? (Serving.Exclusion is { Code: ErrorCode.OtherBook } refusal ? refusal : null);
+
+    /// <inheritdoc cref="ServingWatch.WhyNotReady"/>
+    public string? WhyNotReady => Serving.WhyNotReady;
+
+    public bool OwnsAny => router.Owners.Any();
+
+    /// <summary>What this process tells the other members of a spread book.</summary>
+    public NodeStatus Status => Serving.WasProbed ? NodeStatus.Of(this, models.Now) : new NodeStatus();
 
     /// <summary>Whether this process has a valid lease of a book with one owner.</summary>
     public bool OwnsBook => Ownership is ElectedOwnership { IsValid: true };
@@ -51,6 +64,9 @@ internal sealed class BookNode(
 
     /// <inheritdoc cref="MovedPartitions.Now"/>
     public IReadOnlyDictionary<int, string> Moved => moved.Now;
+
+    /// <inheritdoc cref="MovedPartitions.Damage"/>
+    public DaybookException? MovedDamage => moved.Damage;
 
     /// <summary>The weight of an item at an address, for rendezvous hashing. It is the same in every process and release.</summary>
     public static ulong WeightOf(string address, ulong item) => HashMix.Mix(HashMix.Chain(HashMix.Text(address), item));
@@ -113,12 +129,7 @@ internal sealed class BookNode(
     public DaybookException? Receive(ReadOnlySpan<byte> message) => inbox.Receive(message);
 
     /// <summary>Reads <see cref="Moved"/> again.</summary>
-    /// <returns>Null unless their record is damaged.</returns>
-    public async ValueTask<DaybookException?> RefreshMovedAsync(CancellationToken cancellationToken)
-    {
-        await moved.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        return moved.Damage;
-    }
+    public Task RefreshMovedAsync(CancellationToken cancellationToken) => moved.RefreshAsync(cancellationToken).AsTask();
 
     /// <inheritdoc cref="MovedPartitions.MoveAsync"/>
     public ValueTask RecordMoveAsync(PartitionId partition, string to, IEnumerable<string> present) =>

@@ -19,12 +19,15 @@ internal sealed class BookSimulation
         if (builder.Retention is { } retention)
             retention.Every = TimeSpan.FromMilliseconds(20);
         var (snapshots, points, ledger, flying) = (random.Next(2, 8), random.Next(10, 60), random.Next(2_000, 20_000), random.Next(1, 5));
-        _limits = limits => limits with
+        _limits = limits => KeepsLimits ? limits : limits with
         {
             SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger, EntriesInFlight = flying, CachedStates = 3,
             LeastPipelinedRecords = flying == 2 ? 3 : 1, DirtyHeads = 2 + points % 7,
         };
     }
+
+    /// <summary>Whether the limits stay as the options have them.</summary>
+    public bool KeepsLimits { get; init; }
 
     /// <summary>Starts the book in one process.</summary>
     /// <param name="time">The clock of the process.</param>

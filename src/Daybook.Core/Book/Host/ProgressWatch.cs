@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 
@@ -51,6 +52,8 @@ internal sealed class ProgressWatch(TimeProvider time)
         var found = book.Extension?.Quarantined.ToDictionary(each => each.Key, each => (object)$"is quarantined: {each.Value}") ?? [];
         if (book.Storage.Value?.Ledgers.FreeBytes is { } free && free < book.Options.LowDiskBytes)
             found["disk"] = $"has only {free >> 20:N0} MiB left for the ledgers (option {nameof(DaybookOptions.LowDiskBytes)})";
+        if (book.Node.Serving is { Candidacy.Why: not null } or { Impairment: >= Impairment.Ledgers } or { Exclusion: not null })
+            found["node"] = $"cannot serve. {book.Node.WhyNotReady ?? book.Node.Serving.Problem?.Reason}";
         if (book.Client.Partitions is RoutedPartitions { Remote: var remote })
             AddUnanswered(found, remote);
         foreach (var (projection, lag) in book.Deploys.Behind.Where(each => each.Lag.Kind == LagKind.Parked))
@@ -94,7 +97,7 @@ internal sealed class ProgressWatch(TimeProvider time)
     /// <returns>Null if none of this is the case.</returns>
     public static string? WhyCallsWait(Book book) => book.Node.Network is { IsMember: false }
         ? "This node has not joined its cluster yet, or is leaving it."
-        : book.Beginning.Refusal?.Message ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
+        : book.Node.WhyNotReady ?? book.Beginning.Refusal?.Message ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
 
     private static void AddUnanswered(Dictionary<string, object> found, RemotePartitions remote)
     {

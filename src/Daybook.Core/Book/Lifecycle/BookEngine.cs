@@ -196,6 +196,7 @@ internal sealed class BookEngine
             CoordinatorAsync = CoordinatorAsync,
             Storage = Storage,
             CurrentLevel = Level,
+            Serving = new ServingWatch(this, Network is null ? null : _agreement),
         };
     }
 

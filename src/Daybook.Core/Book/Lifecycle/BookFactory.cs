@@ -31,6 +31,7 @@ internal static partial class BookFactory
         engine.Parts.Own(new BackgroundWork(engine.Deploys.RunAsync, plan.Scheduler)).Start();
         engine.Parts.Own(new BackgroundWork(engine.Upgrade.WatchAsync, plan.Scheduler)).Start();
         engine.Parts.Own(new BackgroundWork(engine.Progress.Switch.WatchAsync, plan.Scheduler)).Start();
+        engine.Parts.Own(new BackgroundWork(engine.Node.Serving.RunAsync, plan.Scheduler)).Start();
         return book;
     }
 

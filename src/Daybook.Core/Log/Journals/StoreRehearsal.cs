@@ -16,8 +16,12 @@ internal static class StoreRehearsal
     public static async Task RunAsync(ILedgerStore ledgers, CancellationToken cancellationToken)
     {
         await RunAsync(ledgers, static (_, writer, token) => writer.CloseAsync(token), cancellationToken).ConfigureAwait(false);
-        await RunAsync(ledgers, TakeAsync, cancellationToken).ConfigureAwait(false);
+        await ProbeAsync(ledgers, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Shows that this process can write a ledger, take it over and read it.</summary>
+    public static Task ProbeAsync(ILedgerStore ledgers, CancellationToken cancellationToken) =>
+        RunAsync(ledgers, TakeAsync, cancellationToken);
 
     private static async Task RunAsync(
         ILedgerStore ledgers, Func<ILedgerStore, ILedgerWriter, CancellationToken, ValueTask> end, CancellationToken cancellationToken)
@@ -27,7 +31,7 @@ internal static class StoreRehearsal
         {
             await using (writer.ConfigureAwait(false))
             {
-                await Task.WhenAll(writer.AppendAsync(Entry), writer.AppendAsync(Entry)).ConfigureAwait(false);
+                await Task.WhenAll(writer.AppendAsync(Entry), writer.AppendAsync(Entry)).WaitAsync(cancellationToken).ConfigureAwait(false);
                 await end(ledgers, writer, cancellationToken).ConfigureAwait(false);
             }
         }

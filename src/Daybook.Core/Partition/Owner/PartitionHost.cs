@@ -32,9 +32,8 @@ internal sealed partial class PartitionHost(
     private readonly FormerCommands _former = new();
     private readonly ReplayProgress _replay = new(id, services);
     private readonly ConditionLog _takeoverFails = new(services.Time);
-    private readonly ConditionLog _recoveryPointFails = new(services.Time);
+    private readonly RecoveryPointLog _points = new(id, services);
     private readonly ConditionLog _followingFails = new(services.Time);
-    private volatile RecoveryPoint? _pointAtFailure;
     private volatile PartitionOwner? _owner;
     private volatile DaybookException? _permanentFailure;
     private PartitionStandby? _standby;
@@ -48,6 +47,8 @@ internal sealed partial class PartitionHost(
 
     /// <summary>Whether this process is to own the partition.</summary>
     public bool IsStarted => Volatile.Read(ref _started) != 0;
+
+    public bool IsTakingOver { get; private set; }
 
     /// <summary>Why there is no owner; null while there is one or none was tried yet.</summary>
     public DaybookException? LastFailure { get; private set; }
@@ -125,12 +126,25 @@ internal sealed partial class PartitionHost(
         var error => new Reply(request, error),
     };
 
-    private DaybookException? Why => services.Stop() ?? services.Ownership.Why ?? LastFailure;
+    private DaybookException? Why => services.Stop() ?? services.Candidacy.Why ?? services.Ownership.Why ?? LastFailure;
 
     private async Task RunAsync(CancellationToken stopping)
     {
-        ILease? lease = null;
         await services.Scheduler.YieldAsync().ConfigureAwait(false); // the caller waits for nothing outside of the process
+        while (!stopping.IsCancellationRequested)
+        {
+            using var term = CancellationTokenSource.CreateLinkedTokenSource(stopping, services.Candidacy.Withdrawn);
+            await KeepOwnedAsync(term.Token).ConfigureAwait(false);
+            if (services.Candidacy.Why is not null)
+                await services.Ownership.DisposeAsync().ConfigureAwait(false);
+            await services.Candidacy.ResumedAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        _firstOwner.TrySetException(new OperationCanceledException());
+    }
+
+    private async Task KeepOwnedAsync(CancellationToken stopping)
+    {
+        ILease? lease = null;
         for (var retries = 0; !stopping.IsCancellationRequested;)
         {
             try
@@ -160,23 +174,25 @@ internal sealed partial class PartitionHost(
             }
             catch (Exception e)
             {
+                IsTakingOver = false;
                 if (stopping.IsCancellationRequested)
                     break;
                 Failed(e as DaybookException
                     ?? new DaybookException(ErrorCode.StoreFailed, $"Partition {id} could not be taken over: {e.Message}", e));
                 retries++;
             }
+            if (!stopping.IsCancellationRequested)
+                services.Candidacy.NoteFailure();
             var isOvertaken = PartitionErrors.IsOvertaken(LastFailure);
             if (isOvertaken)
                 await services.Ownership.OvertakenAsync(id).ConfigureAwait(false);
-            if (isOvertaken || !services.Ownership.IsHeld) // lost, though nobody has noticed yet: with it the partition would be taken back
-                lease = await ReleaseAsync(lease).ConfigureAwait(false);
             if (services.Readiness.Refusal is not null)
-                lease = await YieldAsync(lease).ConfigureAwait(false);
+                await services.Ownership.DisposeAsync().ConfigureAwait(false);
+            if (isOvertaken || !services.Ownership.IsHeld || services.Readiness.Refusal is not null) // else it would be taken back
+                lease = await ReleaseAsync(lease).ConfigureAwait(false);
             var pause = new Backoff(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2)).After(1 + retries);
             await services.Scheduler.DelayAsync(pause, services.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-        _firstOwner.TrySetException(new OperationCanceledException());
         await ReleaseAsync(lease).ConfigureAwait(false);
     }
 
@@ -205,6 +221,7 @@ internal sealed partial class PartitionHost(
 
     private void FollowingFailed(Exception why)
     {
+        services.Candidacy.NoteFailure();
         if (_followingFails.Observe(out _))
             LogNotFollowed(id, why.Message);
     }
@@ -214,12 +231,6 @@ internal sealed partial class PartitionHost(
     {
         if (services.Readiness.Refusal is { } refusal)
             throw PartitionErrors.Unfit(refusal);
-    }
-
-    private async ValueTask<ILease?> YieldAsync(ILease? lease)
-    {
-        await services.Ownership.DisposeAsync().ConfigureAwait(false);
-        return await ReleaseAsync(lease).ConfigureAwait(false);
     }
 
     private static async ValueTask<ILease?> ReleaseAsync(ILease? lease)
@@ -246,7 +257,7 @@ internal sealed partial class PartitionHost(
     /// <summary>One ownership, from takeover to failure or stop.</summary>
     private async Task OwnAsync(OwnedBook book, ILease lease, PartitionStandby standby, Activity? taking, CancellationToken stopping)
     {
-        var began = services.Time.GetTimestamp();
+        (var began, IsTakingOver) = (services.Time.GetTimestamp(), true);
         var takeover = new JournalTakeover(
             book.Storage.Ledgers, book.Storage.Coordinator, IdentityIn(book.Storage), services.Scheduler, standby.Follower.Reader,
             standby.Follower.Manifest)
@@ -269,10 +280,10 @@ internal sealed partial class PartitionHost(
         taking?.Stop(); // here, since the owner's work is no part of it
         var ended = new Promise<DaybookException>(services.Scheduler);
         var owner = new PartitionOwner(
-            id, lease, journal, state, index, heads, services, send, e => ended.TrySetResult(e), RecoveryPointFailed);
+            id, lease, journal, state, index, heads, services, send, e => ended.TrySetResult(e), e => _points.NotTaken(_owner, e));
         _takeoverFails.End(out _); // the next line in the log is its end
         _former.Keep(null);
-        (LastFailure, _permanentFailure) = (null, null);
+        (LastFailure, _permanentFailure, IsTakingOver) = (null, null, false);
         if (!_firstOwner.IsSettled)
             BeganEmpty = journal.RecoveredNext.Value == 0;
         _owner = owner;
@@ -337,15 +348,7 @@ internal sealed partial class PartitionHost(
         owner.Heads.Tick();
         owner.Journal.Reader.Replayed.Clear();
         owner.Summaries.Tick();
-        if (_recoveryPointFails.IsActive && owner.Journal.Manifest.RecoveryPoint != _pointAtFailure && _recoveryPointFails.End(out _))
-            LogRecoveryPointTaken(id);
-    }
-
-    private void RecoveryPointFailed(DaybookException why)
-    {
-        _pointAtFailure = _owner?.Journal.Manifest.RecoveryPoint;
-        if (_recoveryPointFails.Observe(out _))
-            LogRecoveryPointFailed(id, why);
+        _points.Tick(owner);
     }
 
     private JournalIdentity IdentityIn(StoredBook book) =>
@@ -356,7 +359,7 @@ internal sealed partial class PartitionHost(
         };
 
     private PartitionRecovery NewRecovery(StoredBook book) =>
-        new(services.CommandWindow, e => LogRecoveryPointFailed(id, e), services.Limits.DirtyHeads) { Level = book.Level };
+        new(services.CommandWindow, _points.NotRead, services.Limits.DirtyHeads) { Level = book.Level };
 
     /// <summary>A ledger that cannot be closed soon is left to the next owner, which recovers it.</summary>
     private async ValueTask CloseAsync(Journal journal)
@@ -377,14 +380,8 @@ internal sealed partial class PartitionHost(
     [LoggerMessage(1002, LogLevel.Error, "Partition {Partition} stepped down from epoch {Epoch}")]
     private partial void LogSteppedDown(PartitionId partition, Epoch epoch, Exception failure);
 
-    [LoggerMessage(1003, LogLevel.Warning, "A recovery point of partition {Partition} could not be taken or read")]
-    private partial void LogRecoveryPointFailed(PartitionId partition, Exception failure);
-
     [LoggerMessage(1004, LogLevel.Error, "Partition {Partition} could not be taken over")]
     private partial void LogTakeoverFailed(PartitionId partition, Exception failure);
-
-    [LoggerMessage(1023, LogLevel.Information, "Recovery points of partition {Partition} are taken again")]
-    private partial void LogRecoveryPointTaken(PartitionId partition);
 
     [LoggerMessage(1360, LogLevel.Warning, "Unused ledgers of partition {Partition} could not be deleted: {Reason}")]
     private partial void LogNotCollected(PartitionId partition, string reason);

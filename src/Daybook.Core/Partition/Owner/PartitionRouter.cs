@@ -44,6 +44,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>Completes when every partition has had an owner here.</summary>
     public Task Owned => Task.WhenAll(_hosts.Select(host => host.FirstOwned));
 
+    /// <summary>Whether a partition has its lease, and no owner yet.</summary>
+    public bool IsTakingOver => Array.Exists(_hosts, static host => host.IsTakingOver);
+
     /// <summary>Starts all partitions.</summary>
     public void Start()
     {

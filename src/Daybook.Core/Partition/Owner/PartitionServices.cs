@@ -10,10 +10,13 @@ namespace Daybook.Core.Partition;
 internal sealed record PartitionServices
 {
     private AsyncLock? _backfilling;
+    private Candidacy? _candidacy;
 
     public required IBookOwnership Ownership { get; init; }
 
     public required BookReadiness Readiness { get; init; }
+
+    public Candidacy Candidacy => LazyInitializer.EnsureInitialized(ref _candidacy, () => new(Scheduler));
 
     /// <summary>Why the store has stopped the book, with the remedy; null while it has not.</summary>
     public Func<DaybookException?> Stop { get; init; } = () => null;

@@ -1,0 +1,47 @@
+using Daybook.Core.Log;
+
+namespace Daybook;
+
+/// <summary>What one node knows about a member of its cluster.</summary>
+/// <param name="node">Identifies one run of the member's process.</param>
+/// <param name="address">Stays the same when it restarts.</param>
+/// <param name="isOlder">Whether it runs 0.3.0, which places partitions on all members.</param>
+internal sealed class KnownNode<TNode>(TNode node, string address, bool isOlder)
+    where TNode : notnull
+{
+    private volatile NodeStatus? _status;
+    private bool _hasResponded;
+
+    public TNode Node => node;
+
+    public string Address => address;
+
+    public bool IsOlder => isOlder;
+
+    /// <summary>Its last response; null before the first.</summary>
+    public NodeStatus? Status => _status;
+
+    /// <summary>The request for its status that was sent last.</summary>
+    public Task Asking { get; set; } = Task.CompletedTask;
+
+    public TimeSpan SilentFor { get; private set; }
+
+    /// <summary>How long it has been silent or without the coordinator, while this node had the coordinator.</summary>
+    public TimeSpan DoubtedFor { get; private set; }
+
+    public void Heard(NodeStatus status)
+    {
+        _status = status;
+        Volatile.Write(ref _hasResponded, true);
+    }
+
+    /// <summary>Ends a round.</summary>
+    /// <param name="elapsed">Its duration.</param>
+    /// <param name="mayJudge">Whether this node has the coordinator.</param>
+    public void Tick(TimeSpan elapsed, bool mayJudge)
+    {
+        var isSilent = !Interlocked.Exchange(ref _hasResponded, false);
+        SilentFor = isSilent ? SilentFor + elapsed : TimeSpan.Zero;
+        DoubtedFor = mayJudge && (isSilent || _status?.Impairment == Impairment.Coordinator) ? DoubtedFor + elapsed : TimeSpan.Zero;
+    }
+}

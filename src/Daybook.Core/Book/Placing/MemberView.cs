@@ -1,0 +1,52 @@
+using Daybook.Core.Log;
+
+namespace Daybook;
+
+/// <summary>The rules that say which book a cluster serves, and which members get its partitions.</summary>
+/// <param name="members">The members, in the same order on every node.</param>
+/// <param name="own">The status of this node.</param>
+internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members, NodeStatus own)
+    where TNode : notnull
+{
+    /// <summary>
+    /// The member whose book is the cluster's: the first that was admitted. In a new cluster it is the first that has opened a book, once
+    /// all have responded. Null until then. Nobody has checked the book of an older node, so it cannot displace one that was admitted.
+    /// </summary>
+    public KnownNode<TNode>? Reference =>
+        members.Where(each => each.Status is { IsAdmitted: true }).OrderBy(each => each.IsOlder).FirstOrDefault()
+        ?? (members.All(each => each.Status is not null) ? members.FirstOrDefault(each => each.Status!.Book is not null) : null);
+
+    /// <summary>The members that get partitions. If none can serve, those that come closest keep trying, and report why.</summary>
+    public IReadOnlyList<KnownNode<TNode>> Serving => field ??= FindServing();
+
+    /// <summary>The member of each partition; empty if there is none.</summary>
+    public KnownNode<TNode>[] Place(int partitions, IReadOnlyDictionary<int, string> moved)
+    {
+        if (!members.Any(each => each.IsOlder))
+            return On(Serving);
+        // Older nodes take exactly the share that all members would give them, so only newer ones can stand in for others.
+        var substitutes = On([.. Serving.Where(each => !each.IsOlder)]);
+        return [.. On(members).Select((place, partition) => substitutes is [] || Serving.Contains(place) ? place : substitutes[partition])];
+
+        KnownNode<TNode>[] On(IReadOnlyList<KnownNode<TNode>> nodes) => nodes is [] ? []
+            : Array.ConvertAll(PartitionPlaces.Of(partitions, [.. nodes.Select(each => each.Address)], moved), index => nodes[index]);
+    }
+
+    /// <summary>Whether a member that has the coordinator waits for a partition, or owns it.</summary>
+    public bool IsWantedByHealthy(PartitionId partition) =>
+        Serving.Any(each => each.Status is { Impairment: < Impairment.Ledgers } status && status.Wants(partition));
+
+    /// <summary>A node that was proven stays until it withdraws, because its problem may be everybody's.</summary>
+    private static int Rank(NodeStatus status) =>
+        status.IsProven && status.Impairment != Impairment.Program ? (int)Impairment.None : (int)status.Impairment;
+
+    private List<KnownNode<TNode>> FindServing()
+    {
+        var present = members.Where(each => each.DoubtedFor < ServingTimes.Grace
+            && each.Status is { IsAdmitted: true, HasWithdrawn: false } status && status.HasBookOf(own));
+        var best = present.GroupBy(each => Rank(each.Status!)).MinBy(group => group.Key)?.ToList() ?? [];
+        var complete = best.FindAll(
+            each => !best.Exists(other => each.Status!.Lacks(other.Status!).Any() && !other.Status!.Lacks(each.Status).Any()));
+        return complete is [] ? best : complete;
+    }
+}

@@ -1,0 +1,74 @@
+using Daybook.Core.Log;
+
+namespace Daybook;
+
+/// <summary>A node's place in the network.</summary>
+/// <param name="Node">Its name.</param>
+/// <param name="Unreachable">The nodes that have not responded for <see cref="ServingTimes.Unreachable"/>.</param>
+/// <param name="Silent">The number of those, and of those that will soon be among them.</param>
+internal sealed record NodeReach(string Node, IReadOnlyList<string> Unreachable, int Silent);
+
+/// <summary>
+/// Decides whether a node with a problem gives its partitions up. It does so only while another node offers to take them, which that one
+/// does only if it is better off. So nothing moves during an outage that hits all nodes.
+/// </summary>
+/// <remarks>It has no clock or I/O. Times are measured from any fixed moment.</remarks>
+internal sealed class HandoverMachine(Func<Guid> newId)
+{
+    private Dictionary<Guid, TimeSpan> _seenAt = [];
+    private TimeSpan _askedAt;
+    private TimeSpan _offeredAt;
+
+    /// <summary>The request that this node should have in the record; null for none.</summary>
+    public HandoverRequest? Request { get; private set; }
+
+    /// <summary>The node for which this one has withdrawn; null if it has not.</summary>
+    public string? ReplacedBy { get; private set; }
+
+    /// <summary>Updates <see cref="Request"/> and <see cref="ReplacedBy"/>.</summary>
+    /// <param name="stored">The requests, read before the probe. An offer from after the end of an outage then moves nothing.</param>
+    /// <param name="impairment">The result of the probe.</param>
+    /// <param name="reach">Whom this node reaches.</param>
+    /// <param name="now">When the requests were read.</param>
+    public void Step(HandoverRequest[] stored, Impairment impairment, NodeReach reach, TimeSpan now)
+    {
+        _seenAt = stored.Select(each => each.Id).Distinct().ToDictionary(id => id, id => _seenAt.GetValueOrDefault(id, now));
+        if (impairment == Impairment.None && reach.Unreachable.Count == 0)
+        {
+            (Request, ReplacedBy) = (null, null);
+            return;
+        }
+        string[] named = [.. reach.Unreachable.Take(HandoverRequests.MostUnreachable)];
+        var own = Array.Find(stored, each => each.Id == Request?.Id
+            && each.Impairment == impairment && each.Silent == reach.Silent && each.Unreachable.SequenceEqual(named));
+        if (own?.OfferedBy is { } other)
+            (ReplacedBy, _offeredAt) = (other, now);
+        else if (now - _offeredAt > ServingTimes.Unanswered)
+            ReplacedBy = null;
+        if (own is null || (own.OfferedBy is not null && now - _askedAt >= ServingTimes.Repeat))
+            (Request, _askedAt) = (new HandoverRequest(newId(), reach.Node, impairment, named, reach.Silent), now);
+    }
+
+    /// <summary>The requests to which this node should make an offer.</summary>
+    public Guid[] Answerable(HandoverRequest[] stored, Impairment impairment, NodeReach reach, TimeSpan now) =>
+    [
+        .. from request in stored
+           where request.OfferedBy is null && request.Id != Request?.Id && impairment < Impairment.Ledgers
+           where request.Impairment > impairment
+               ? ReplacedBy is null || now - _seenAt.GetValueOrDefault(request.Id, now) > ServingTimes.Repeat // healthy nodes come first
+               : request.Impairment == impairment && ReplacedBy is null && IsBetterConnected(reach, request)
+           select request.Id,
+    ];
+
+    /// <summary>A node that has made an offer must serve. Earlier offers to it are void.</summary>
+    public void Offered()
+    {
+        if (ReplacedBy is not null)
+            (Request, ReplacedBy) = (null, null);
+    }
+
+    /// <summary>Of two nodes that cannot reach each other, exactly one gives way.</summary>
+    private static bool IsBetterConnected(NodeReach reach, HandoverRequest request) =>
+        request.Unreachable.Contains(reach.Node) && reach.Unreachable.Contains(request.Node)
+        && (reach.Silent == request.Silent ? string.CompareOrdinal(reach.Node, request.Node) < 0 : reach.Silent < request.Silent);
+}

@@ -1,0 +1,34 @@
+using Daybook.Core.Partition;
+using Daybook.Projections;
+
+namespace Daybook;
+
+/// <summary>Finds reasons for a <see cref="NodeProbe"/> without any I/O, so that a healthy node is never probed. Ask once a
+/// round.</summary>
+internal sealed class NodeSymptoms(PartitionRouter router, Candidacy candidacy, BookProjections projections)
+{
+    private HashSet<(ProjectionId, int Build, PartitionId, JournalOffset)> _behind = [];
+    private bool _wasTakingOver;
+
+    /// <summary>Whether something has failed, or an append or a takeover is slow.</summary>
+    public bool InPartitions()
+    {
+        var isSlow = _wasTakingOver && router.IsTakingOver;
+        _wasTakingOver = router.IsTakingOver;
+        return candidacy.TakeFailure() || isSlow || router.Owners.Any(owner => owner.Status().StalledFor > ServingTimes.Stall);
+    }
+
+    /// <summary>Whether a consumer has work, and has not moved since the last round.</summary>
+    public bool InReadModels()
+    {
+        var before = _behind;
+        _behind =
+        [
+            .. from status in projections.Models.Opening.Value?.Host.Status ?? []
+               where status is { IsOff: false, State: not (ProjectionState.Parked or ProjectionState.Stopped) }
+                   and ({ Lag: > 0 } or { State: not ProjectionState.Running })
+               select (status.Projection, status.Build, status.Partition, status.Checkpoint),
+        ];
+        return projections.Models.Opening.Value is null || _behind.Overlaps(before);
+    }
+}

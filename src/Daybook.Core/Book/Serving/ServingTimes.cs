@@ -1,0 +1,30 @@
+namespace Daybook;
+
+/// <summary>The times by which nodes notice that one of them cannot serve.</summary>
+internal static class ServingTimes
+{
+    /// <summary>How often a node looks at itself, and asks the other silos for their status.</summary>
+    public static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
+
+    /// <summary>Work that has waited this long is a reason for a probe.</summary>
+    public static readonly TimeSpan Stall = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long a store or a node has to respond.</summary>
+    public static readonly TimeSpan Response = TimeSpan.FromSeconds(3);
+
+    /// <summary>How often a node without a problem reads the handover requests.</summary>
+    public static readonly TimeSpan Poll = TimeSpan.FromSeconds(3);
+
+    /// <summary>The least time after a probe that passed until symptoms cause another, and between two equal requests.</summary>
+    public static readonly TimeSpan Repeat = TimeSpan.FromSeconds(5);
+
+    /// <summary>A node that has withdrawn resumes when it has seen no offer for this long.</summary>
+    public static readonly TimeSpan Unanswered = TimeSpan.FromSeconds(12);
+
+    /// <summary>A silo that has not responded for this long is unreachable.</summary>
+    public static readonly TimeSpan Unreachable = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long a silo keeps its share while it is silent or lacks the coordinator. It is longer than the silos need to notice
+    /// the end of an outage that hit all of them.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(8);
+}

@@ -1,0 +1,93 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Coordination;
+
+namespace Daybook.Core.Log;
+
+/// <summary>What a node lacks, from the least serious to the most. The numbers are stored, and sent between processes.</summary>
+internal enum Impairment
+{
+    None = 0,
+
+    /// <summary>It can decide commands, but its projections, reactions and timers stand still.</summary>
+    ReadModels = 1,
+
+    Ledgers = 2,
+
+    /// <summary>It does not support the book's level or plugins, or one of its consumers can never run.</summary>
+    Program = 3,
+
+    Coordinator = 4,
+}
+
+/// <summary>A node's request that another one serves in its place.</summary>
+/// <param name="Id">New for each request, so that an offer proves that its sender ran after the request was made.</param>
+/// <param name="Node">The node's name, as the other nodes know it.</param>
+/// <param name="Impairment">What it lacks.</param>
+/// <param name="Unreachable">Some of the nodes that it cannot reach.</param>
+/// <param name="Silent">How many nodes do not respond to it.</param>
+/// <param name="OfferedBy">A node that has since proved to be better off; null if none has.</param>
+internal sealed record HandoverRequest(
+    Guid Id, string Node, Impairment Impairment, IReadOnlyList<string> Unreachable, int Silent, string? OfferedBy = null);
+
+/// <summary>The record of the requests. They are repeated while they matter, so a damaged record counts as empty.</summary>
+internal sealed class HandoverRequests(ICoordinator coordinator)
+{
+    public const int MostUnreachable = 8;
+
+    /// <summary>A node that is killed leaves its request behind, so the oldest are dropped.</summary>
+    private const int MostRequests = 48;
+
+    /// <summary>The level from which the record is written.</summary>
+    public static Version Level => BookLevels.V04;
+
+    public async Task<HandoverRequest[]> ReadAsync(CancellationToken cancellationToken) =>
+        Parse(await coordinator.ReadAsync(BookKeys.Handovers, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Removes a request if it is there, and adds another unless that is null.</summary>
+    public Task ReplaceAsync(Guid? former, HandoverRequest? request, CancellationToken cancellationToken) =>
+        ChangeAsync(all => all.Where(each => each.Id != former).Concat(request is null ? [] : [request]), cancellationToken);
+
+    public Task OfferAsync(IReadOnlyCollection<Guid> requests, string node, CancellationToken cancellationToken) => ChangeAsync(
+        all => all.Select(each => each.OfferedBy is null && requests.Contains(each.Id) ? each with { OfferedBy = node } : each),
+        cancellationToken);
+
+    private static HandoverRequest[] Parse(CoordinationRecord? record)
+    {
+        try
+        {
+            var stored = record is null ? null : JsonSerializer.Deserialize(record.Value.Span, HandoverJson.Default.Requests);
+            return Array.FindAll(stored ?? [], each => each is { Node: not null, Unreachable: not null });
+        }
+        catch (JsonException)
+        {
+            return [];
+        }
+    }
+
+    private async Task ChangeAsync(Func<HandoverRequest[], IEnumerable<HandoverRequest>> change, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var record = await coordinator.ReadAsync(BookKeys.Handovers, cancellationToken).ConfigureAwait(false);
+            var before = Parse(record);
+            var after = change(before).TakeLast(MostRequests).ToArray();
+            if (Enumerable.SequenceEqual(before, after))
+                return;
+            try
+            {
+                var bytes = JsonSerializer.SerializeToUtf8Bytes(after, HandoverJson.Default.Requests);
+                await coordinator.PutAsync(BookKeys.Handovers, bytes, record?.Version, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+            {
+                // Another node has written first.
+            }
+        }
+    }
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(HandoverRequest[]), TypeInfoPropertyName = "Requests")]
+internal sealed partial class HandoverJson : JsonSerializerContext;

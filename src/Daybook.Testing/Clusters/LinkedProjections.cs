@@ -1,0 +1,43 @@
+using Daybook.Projections;
+using Daybook.Projections.Memory;
+using Daybook.Reactions;
+using Daybook.Scheduling;
+
+namespace Daybook.Testing.Clusters;
+
+/// <summary>Read models whose projections write through a link that can fail. Tests read them directly.</summary>
+internal sealed class LinkedProjections(MemoryProjections sink, SimulatedLink link, Scheduler process)
+    : IProjectionSink, ICheckpointSink, IRollbackAwareSink
+{
+    public bool CanRollBack => false;
+
+    public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
+        where TDocument : class => sink.Writer(projection) is var writer && writer is IAtomicWriter { IsAtomic: true } ? writer
+        : new LinkedWriter(writer, link, process);
+
+    public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
+        where TDocument : class => sink.ReadModel(projection);
+
+    public ICheckpoints Checkpoints(string name) => sink.Checkpoints(name);
+
+    public ValueTask<IReadOnlyList<JournalOffset>?> ReadCheckpointsAsync(
+        IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default) =>
+        link.CallAsync(process, () => ((IRollbackAwareSink)sink).ReadCheckpointsAsync(keys, cancellationToken), cancellationToken);
+
+    private sealed class LinkedWriter(IProjectionWriter writer, SimulatedLink link, Scheduler process) : IProjectionWriter
+    {
+        public ProjectionId Projection => writer.Projection;
+
+        public ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+            link.CallAsync(process, () => writer.StartAsync(partition, epoch, cancellationToken), cancellationToken);
+
+        public ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default) =>
+            link.CallAsync(process, () => writer.ApplyAsync(batch, cancellationToken), CancellationToken.None);
+
+        public ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+            link.CallAsync(process, () => writer.CaughtUpAsync(partition, epoch, cancellationToken), cancellationToken);
+
+        public ValueTask FlushAsync(CancellationToken cancellationToken = default) =>
+            link.CallAsync(process, () => writer.FlushAsync(cancellationToken), cancellationToken);
+    }
+}
