@@ -17,14 +17,20 @@ if (args is ["replica", var postgres, var kind])
     return;
 }
 
+if (args is [DefaultNode.Mode, var deployment, var ensemble, var readModels, var self])
+{
+    await DefaultNode.RunAsync(deployment, ensemble, readModels, IPEndPoint.Parse(self));
+    return;
+}
+
 // A silo for tests to stop and kill. Its arguments: ZooKeeper, the cluster, the ports where silos and clients reach it, and those where it
 // listens. Before a port there may be an address: "10.0.0.1:11111". If the silo is to own partitions of a book, a PostgreSQL follows, or ""
-// for a book without read models, then its folder of plugins (see PluginConsole) or "", and then its placement rule. It prints "port
-// status" of every silo whenever the members change, and "owns 1 2 5" whenever its partitions do. Orleans' own ways to notice a change
-// would take more than an hour: probes, gossip and reading the table at intervals.
-if (args is [StormReplica.Mode, var database, var spreads, var rule, var port])
+// for a book without read models, then its folder of plugins (see PluginConsole) or "", its placement rule, and a BookieDetour.
+// It prints "port status" of every silo whenever the members change, and "owns 1 2 5" whenever its partitions do. Orleans' own ways to
+// notice a change would take more than an hour: probes, gossip and reading the table at intervals.
+if (args is [StormReplica.Mode, var database, var spreads, var rule, var port, var advertised, var listening])
 {
-    await StormReplica.RunAsync(database, bool.Parse(spreads), PlacementRule.Parse(rule), port);
+    await StormReplica.RunAsync(database, bool.Parse(spreads), PlacementRule.Parse(rule), port, (Place(advertised), Place(listening)));
     return;
 }
 var (zooKeeper, cluster) = (args[0], args[1]);
@@ -55,6 +61,8 @@ if (args.Length > 6)
             book.AddPlugins(args[7]);
         if (args.Length > 8)
             book.UsePlacement(PlacementRule.Parse(args[8]));
+        if (args.Length > 9)
+            book.DetourBookies(zooKeeper, cluster, args[9]);
         if (Environment.GetEnvironmentVariable(HaltingCoordinator.Setting) is not null)
             book.HaltMoves(zooKeeper, cluster);
     });

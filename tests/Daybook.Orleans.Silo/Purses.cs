@@ -50,6 +50,10 @@ public static class PurseBook
         return book.AddHandlersFrom<Purse>().Configure(options => options.Partitions = Partitions);
     }
 
+    /// <inheritdoc cref="BookieDetour"/>
+    public static DaybookBuilder DetourBookies(this DaybookBuilder book, string zooKeeper, string cluster, string ports) => book.UseLedgers(
+        async token => await BookieDetour.OpenAsync(new BookKeeperOptions(ZooKeeper(zooKeeper)), $"/{cluster}", ports, token));
+
     /// <summary>Stops partitions that move here on their way; see <see cref="HaltingCoordinator"/>.</summary>
     public static DaybookBuilder HaltMoves(this DaybookBuilder book, string zooKeeper, string cluster) => book.UseCoordinator(
         async token => new HaltingCoordinator(await ZooKeeperCoordinator.OpenAsync(ZooKeeper(zooKeeper), $"/{cluster}", token)));

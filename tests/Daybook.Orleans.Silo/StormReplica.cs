@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using Daybook.Hosting;
 using Daybook.Postgres;
@@ -7,6 +8,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orleans.Configuration;
 
 namespace Daybook.Orleans.Silo;
 
@@ -22,13 +24,16 @@ public static class StormReplica
         .AddHandlersFrom<Purse>().AddProjection<PurseTotals, PurseTotal>().AddOrders().AddTableProjection<PurseSums, PurseSum>()
         .Configure(options => options.Partitions = PurseBook.Partitions);
 
-    public static async Task RunAsync(string postgres, bool spreads, PlacementRule rule, string port)
+    public static async Task RunAsync(
+        string postgres, bool spreads, PlacementRule rule, string port, (IPEndPoint Advertised, IPEndPoint Listening) peers)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls($"http://127.0.0.1:{port}");
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
         builder.AddDaybook(book => book.UseStormBook(postgres, rule, leaseTime: TimeSpan.FromSeconds(3))
             .OnReplicas(replicas => replicas.SpreadPartitions = spreads));
+        builder.Services.PostConfigure<EndpointOptions>(
+            options => (options.SiloPort, options.SiloListeningEndpoint) = (peers.Advertised.Port, peers.Listening));
         await using var app = builder.Build();
         var book = app.Services.GetRequiredService<IDaybook>();
         app.MapPost("/{name}/{id:guid}", (string name, Guid id, JsonElement body) =>

@@ -17,8 +17,9 @@ internal sealed class PostgresStorm(PostgresServer postgres, SupervisedReplica[]
 
     private int _broken;
     private int _dropped;
+    private int _links;
 
-    public Func<Random, Task<string>>[] Kinds => [BreakReplicaAsync, BreakPostgresAsync, DropPacketsAsync];
+    public Func<Random, Task<string>>[] Kinds => [BreakReplicaAsync, BreakPostgresAsync, DropPacketsAsync, BreakLinkAsync];
 
     /// <summary>The connections that are hit stay open on the server, with their transactions, unless a later fault cuts them.</summary>
     private async Task<string> DropPacketsAsync(Random random)
@@ -78,6 +79,13 @@ internal sealed class PostgresStorm(PostgresServer postgres, SupervisedReplica[]
                 database.ReleaseAll();
                 return $"replica {index}: away from PostgreSQL";
         }
+    }
+
+    private async Task<string> BreakLinkAsync(Random random)
+    {
+        var index = await BusiestAsync(random);
+        var (name, link) = _links++ % 2 == 0 ? ("its peers", replicas[index].Peers) : ("PostgreSQL", replicas[index].Database);
+        return $"replica {index}: link to {name} {await Storm.HoldLongAsync([link], random)}";
     }
 
     private async Task<string> BreakPostgresAsync(Random random)

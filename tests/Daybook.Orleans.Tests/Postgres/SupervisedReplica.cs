@@ -21,7 +21,9 @@ internal sealed class SupervisedReplica : IAsyncDisposable
         var connection = postgres.ConnectionStringTo(database)
             .Replace($"Port={postgres.Port}", $"Port={Database.Port}", StringComparison.Ordinal);
         var program = Path.Combine(AppContext.BaseDirectory, "Daybook.Orleans.Silo.dll");
-        _arguments = [program, StormReplica.Mode, connection, $"{spreads}", $"{rule}", $"{Port}"];
+        var listening = _ports.Take();
+        Peers = FaultProxy.Start(listening);
+        _arguments = [program, StormReplica.Mode, connection, $"{spreads}", $"{rule}", $"{Port}", $"{Peers.Port}", $"{listening}"];
         _supervising = SuperviseAsync();
     }
 
@@ -30,6 +32,9 @@ internal sealed class SupervisedReplica : IAsyncDisposable
 
     /// <summary>Its way to PostgreSQL.</summary>
     public FaultProxy Database { get; }
+
+    /// <summary>The way of the other replicas to it.</summary>
+    public FaultProxy Peers { get; }
 
     /// <summary>Its latest process.</summary>
     public ServerProcess Process => _processes.Last();
@@ -47,6 +52,7 @@ internal sealed class SupervisedReplica : IAsyncDisposable
         foreach (var process in _processes)
             await process.DisposeAsync();
         await Database.DisposeAsync();
+        await Peers.DisposeAsync();
         _ports.Dispose();
         _stop.Dispose();
     }

@@ -1,6 +1,7 @@
 using Daybook.Orleans.Silo;
 using Daybook.Projections;
 using Daybook.Servers.BookKeeper;
+using Daybook.Servers.Network;
 using Daybook.Servers.Postgres;
 using Daybook.Servers.ZooKeeper;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,6 +16,8 @@ internal sealed class SiloCluster : IAsyncDisposable
 {
     private const int Size = 3;
 
+    private readonly List<(FaultProxy[] Bookies, FaultProxy Postgres)> _links = [];
+    private int _brokenLinks;
     private IHost _client;
     private PlacementRule _rule;
 
@@ -54,6 +57,8 @@ internal sealed class SiloCluster : IAsyncDisposable
         var zooKeeper = cluster.ZooKeeper.ConnectString;
         cluster.Bookies = [await BookieProcess.StartAsync(zooKeeper),
             .. await Task.WhenAll(Enumerable.Range(1, Size - 1).Select(_ => BookieProcess.StartAsync(zooKeeper)))];
+        while (cluster._links.Count < Size)
+            cluster._links.Add(([.. cluster.Bookies.Select(one => FaultProxy.Start(one.Port))], FaultProxy.Start(cluster.Postgres.Port)));
         await cluster.Postgres.QueryAsync($"create database {cluster._name}");
         await cluster.StartSilosAsync();
         return cluster;
@@ -71,6 +76,15 @@ internal sealed class SiloCluster : IAsyncDisposable
         await StartSilosAsync();
     }
 
+    /// <summary>One of a silo's links, of another kind at each call.</summary>
+    public (string Name, FaultProxy[] Link) NextLinkOf(int silo) => (_brokenLinks++ % 4) switch
+    {
+        0 => ("bookies", _links[silo].Bookies),
+        1 => ("read models", [_links[silo].Postgres]),
+        2 => ("peers", Silos[silo].Network.FromCallers),
+        _ => ("ZooKeeper", Silos[silo].Network.ToZooKeeper),
+    };
+
     /// <summary>Starts silos in the place of those that have ended.</summary>
     public async Task ReplaceEndedAsync()
     {
@@ -79,7 +93,7 @@ internal sealed class SiloCluster : IAsyncDisposable
             if (!Silos[i].Process.HasExited)
                 continue;
             var ended = Silos[i];
-            Silos[i] = await StartSiloAsync();
+            Silos[i] = await StartSiloAsync(i);
             await ended.DisposeAsync();
         }
     }
@@ -88,13 +102,15 @@ internal sealed class SiloCluster : IAsyncDisposable
     {
         await EndSilosAsync();
         await Task.WhenAll(Bookies.Select(bookie => bookie.DisposeAsync().AsTask()));
+        foreach (var link in _links.SelectMany(links => links.Bookies.Append(links.Postgres)))
+            await link.DisposeAsync();
         await ZooKeeper.DisposeAsync();
         await Postgres.DisposeAsync();
     }
 
     private async Task StartSilosAsync()
     {
-        Silos = await Task.WhenAll(Enumerable.Range(0, Size).Select(_ => StartSiloAsync()));
+        Silos = await Task.WhenAll(Enumerable.Range(0, Size).Select(StartSiloAsync));
         await _client.StartAsync();
     }
 
@@ -107,7 +123,10 @@ internal sealed class SiloCluster : IAsyncDisposable
         Silos = [];
     }
 
-    private Task<SiloProcess> StartSiloAsync() => SiloProcess.StartAsync(ZooKeeper.ConnectString, _name, ReadModels, "", $"{_rule}");
+    private Task<SiloProcess> StartSiloAsync(int index) => SiloProcess.StartAsync(
+        ZooKeeper.ConnectString, _name,
+        ReadModels.Replace($"Port={Postgres.Port}", $"Port={_links[index].Postgres.Port}", StringComparison.Ordinal), "", $"{_rule}",
+        string.Join(',', Bookies.Zip(_links[index].Bookies, (bookie, link) => $"{bookie.Port}={link.Port}")));
 
     /// <summary>A client of silos.</summary>
     /// <param name="zooKeeper">Where they are.</param>

@@ -24,6 +24,11 @@ internal sealed class SiloNetwork : IAsyncDisposable
     /// <summary>Where the silo finds ZooKeeper.</summary>
     public string ZooKeeper => string.Join(',', _zooKeeper.Select(server => server.Address));
 
+    /// <summary>The ways of silos and clients to it.</summary>
+    public FaultProxy[] FromCallers => _callers;
+
+    public FaultProxy[] ToZooKeeper => _zooKeeper;
+
     /// <summary>Where other silos reach it.</summary>
     public int SiloPort => _callers[0].Port;
 

@@ -1,3 +1,4 @@
+using Daybook.Servers.Network;
 using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Silos;
@@ -32,6 +33,26 @@ internal sealed class Storm(SiloCluster cluster, int seed, ITestOutputHelper out
     /// <summary>Longer or shorter than the session of a silo. Nothing is waited for, and no check rests on how long it is.</summary>
     public static Task LastAsync(Random random) => Task.Delay(random.Next(50, 6_000));
 
+    /// <summary>Blocks a link in one direction or both, usually for long enough that its node gives its partitions up.</summary>
+    public static async Task<string> HoldLongAsync(FaultProxy[] link, Random random)
+    {
+        var directions = Enum.GetValues<ProxyDirection>().Where(_ => random.Next(3) > 0).DefaultIfEmpty().ToArray();
+        Array.ForEach(link, proxy => Array.ForEach(directions, proxy.Hold));
+        for (var i = 0; i < 7; i++)
+            await LastAsync(random);
+        Array.ForEach(link, proxy => proxy.ReleaseAll());
+        return $"held {string.Join(" and ", directions)}";
+    }
+
+    /// <summary>Takes the links in turn, so that a short storm meets all of them.</summary>
+    private async Task BreakLinkAsync(Random random)
+    {
+        var index = random.Next(cluster.Silos.Length);
+        var (name, link) = cluster.NextLinkOf(index);
+        output.WriteLine($"{DateTime.UtcNow:HH:mm:ss} silo {index}: link to {name} {await HoldLongAsync(link, random)}");
+        await cluster.ReplaceEndedAsync();
+    }
+
     private async Task<string> BreakSiloAsync(Random random)
     {
         var index = random.Next(cluster.Silos.Length);
@@ -61,6 +82,8 @@ internal sealed class Storm(SiloCluster cluster, int seed, ITestOutputHelper out
                 break;
         }
         await cluster.ReplaceEndedAsync();
+        for (var i = 0; i < Tier.Size(0, soak: 1); i++)
+            await BreakLinkAsync(random);
         return $"silo {index}: {s_siloFaults[fault]}";
     }
 

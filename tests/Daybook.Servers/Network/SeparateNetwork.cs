@@ -58,6 +58,21 @@ public sealed class SeparateNetwork : IAsyncDisposable
     /// <summary>Plugs the cable in again.</summary>
     public Task PlugAsync() => IpAsync($"link set {_name} up");
 
+    /// <summary>Has a firewall there drop the TCP packets from or to some ports.</summary>
+    /// <param name="ports">The ports, on either side.</param>
+    /// <param name="directions"><c>input</c>, <c>output</c> or both, as seen from there.</param>
+    public async Task DropAsync(IEnumerable<int> ports, IEnumerable<string> directions)
+    {
+        await DebianTool.RequireAsync("nft", "nftables");
+        var set = $"{{ {string.Join(',', ports)} }}";
+        var chains = directions.Select(hook => $"add chain ip faults {hook} {{ type filter hook {hook} priority 0 ; }} ; " +
+            $"add rule ip faults {hook} tcp sport {set} drop ; add rule ip faults {hook} tcp dport {set} drop");
+        await IpAsync($"netns exec {_name} nft add table ip faults ; {string.Join(" ; ", chains)}");
+    }
+
+    /// <summary>Undoes <see cref="DropAsync"/>.</summary>
+    public Task PassAllAsync() => IpAsync($"netns exec {_name} nft delete table ip faults");
+
     /// <summary>Removes the network. Its programs should have ended.</summary>
     public async ValueTask DisposeAsync() => await Tool.RunAsync("ip", ["netns", "delete", _name]);
 
