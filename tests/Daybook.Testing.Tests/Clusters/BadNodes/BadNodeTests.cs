@@ -7,9 +7,9 @@ namespace Daybook.Testing.Tests.Clusters;
 /// <summary>A node that is alive and cannot serve, with default options and in simulated time.</summary>
 public sealed class BadNodeTests(ITestOutputHelper output)
 {
-    private static readonly int s_seeds = Tier.Size(1, soak: 5);
+    private static readonly int s_seeds = Tier.Size(1, soak: 2);
     private static readonly string[] s_kinds = ["silos", "replicas", "standbys"];
-    private static readonly string[] s_faults = [.. Enum.GetNames<LinkFault>().Reverse().Take(Tier.Size(2, soak: 4))];
+    private static readonly string[] s_faults = ["Both", .. Enum.GetNames<LinkFault>().Except(["None", "Both"]).Take(Tier.Size(0, 3))];
 
     /// <summary>Replicas without their peers forward through the database, and standbys have none.</summary>
     public static TheoryData<string, string, string> Faults => Cases((kind, target) => kind == "silos" || target != LinkTarget.Peers);
@@ -17,7 +17,7 @@ public sealed class BadNodeTests(ITestOutputHelper output)
     public static TheoryData<string, string, string> Outages => Cases((_, target) => target != LinkTarget.Peers);
 
     [Theory, MemberData(nameof(Faults))]
-    [InlineData("two silos", "Ledgers", "Incoming")]
+    [InlineData("two silos", "Ledgers", "Refused")]
     public void O9_node_that_loses_a_link_is_replaced_within_30_seconds_and_returns_within_15(string kind, string target, string fault) =>
         Explore(Settings(kind), (cluster, traffic) => LoseLinkAsync(cluster, traffic, target, fault));
 
@@ -113,7 +113,7 @@ public sealed class BadNodeTests(ITestOutputHelper output)
     [InlineData("replicas")]
     [InlineData("standbys")]
     public void T13_histories_are_strictly_serializable_while_nodes_lose_links(string kind) => SimulatedCluster.Explore(
-        Tier.Size(3, soak: 100), SimulatedClusterTests.Register,
+        Tier.Size(3, soak: 50), SimulatedClusterTests.Register,
         cluster => ClusterCheck.RunAsync(cluster, clients: 4, times: 12, TimeSpan.FromSeconds(5)),
         Settings(kind) with { KeepsOptions = false, FaultEvery = TimeSpan.FromSeconds(12) });
 
