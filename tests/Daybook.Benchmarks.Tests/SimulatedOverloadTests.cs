@@ -1,10 +1,11 @@
 using Daybook.Benchmarks.Simulation;
+using Xunit.Abstractions;
 
 namespace Daybook.Benchmarks.Tests;
 
 /// <summary>The cases of <c>simulated-overload</c> with a slow node, which are the shortest. Each offered load checks the balances.
 /// </summary>
-public sealed class SimulatedOverloadTests
+public sealed class SimulatedOverloadTests(ITestOutputHelper output)
 {
     private const int Clients = 256;
 
@@ -32,6 +33,22 @@ public sealed class SimulatedOverloadTests
         var cluster = WithSlowNode(accounts: 1000, fee: false, callsFromNodes);
 
         Assert.InRange(cluster.Throughput(Clients) / cluster.Throughput(Clients / 8), 0.7, double.MaxValue);
+    }
+
+    [Theory, Soak]
+    [InlineData(8, 1000, 25)]
+    [InlineData(1, 1000, 1100)]
+    [InlineData(2, 10_000, 650)]
+    public void Calls_stop_failing_within_15_seconds_after_a_slow_store_or_an_outage(int partitions, int accounts, int clients)
+    {
+        var arguments = new BenchmarkArguments { Scenario = "simulated-overload", Nodes = 1, Partitions = partitions, Accounts = accounts };
+        var cluster = new OverloadCase(arguments, CallsFromNodes: false, SlowNode: 1);
+        double[] delays = [0, 1, 2, 30];
+
+        var seconds = Array.ConvertAll(delays, delay => Math.Round(cluster.Recovery(clients, TimeSpan.FromSeconds(delay)).TotalSeconds, 1));
+
+        output.WriteLine($"{clients} clients, (delay, recovery) in seconds: {string.Join(' ', delays.Zip(seconds))}");
+        Assert.InRange(seconds.Max(), 0, 15);
     }
 
     private static OverloadCase WithSlowNode(int accounts, bool fee, bool callsFromNodes) =>

@@ -7,10 +7,10 @@ internal sealed class DelayLine(TimedProcess process, TimeSpan delay)
 {
     private DateTimeOffset _last;
 
-    public void Add(Action action)
+    public void Add(Action action, TimeSpan extraDelay = default)
     {
         var now = process.Time.GetUtcNow();
-        var due = now + process.About(delay);
+        var due = now + process.About(delay) + extraDelay;
         _last = due > _last ? due : _last.AddTicks(1); // the scheduler shuffles what is due at the same tick
         process.After(_last - now, action);
     }

@@ -16,6 +16,8 @@ internal sealed class ImpatientCallers(TimedCluster cluster, SimulatedBank bank,
 
     public long AcceptedInTime { get; private set; }
 
+    public DateTimeOffset? LastFailure { get; private set; }
+
     public TimeSpan LongestWait { get; private set; }
 
     public async Task TransferAsync()
@@ -64,6 +66,7 @@ internal sealed class ImpatientCallers(TimedCluster cluster, SimulatedBank bank,
         var waited = cluster.Time.GetElapsedTime(start);
         LongestWait = waited > LongestWait ? waited : LongestWait;
         AcceptedInTime += outcome is Outcome.Accepted && waited <= OverloadCase.RequestTimeout ? 1 : 0;
+        LastFailure = outcome is Outcome.Accepted ? LastFailure : cluster.Time.GetUtcNow();
         return outcome;
     }
 

@@ -41,6 +41,30 @@ internal sealed record OverloadCase(BenchmarkArguments Arguments, bool CallsFrom
         return (await goodput, callers.LongestWait);
     });
 
+    /// <summary>Slows the store down for half a minute under a closed loop, and keeps the load up for two more minutes.</summary>
+    /// <returns>How long after the store's recovery the last call failed; zero if none did.</returns>
+    public TimeSpan Recovery(int clients, TimeSpan storeDelay) => Run(async (cluster, callers) =>
+    {
+        var recovered = cluster.Time.GetUtcNow() + s_measured + (3 * RequestTimeout);
+        var load = Task.WhenAll(Enumerable.Range(0, clients).Select(_ => ClientAsync()));
+        await cluster.DelayAsync(s_measured);
+        for (var left = TimeSpan.MaxValue; left > TimeSpan.Zero; await cluster.DelayAsync(TimeSpan.FromMilliseconds(100)))
+        {
+            left = recovered - cluster.Time.GetUtcNow();
+            foreach (var node in cluster.Nodes)
+                node.Process.StoreDelay = TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, storeDelay.Ticks));
+        }
+        await load;
+        await callers.FinishAsync();
+        return callers.LastFailure > recovered ? callers.LastFailure.Value - recovered : TimeSpan.Zero;
+
+        async Task ClientAsync()
+        {
+            while (cluster.Time.GetUtcNow() < recovered.AddMinutes(2))
+                await callers.TransferAsync();
+        }
+    });
+
     private static async Task<double> GoodputAsync(TimedCluster cluster, ImpatientCallers callers)
     {
         await cluster.DelayAsync(s_warmUp);

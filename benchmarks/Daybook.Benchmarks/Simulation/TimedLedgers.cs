@@ -76,7 +76,7 @@ internal sealed class TimedLedgers(ILedgerStore store, TimedProcess process, Tra
         private Task<bool> InOrderAsync()
         {
             var arrived = new Promise<bool>(process);
-            _line.Add(() => arrived.TrySetResult(true));
+            _line.Add(() => arrived.TrySetResult(true), process.StoreDelay);
             return arrived.Task;
         }
     }

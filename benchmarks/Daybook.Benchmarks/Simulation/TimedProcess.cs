@@ -18,6 +18,9 @@ internal sealed class TimedProcess(SimulatedScheduler cluster) : Scheduler
     /// <summary>Its processor; null while work takes no time. Never remove it: new work would overtake what it has queued.</summary>
     public TimedCore? Core { get; set; }
 
+    /// <summary>How much longer than usual its appends take.</summary>
+    public TimeSpan StoreDelay { get; set; }
+
     public void Kill() => IsKilled = true;
 
     public override void Queue(IThreadPoolWorkItem work, bool preferLocal = false)

@@ -26,8 +26,8 @@ internal sealed class WaitingCommand(WriteRequest command) : Request<WindowSlot>
 
 /// <summary>
 /// The queue before a window, oldest first. A command may wait here for nearly all of its timeout, so that a burst is served. Once commands
-/// expire although the partition keeps responding, the load is too high for good: until the queue is empty, they wait only for a tenth of
-/// it. Those that are sent then have time to finish, and the others fail early.
+/// expire although the partition keeps responding, the load is too high: while that <see cref="Overload"/> lasts, they wait only for a
+/// tenth of it. Those that are sent then have time to finish, and the others fail early.
 /// </summary>
 internal sealed class WaitingCommands(TimeSpan timeout)
 {
@@ -36,17 +36,18 @@ internal sealed class WaitingCommands(TimeSpan timeout)
     private readonly LinkedList<WaitingCommand> _queue = [];
     private Instant _lastResponse;
     private Instant? _respondingSince;
+    private Overload? _overload;
     private bool _isTimingOut;
 
     public int Count => _queue.Count;
 
     /// <summary>Whether commands expire although the partition keeps responding.</summary>
-    public bool IsOverloaded { get; private set; }
+    public bool IsOverloaded => _overload is not null;
 
     public void Add(WaitingCommand waiting)
     {
         if (_queue.Count == 0)
-            (_respondingSince, IsOverloaded, _isTimingOut) = (null, false, false);
+            (_respondingSince, _overload, _isTimingOut) = (null, null, false);
         waiting.Node = _queue.AddLast(waiting);
     }
 
@@ -103,12 +104,18 @@ internal sealed class WaitingCommands(TimeSpan timeout)
             if (skips?.Invoke(command.First.Stream) == true || (_isTimingOut && now.Since(command.StartedAt) > timeout / 2))
                 continue;
             _queue.Remove(node);
+            if (_overload?.EndsWithSend(now) == true)
+                _overload = null;
             return node.Value;
         }
         return null;
     }
 
-    private void Expired(Instant now) => IsOverloaded |= IsResponding(now) && now.Since(_respondingSince!.Value) >= timeout / 2;
+    private void Expired(Instant now)
+    {
+        if (IsResponding(now) && now.Since(_respondingSince!.Value) >= timeout / 2)
+            _overload ??= new Overload(_queue.Count, timeout, now);
+    }
 
     private bool IsResponding(Instant now) => _respondingSince is not null && now.Since(_lastResponse) < timeout / 2;
 }
