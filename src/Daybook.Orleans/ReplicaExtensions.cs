@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Orleans.Forwarding;
 using Daybook.Orleans.Relay;
 using Daybook.Orleans.Replicas;
@@ -74,6 +75,7 @@ public static class ReplicaExtensions
         services.AddSingleton<IMembershipTable>(NewTable);
         services.AddGrainService<PingService>();
         services.AddSingleton<GrainServices<IPingService>>();
+        services.AddSingleton<ReplicaConnections>();
         services.AddSingleton<ReplicaProbe>();
         AddParticipant<ReplicaJoin>(services, book);
         AddParticipant<ReplicaPresence>(services, book);
@@ -81,16 +83,19 @@ public static class ReplicaExtensions
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReplicaDeparture>();
     }
 
-    /// <summary>When running replicas lose their connection, the one that owns the book stays. After a new certificate, all do.</summary>
+    /// <summary>Running replicas that lose their connection all stay, if they can forward through the database or have a new certificate.
+    /// Otherwise the one that owns the book stays.</summary>
     private static CoordinatorMembershipTable NewTable(IServiceProvider services)
     {
         var (cluster, options) = (services.GetRequiredService<ReplicaCluster>(), services.GetRequiredService<ReplicaOptions>());
         return new CoordinatorMembershipTable(() => cluster.Members, options)
         {
             MayEvictRunning = silo => silo.Equals(services.GetRequiredService<ILocalSiloDetails>().SiloAddress)
-                || (!services.GetRequiredService<ReplicaTrust>().IsReconnecting
-                    && (options.SpreadPartitions || services.GetRequiredService<IBookHost>().Node.OwnsBook)),
+                || (!services.GetRequiredService<ReplicaTrust>().IsReconnecting && (options.SpreadPartitions || OwnsAndNeedsConnections())),
         };
+
+        bool OwnsAndNeedsConnections() => services.GetRequiredService<IBookHost>().Node is { OwnsBook: true } node
+            && (node.Level < BookLevels.V03 || services.GetRequiredService<ReplicaJoin>().NeedsOneCluster is not null);
     }
 
     private static void ForwardToOwner(DaybookBuilder book)
@@ -102,8 +107,12 @@ public static class ReplicaExtensions
             services.AddSingleton(provider =>
                 ActivatorUtilities.CreateInstance<ReplicaNetwork>(provider, book.Setup.Options.RequestTimeout, book.Scheduler));
             services.AddSingleton<ClusterNetwork>(provider => provider.GetRequiredService<ReplicaNetwork>());
+            services.AddSingleton<IPostConfigureOptions<SiloConnectionOptions>>(
+                provider => provider.GetRequiredService<ReplicaConnections>());
+            AddParticipant<LateJoin>(services, book);
+            services.AddSingleton<ReplicaHealth>();
             services.AddHealthChecks().Add(new HealthCheckRegistration(
-                "daybook.replicas", provider => provider.GetRequiredService<ReplicaNetwork>(), null, ["progress"]));
+                "daybook.replicas", provider => provider.GetRequiredService<ReplicaHealth>(), null, ["progress"]));
             services.AddGrainService<RouteService>();
             services.AddGrainService<OwnerService>();
             services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, OwnerCandidacy>();

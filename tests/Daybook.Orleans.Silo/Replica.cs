@@ -3,6 +3,7 @@ using System.Net;
 using Daybook.Hosting;
 using Daybook.Postgres;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
@@ -13,7 +14,7 @@ namespace Daybook.Orleans.Silo;
 /// A replica on PostgreSQL for tests to stop, freeze and kill. It reads one order per line, and prints the order and its result. Its
 /// clients never retry, so every failure is counted.
 /// </summary>
-public sealed class Replica(IDaybook book, IBookStatus status)
+public sealed class Replica(IDaybook book, IBookStatus status, HealthCheckService health)
 {
     private const int Clients = 8;
 
@@ -65,6 +66,8 @@ public sealed class Replica(IDaybook book, IBookStatus status)
         {
             case "owned":
                 return status.Partitions.Count(partition => partition.IsOwned);
+            case "connected":
+                return (await health.CheckHealthAsync(check => check.Name == "daybook.replicas")).Status == HealthStatus.Healthy ? 1 : 0;
             case "work":
                 _isWorking = true;
                 _working = Task.WhenAll(Enumerable.Range(0, Clients).Select(WorkAsync));

@@ -4,19 +4,18 @@ using Daybook.Orleans.Relay;
 using Daybook.Orleans.Replicas;
 using Daybook.Orleans.Routing;
 using Daybook.Scheduling;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Orleans.Forwarding;
 
 /// <summary>
-/// The transport of a replica of a book with one owner: a connection if one leads to the owner, and otherwise the coordinator. Its health
-/// check reports the second. It stays ready during a failover that is shorter than <c>patience</c>, the timeout of requests.
+/// The transport of a replica of a book with one owner: a connection if one leads to the owner, and otherwise the coordinator.
+/// It stays ready during a failover that is shorter than <c>patience</c>, the timeout of requests.
 /// </summary>
 internal sealed partial class ReplicaNetwork(
-    IServiceProvider services, DatabaseRelay relay, ReplicaCluster cluster, IClusterMembershipService members, ILocalSiloDetails self,
+    IServiceProvider services, DatabaseRelay relay, ReplicaHealth health, IClusterMembershipService members, ILocalSiloDetails self,
     TimeSpan patience, Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
-    : ClusterNetwork(scheduler, time, logging), IHealthCheck
+    : ClusterNetwork(scheduler, time, logging)
 {
     /// <summary>Longer than the pauses between an idle owner's responses.</summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(3);
@@ -24,10 +23,9 @@ internal sealed partial class ReplicaNetwork(
     private readonly GrainServices<IRouteService> _routes = new(services);
     private readonly GrainServices<IOwnerService> _older = new(services);
     private readonly ConcurrentDictionary<SiloAddress, bool> _probing = new();
-    private readonly LastTime _started = new(time), _connected = new(time), _wasNotRelayed = new(time);
+    private readonly LastTime _started = new(time), _connected = new(time);
     private readonly ILogger _log = logging.CreateLogger("Daybook.Orleans.Forwarding.OwnerLocator"); // applications filter by this name
     private volatile BookNode? _book;
-    private volatile string? _detour;
     private volatile bool _seeksOwner, _isMember;
     private SiloAddress? _lastOwner;
 
@@ -40,16 +38,12 @@ internal sealed partial class ReplicaNetwork(
 
     public override bool IsMember => _isMember;
 
-    /// <summary>Why the owner is not reached over a connection, with the remedy; null if it is, or if that is not known.</summary>
-    private string? Problem => _book is { OwnsBook: false } ? cluster.Isolation ?? _detour : null;
-
     private Correspondent? Relayed => _seeksOwner && _book is { OwnsBook: false } && relay.WasFoundWithin(patience) ? relay.Owner : null;
 
     /// <summary>Starts looking for the owner. The silo must be able to send.</summary>
     public void Start(BookNode book)
     {
         _started.Mark();
-        _wasNotRelayed.Mark();
         relay.Received += Receive;
         relay.Start(book);
         (_book, _isMember) = (book, true);
@@ -66,11 +60,8 @@ internal sealed partial class ReplicaNetwork(
         ? correspondent.Kind == ParcelKind.Requests && correspondent != Relayed
         : IsDead(self.SiloAddress) || (peer is SiloAddress silo && IsDead(silo));
 
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Problem is { } problem ? HealthCheckResult.Degraded(problem) : HealthCheckResult.Healthy());
-
-    protected override string WhyNoOwner(PartitionId partition) =>
-        Problem ?? "No replica owns the book: a failover is in progress, the store is down, or the owner cannot be reached.";
+    protected override string WhyNoOwner(PartitionId partition) => (_book is { OwnsBook: false } ? health.Problem : null)
+        ?? "No replica owns the book: a failover is in progress, the store is down, or the owner cannot be reached.";
 
     protected override Task SendAsync(object peer, byte[] frame) => peer is Correspondent correspondent
         ? correspondent.SendAsync(frame)
@@ -110,7 +101,7 @@ internal sealed partial class ReplicaNetwork(
         relay.Refresh(_seeksOwner, isWaiting);
         if (Relayed is { } relayed)
             NoteOwner(relayed, owns: true); // probes would cost commits, and the relay has its own hellos
-        ReportDetour(book);
+        health.Refresh(book, _seeksOwner);
     }
 
     [LoggerMessage(1442, LogLevel.Information, "Replica {Silo} owns the book")]
@@ -128,17 +119,6 @@ internal sealed partial class ReplicaNetwork(
                 NoteOwner(silo, owns: false);
         }
         _probing.TryRemove(silo, out _);
-    }
-
-    private void ReportDetour(BookNode book)
-    {
-        if (!_seeksOwner)
-            _detour = null;
-        if (!_seeksOwner || !relay.IsFound)
-            _wasNotRelayed.Mark();
-        else if (_detour is null && cluster.Isolation is null && !_wasNotRelayed.IsWithin(s_silence))
-            cluster.Warn(_detour = ReplicaCluster.Describe(
-                "the owner of the book is running, but no connection leads to it", ReplicaJoin.ConsequenceAt(book.Level)));
     }
 
     private bool Seeks(BookNode book) => !_connected.IsWithin(s_silence) && !_started.IsWithin(s_silence)

@@ -34,6 +34,9 @@ internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider ti
     /// <summary>Whether an owner has responded to one of the last hellos. Below level 0.3.0: whether the book has one.</summary>
     public bool IsFound => _found.IsWithin(s_recent);
 
+    /// <summary>Whether another replica has recently looked for this one through the coordinator.</summary>
+    public bool IsSought => _wasGreeted.IsWithin(s_recent);
+
     /// <summary>Like <see cref="IsFound"/>, but stays true during a failover that requests can wait for.</summary>
     public bool WasFoundWithin(TimeSpan patience) => IsFound || _found.IsWithin(patience);
 
@@ -68,7 +71,7 @@ internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider ti
 
     private TimeSpan Interval(bool seeksOwner, bool isWaiting) => seeksOwner
         ? isWaiting ? TimeSpan.Zero : IsFound ? s_idle : s_urgentHellos
-        : _served.IsWithin(s_idle) ? TimeSpan.Zero : _wasGreeted.IsWithin(s_recent) ? s_attentive : s_idle;
+        : _served.IsWithin(s_idle) ? TimeSpan.Zero : IsSought ? s_attentive : s_idle;
 
     private async Task RunAsync(Func<Task> poll)
     {

@@ -58,6 +58,10 @@ internal sealed record MemberList(int Format, int Version, ImmutableList<Member>
         return this with { Version = Version + 1, Members = members.RemoveRange(forgotten) };
     }
 
+    /// <summary>The next version, with a replica declared dead; null if it is not among the living.</summary>
+    public MemberList? WithDead(SiloAddress silo) =>
+        Find(silo) is { Status: not SiloStatus.Dead } row ? With(row with { Status = SiloStatus.Dead }) : null;
+
     /// <summary>The next version, without some rows; null if there are no such rows.</summary>
     public MemberList? Without(Predicate<Member> match) =>
         Members.Exists(match) ? this with { Version = Version + 1, Members = Members.RemoveAll(match) } : null;

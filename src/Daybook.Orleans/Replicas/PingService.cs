@@ -13,14 +13,24 @@ internal interface IPingService : IGrainService
 }
 
 /// <inheritdoc cref="IPingService"/>
-internal sealed class PingService(GrainId id, global::Orleans.Runtime.Silo silo, ILoggerFactory logging)
+internal sealed class PingService(GrainId id, global::Orleans.Runtime.Silo silo, ILoggerFactory logging, IClusterMembershipService members)
     : GrainService(id, silo, logging), IPingService
 {
-    public Task PingAsync() => Task.CompletedTask;
+    public Task PingAsync() => RequestContext.Remove(Pings.Joined) ? members.Refresh(default, default).AsTask() : Task.CompletedTask;
 }
 
 internal static class Pings
 {
+    /// <summary>The key in the request context of a ping whose sender has just added its row. Replicas of 0.3.0 ignore it.</summary>
+    public const string Joined = "daybook.joined";
+
+    /// <summary>Has a replica read the membership table now. Orleans gossips only the changes that it has made itself.</summary>
+    public static async Task AnnounceAsync(this GrainServices<IPingService> silos, SiloAddress silo, CancellationToken stopping)
+    {
+        RequestContext.Set(Joined, true);
+        await silos.RespondsAsync(silo, stopping).ConfigureAwait(false);
+    }
+
     public static async Task<bool> RespondsAsync(this GrainServices<IPingService> silos, SiloAddress silo, CancellationToken stopping)
     {
         var ping = silos.Of(silo).PingAsync();

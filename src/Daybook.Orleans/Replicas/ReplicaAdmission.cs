@@ -27,10 +27,7 @@ internal sealed class ReplicaAdmission(MemberStore store, ReplicaOptions options
                 throw new DaybookException(ErrorCode.InvalidArgument, conflict);
             return;
         }
-        await store.ChangeAsync(Evict, cancellationToken).ConfigureAwait(false);
-
-        MemberList? Evict(MemberList list) =>
-            list.Find(member.Address) is { Status: not SiloStatus.Dead } row ? list.With(row with { Status = SiloStatus.Dead }) : null;
+        await store.ChangeAsync(list => list.WithDead(member.Address), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>After an outage of the coordinator, a running replica renews its lease before anybody else can take it.</summary>

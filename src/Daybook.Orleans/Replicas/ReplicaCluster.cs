@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Orleans.Replicas;
 
 /// <summary>
-/// The Orleans cluster of this replica. Its membership table is in memory until the replica joins the book's, and stays there if the
-/// replica cannot reach the others. Orleans therefore never waits for, or votes against, a replica that it has not reached.
+/// The Orleans cluster of this replica. Its membership table is in memory until the replica joins the book's, which it does once it
+/// reaches the others. Orleans therefore never waits for, or votes against, a replica that it has not reached.
 /// </summary>
 internal sealed partial class ReplicaCluster(MemberStore shared, Scheduler scheduler, TimeProvider time, ILogger<ReplicaCluster> log)
 {
@@ -25,11 +25,16 @@ internal sealed partial class ReplicaCluster(MemberStore shared, Scheduler sched
     /// <summary>The one text for the log, health checks and errors.</summary>
     public static string Describe(string cause, string consequence) =>
         $"{Problem}{cause}. {consequence} If the platform allows connections between instances, give each replica " +
-        $"its own {ReplicaEndpoint.AddressSetting}, open {ReplicaEndpoint.PortSetting} between them, and restart them.";
+        $"its own {ReplicaEndpoint.AddressSetting}, and open {ReplicaEndpoint.PortSetting} between them.";
 
-    public void Join() => _members = shared;
+    public void Join() => (_members, _isolation) = (shared, null);
 
-    public void Isolate(string description) => Warn(_isolation = description);
+    /// <summary>Warns the first time. Later calls only update the description.</summary>
+    public void Isolate(string description)
+    {
+        if (Interlocked.Exchange(ref _isolation, description) is null)
+            Warn(description);
+    }
 
     public void Warn(string description) => LogUnreachable(description[Problem.Length..]);
 

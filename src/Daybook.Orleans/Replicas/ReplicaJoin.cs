@@ -8,7 +8,7 @@ namespace Daybook.Orleans.Replicas;
 
 /// <summary>
 /// Lists this replica as a member once it has reached every running one. Otherwise it becomes a cluster of its own, unless its partitions
-/// or grains need a single cluster.
+/// or grains need a single cluster. <see cref="LateJoin"/> then keeps trying.
 /// </summary>
 internal sealed class ReplicaJoin(
     MemberStore store, ReplicaCluster cluster, ReplicaPresence presence, ReplicaProbe probe, ReplicaOptions options, IBookHost host,
@@ -27,7 +27,7 @@ internal sealed class ReplicaJoin(
     private bool _hasWritten;
 
     /// <summary>The feature that does not work in several clusters; null if there is none.</summary>
-    private string? NeedsOneCluster =>
+    public string? NeedsOneCluster =>
         options.SpreadPartitions ? nameof(ReplicaOptions.SpreadPartitions) : grainStreams is null ? null : "AddGrainStreams";
 
     /// <summary>What it means for a replica that it cannot reach the owner.</summary>

@@ -3,8 +3,9 @@ using System.Net.Sockets;
 
 namespace Daybook.Orleans.Replicas;
 
-/// <summary>Finds out whether a starting replica can reach a listed one.</summary>
-internal sealed class ReplicaProbe(MemberStore store, GrainServices<IPingService> silos, ILocalSiloDetails self, TimeProvider time)
+/// <summary>Finds out whether a replica that has not joined can reach a listed one.</summary>
+internal sealed class ReplicaProbe(
+    MemberStore store, GrainServices<IPingService> silos, ReplicaConnections connections, ILocalSiloDetails self, TimeProvider time)
 {
     private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_whenBusy = TimeSpan.FromSeconds(10);
@@ -43,6 +44,11 @@ internal sealed class ReplicaProbe(MemberStore store, GrainServices<IPingService
         }
     }
 
+    /// <summary>Tries once.</summary>
+    /// <returns>Null if the replica has responded.</returns>
+    public async Task<string?> WhyUnreachableNowAsync(Member member, CancellationToken cancellationToken) =>
+        (await TryAsync(member, cancellationToken).ConfigureAwait(false))?.Cause;
+
     /// <summary>A coordinator that does not know who holds this replica's lease cannot tell.</summary>
     private async Task<bool> MayHaveLeaseAsync(Member member, CancellationToken cancellationToken) =>
         await store.HasLeaseAsync(member.Address, cancellationToken).ConfigureAwait(false)
@@ -56,7 +62,7 @@ internal sealed class ReplicaProbe(MemberStore store, GrainServices<IPingService
             return new(mismatch);
         if (await ConnectAsync(there, cancellationToken).ConfigureAwait(false) is not SocketError.Success and var error)
             return new($"a connection to the running replica at {there} fails ({error})");
-        return await silos.RespondsAsync(member.Address, cancellationToken).ConfigureAwait(false)
+        return connections.NotePing(await silos.RespondsAsync(member.Address, cancellationToken).ConfigureAwait(false))
             ? null
             : new($"{there} accepts connections, but the running replica does not respond there", MayBeBusy: true);
     }

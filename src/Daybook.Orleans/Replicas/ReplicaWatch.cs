@@ -10,7 +10,7 @@ namespace Daybook.Orleans.Replicas;
 /// </summary>
 internal sealed partial class ReplicaWatch(
     MemberStore store, IClusterMembershipService members, GrainServices<IPingService> silos, ILocalSiloDetails self, Scheduler scheduler,
-    TimeProvider time, ILogger<ReplicaWatch> log)
+    ReplicaConnections connections, TimeProvider time, ILogger<ReplicaWatch> log)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(500);
@@ -73,7 +73,8 @@ internal sealed partial class ReplicaWatch(
                 LogUnchecked(silo, e.Message);
         }
 
-        async Task<bool> IsAccountedForAsync() => IsDead(silo) || await silos.RespondsAsync(silo, stopping).ConfigureAwait(false);
+        async Task<bool> IsAccountedForAsync() =>
+            IsDead(silo) || connections.NotePing(await silos.RespondsAsync(silo, stopping).ConfigureAwait(false));
     }
 
     private bool IsDead(SiloAddress silo) => members.CurrentSnapshot.GetSiloStatus(silo) is SiloStatus.Dead or SiloStatus.None;

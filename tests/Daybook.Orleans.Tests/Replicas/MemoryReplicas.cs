@@ -4,6 +4,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Hosting;
 using Daybook.Memory;
+using Daybook.Orleans.Replicas;
 using Daybook.Orleans.Silo;
 using Daybook.Orleans.Tests.Partitions;
 using Daybook.Testing.Faults;
@@ -91,6 +92,15 @@ internal sealed class MemoryReplicas : IAsyncDisposable
 
     public static async Task<bool> IsHealthyAsync(IHost host) =>
         (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status == HealthStatus.Healthy;
+
+    public static async Task<HealthReportEntry> ReplicasHealthAsync(IHost host) => (await host.Services
+        .GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains("progress"))).Entries["daybook.replicas"];
+
+    /// <summary>Waits until the check of connections has a status on each of the replicas.</summary>
+    public static Task ReportsAsync(HealthStatus status, params IHost[] hosts) => Wait.UntilAsync(
+        async () => (await Task.WhenAll(hosts.Select(ReplicasHealthAsync))).All(entry => entry.Status == status), $"they are {status}");
+
+    public async Task<MemberList> MembersAsync() => MemberList.Parse((await Coordinator.ReadAsync(MemberList.Key))!.Value);
 
     public async ValueTask DisposeAsync()
     {

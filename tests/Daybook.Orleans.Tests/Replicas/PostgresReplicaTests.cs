@@ -151,7 +151,9 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
     {
         await using var postgres = await StartCountingAsync();
         await using var owner = await StartAsync(postgres);
-        await using var other = await StartConnectedAsync(postgres);
+        await using var other = await StartAsync(postgres);
+        await other.WorkAsync();
+        await Wait.UntilAsync(other.IsConnectedAsync, "it is connected");
         await other.RestAsync();
 
         await AssertIdleAsync(postgres, mostPerSecond: 2 * 5);
@@ -167,26 +169,12 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
         await other.WorkAsync();
         await other.RestAsync();
 
-        Assert.True(other.ForwardsThroughDatabase);
+        Assert.False(await other.IsConnectedAsync());
         await AssertIdleAsync(postgres, mostPerSecond: (2 * 5) + 15);
     }
 
     private static Task<PostgresServer> StartCountingAsync() => PostgresServer.StartAsync(
         new() { Settings = new Dictionary<string, string> { ["shared_preload_libraries"] = "pg_stat_statements" } });
-
-    /// <summary>On a starved machine a replica may give up connecting. It is then restarted, as the manual advises.</summary>
-    private static async Task<ReplicaProcess> StartConnectedAsync(PostgresServer postgres)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            var replica = await StartAsync(postgres);
-            await replica.WorkAsync();
-            if (attempt == 3 || !replica.ForwardsThroughDatabase)
-                return replica;
-            await using (replica)
-                await StopAsync(replica);
-        }
-    }
 
     private async Task AssertIdleAsync(PostgresServer postgres, int mostPerSecond)
     {

@@ -11,9 +11,6 @@ internal sealed class ReplicaProcess(ServerProcess process) : IAsyncDisposable
 
     public ServerProcess Process => process;
 
-    /// <summary>Whether it had warned, by its last response, that no connection leads to the owner.</summary>
-    public bool ForwardsThroughDatabase { get; private set; }
-
     public static Task<ReplicaProcess> StartAsync(string postgres, bool spreads) => StartAsync(postgres, spreads ? "spread" : "one");
 
     /// <inheritdoc cref="Replica.RunAsync"/>
@@ -54,6 +51,9 @@ internal sealed class ReplicaProcess(ServerProcess process) : IAsyncDisposable
     /// <summary>The coins in all purses.</summary>
     public Task<int> CoinsAsync() => OrderAsync("coins");
 
+    /// <summary>Whether its health check reports no missing connection.</summary>
+    public async Task<bool> IsConnectedAsync() => await OrderAsync("connected") == 1;
+
     public Task OwnsAsync(int partitions) =>
         Wait.UntilAsync(async () => await OrderAsync("owned") == partitions, $"the replica owns {partitions} partitions", s_patience);
 
@@ -78,13 +78,7 @@ internal sealed class ReplicaProcess(ServerProcess process) : IAsyncDisposable
         using var limit = new CancellationTokenSource(s_patience);
         try
         {
-            while (true)
-            {
-                var line = await process.ReadLineAsync("", limit.Token);
-                if (line.StartsWith(start, StringComparison.Ordinal))
-                    return line;
-                ForwardsThroughDatabase |= line.Contains("[1443]", StringComparison.Ordinal);
-            }
+            return await process.ReadLineAsync(start, limit.Token);
         }
         catch (OperationCanceledException e)
         {

@@ -1,11 +1,7 @@
 using Daybook.Core.Log;
-using Daybook.Orleans.Replicas;
 using Daybook.Orleans.Silo;
-using Daybook.Servers.Network;
-using Daybook.Servers.Processes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
 using Xunit.Abstractions;
 using static Daybook.Orleans.Tests.Partitions.MemoryCluster;
@@ -34,7 +30,7 @@ public sealed class UnreachableTests(ITestOutputHelper output) : ClusterTest(out
         await OwnsAllAsync(next);
         await clients.ProgressAsync();
         await clients.VerifyAsync(BookOf(next));
-        Assert.Equal(HealthStatus.Healthy, (await ReplicasHealthAsync(next)).Status);
+        await ReportsAsync(HealthStatus.Healthy, next);
         Assert.Contains(health.Description!, Assert.Single(replicas.Log.Problems("Daybook")), StringComparison.Ordinal);
     }
 
@@ -55,7 +51,7 @@ public sealed class UnreachableTests(ITestOutputHelper output) : ClusterTest(out
             await clients.VerifyAsync(BookOf(host));
         }
         Assert.Equal(epoch, StatusOf(owner)[0].Epoch);
-        Assert.Equal(SiloStatus.Active, Assert.Single((await MembersAsync(replicas)).Members).Status);
+        Assert.Equal(SiloStatus.Active, Assert.Single((await replicas.MembersAsync()).Members).Status);
         Assert.Equal(2, replicas.Log.Problems().Count(line => line.Contains("both advertise", StringComparison.Ordinal)));
     }
 
@@ -65,11 +61,11 @@ public sealed class UnreachableTests(ITestOutputHelper output) : ClusterTest(out
         using DeadEnd first = new(isSilent: true), second = new(isSilent: true), third = new(isSilent: true);
         await using var replicas = new MemoryReplicas();
         var old = await replicas.AddOwnerAsync(first.Advertise);
-        foreach (var address in new[] { second, third }) // the third finds no member, because the second is a cluster of its own
+        foreach (var address in new[] { second, third })
         {
             var next = await replicas.AddReadyAsync(address.Advertise);
             using var clients = new Fillers(BookOf(next), $"p{address.Port}-");
-            await Wait.UntilAsync(async () => (await ReplicasHealthAsync(next)).Status == HealthStatus.Degraded, "it is reported");
+            await ReportsAsync(HealthStatus.Degraded, next);
             await replicas.RemoveAsync(old);
             await OwnsAllAsync(old = next);
             await clients.VerifyAsync(BookOf(next));
@@ -108,40 +104,6 @@ public sealed class UnreachableTests(ITestOutputHelper output) : ClusterTest(out
         }));
 
         Assert.Matches("both advertise .* With SpreadPartitions", error.Message);
-        Assert.Equal(SiloStatus.Active, Assert.Single((await MembersAsync(replicas)).Members).Status);
+        Assert.Equal(SiloStatus.Active, Assert.Single((await replicas.MembersAsync()).Members).Status);
     }
-
-    [Fact, Soak]
-    public async Task Replica_that_loses_its_connection_forwards_through_the_database_and_does_not_evict_the_owner()
-    {
-        using var ports = new FreePorts();
-        using var second = new DeadEnd();
-        var listening = ports.Take();
-        await using var proxy = FaultProxy.Start(listening);
-        await using var replicas = new MemoryReplicas();
-        var owner = await replicas.AddOwnerAsync(services => DeadEnd.Advertise(services.Configure<ClusterMembershipOptions>(
-            options => options.LivenessEnabled = false), proxy.Port, listening)); // it would end the other replica, and this process
-        var other = await replicas.AddReadyAsync(services => second.Advertise(services.Configure<ClusterMembershipOptions>(
-            options => (options.ProbeTimeout, options.NumMissedProbesLimit) = (TimeSpan.FromSeconds(1), 2))));
-        using var clients = new Fillers(BookOf(other), "p");
-        await clients.ProgressAsync();
-
-        proxy.HoldAll();
-        await clients.ProgressAsync();
-        await other.Services.GetRequiredService<IClusterMembershipService>().TryKill(SiloOf(owner));
-        await Wait.UntilAsync(async () => (await ReplicasHealthAsync(other)).Status == HealthStatus.Degraded, "it is reported");
-        Assert.Equal(SiloStatus.Active, (await MembersAsync(replicas)).Find(SiloOf(owner))!.Status);
-
-        proxy.ReleaseAll();
-        await Wait.UntilAsync(async () => (await ReplicasHealthAsync(other)).Status == HealthStatus.Healthy, "it is connected again");
-        await clients.VerifyAsync(BookOf(other));
-    }
-
-    private static SiloAddress SiloOf(IHost host) => host.Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
-
-    private static async Task<MemberList> MembersAsync(MemoryReplicas replicas) =>
-        MemberList.Parse((await replicas.Coordinator.ReadAsync(MemberList.Key))!.Value);
-
-    private static async Task<HealthReportEntry> ReplicasHealthAsync(IHost host) => (await host.Services
-        .GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains("progress"))).Entries["daybook.replicas"];
 }

@@ -1,0 +1,114 @@
+using Daybook.Diagnostics;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Orleans.Replicas;
+
+/// <summary>
+/// Moves a replica that started as a cluster of its own into the book's cluster, as soon as it reaches every running member. Orleans
+/// accepts another membership table if its version is higher and the silo has the same status in it.
+/// </summary>
+internal sealed partial class LateJoin(
+    MemberStore store, ReplicaCluster cluster, ReplicaPresence presence, ReplicaProbe probe, GrainServices<IPingService> silos,
+    IBookHost host, ILocalSiloDetails self, IClusterMembershipService members, Scheduler scheduler, TimeProvider time,
+    ILogger<LateJoin> log)
+    : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly ConditionLog _failures = new(time);
+    private Task _joining = Task.CompletedTask;
+
+    /// <summary>Whether a row with this replica's address may be its own.</summary>
+    private bool _hasWritten;
+
+    /// <summary>Runs only while the silo is active, so that Orleans does not change its status meanwhile.</summary>
+    public void Participate(ISiloLifecycle lifecycle) =>
+        lifecycle.Subscribe(nameof(LateJoin), ServiceLifecycleStage.Active, StartAsync, StopAsync);
+
+    public void Dispose() => _stop.Cancel();
+
+    private Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (presence.HasLease) // otherwise Orleans cannot tell it from another replica
+            _joining = KeepTryingAsync(_stop.Token);
+        return Task.CompletedTask;
+    }
+
+    private async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await scheduler.CancelAsync(_stop).ConfigureAwait(false);
+        await _joining.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task KeepTryingAsync(CancellationToken stopping)
+    {
+        while (cluster.Isolation is not null)
+        {
+            await scheduler.DelayAsync(s_interval, time, stopping).ConfigureAwait(false);
+            try
+            {
+                await TryJoinAsync(stopping).ConfigureAwait(false);
+            }
+            catch (Exception e) when (!stopping.IsCancellationRequested)
+            {
+                // The book uses the same coordinator, and logs its outages.
+                if (e is not (DaybookException { IsTransient: true } or InDoubtException) && _failures.Observe(out _))
+                    LogFailed(e.Message);
+            }
+        }
+    }
+
+    private async Task TryJoinAsync(CancellationToken stopping)
+    {
+        var listed = await store.ReadAsync(stopping).ConfigureAwait(false);
+        var others = listed.Living.Where(member => !member.Address.Equals(self.SiloAddress)).ToList();
+        if (listed.Find(self.SiloAddress) is null ? !await TryEnterAsync(others, stopping).ConfigureAwait(false) : !_hasWritten)
+            return;
+        cluster.Join();
+        LogJoined();
+        // The others come first: their grain directories drop the registrations of a silo that they do not know.
+        await Task.WhenAll(others.Select(member => silos.AnnounceAsync(member.Address, stopping))).ConfigureAwait(false);
+        await members.Refresh(default, stopping).ConfigureAwait(false);
+    }
+
+    /// <summary>Of replicas that try together, the compare-and-set lets one in, and the others then have to reach it.</summary>
+    private async Task<bool> TryEnterAsync(List<Member> others, CancellationToken stopping)
+    {
+        var causes = await Task.WhenAll(others.Select(member => ObstacleAsync(member, stopping))).ConfigureAwait(false);
+        if (Array.Find(causes, cause => cause is not null) is { } found)
+        {
+            cluster.Isolate(ReplicaCluster.Describe(found, ReplicaJoin.ConsequenceAt(host.Node.Level)));
+            return false;
+        }
+        var own = await cluster.Members.ReadAsync(stopping).ConfigureAwait(false);
+        _hasWritten = true;
+        return await store.ChangeAsync(Enter, stopping).ConfigureAwait(false);
+
+        MemberList? Enter(MemberList list) => list.Living.All(member => others.Exists(other => other.Silo == member.Silo))
+            ? (list with { Version = Math.Max(list.Version, own.Version) }).With(own.Find(self.SiloAddress)!)
+            : null;
+    }
+
+    /// <summary>Declares a member dead by the rule of <see cref="ReplicaWatch"/>, because no other member may be left to do it.</summary>
+    /// <returns>Null if it responds or is dead.</returns>
+    private async Task<string?> ObstacleAsync(Member member, CancellationToken stopping)
+    {
+        string? cause = null;
+        if (await IsRunningAsync().ConfigureAwait(false)
+            || !await store.LeaseEndsAsync(member.Address, unless: IsRunningAsync, stopping).ConfigureAwait(false))
+            return member.Spreads ? $"the one at {member.Address.Endpoint} uses {nameof(ReplicaOptions.SpreadPartitions)}" : cause;
+        await store.ChangeAsync(list => list.WithDead(member.Address), stopping).ConfigureAwait(false);
+        return null;
+
+        async Task<bool> IsRunningAsync() => (cause = await probe.WhyUnreachableNowAsync(member, stopping).ConfigureAwait(false)) is null
+            || await store.HasLeaseAsync(member.Address, stopping).ConfigureAwait(false);
+    }
+
+    [LoggerMessage(1449, LogLevel.Information, "This replica reaches all members now, and has joined their cluster")]
+    private partial void LogJoined();
+
+    [LoggerMessage(1450, LogLevel.Warning, "This replica could not join the others, and keeps trying: {Reason}")]
+    private partial void LogFailed(string reason);
+}
