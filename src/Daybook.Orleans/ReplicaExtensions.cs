@@ -75,7 +75,7 @@ public static class ReplicaExtensions
         services.AddSingleton<IMembershipTable>(NewTable);
         services.AddGrainService<PingService>();
         services.AddSingleton<GrainServices<IPingService>>();
-        services.AddSingleton<ReplicaConnections>();
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ReplicaConnections>(provider, book.Scheduler));
         services.AddSingleton<ReplicaProbe>();
         AddParticipant<ReplicaJoin>(services, book);
         AddParticipant<ReplicaPresence>(services, book);

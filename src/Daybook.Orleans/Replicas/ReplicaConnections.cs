@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Daybook.Orleans.Relay;
+using Daybook.Scheduling;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
@@ -10,7 +11,7 @@ namespace Daybook.Orleans.Replicas;
 /// Closes connections that stay silent while pings fail, so that Orleans makes new ones. After a long loss of packets, TCP waits up to two
 /// minutes before it sends again, and a connection that a firewall has forgotten never recovers.
 /// </summary>
-internal sealed class ReplicaConnections(TimeProvider time) : IPostConfigureOptions<SiloConnectionOptions>
+internal sealed class ReplicaConnections(Scheduler scheduler, TimeProvider time) : IPostConfigureOptions<SiloConnectionOptions>
 {
     /// <summary>Counted instead of timed, so that a pause of this process is not taken for silence.</summary>
     private const int SilentChecks = 5;
@@ -48,7 +49,7 @@ internal sealed class ReplicaConnections(TimeProvider time) : IPostConfigureOpti
         void Check()
         {
             if (transport.CountCheck() > SilentChecks && _missed.IsWithin(s_recent))
-                _ = silent.CancelAsync(); // an exception must not reach the timer's thread
+                _ = scheduler.CancelAsync(silent); // an exception must not reach the timer's thread
         }
     }
 
