@@ -1,6 +1,7 @@
 using Daybook.BookKeeper;
 using Daybook.BookKeeper.Store;
 using Daybook.Cluster.Tests.Support;
+using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Servers.Debian;
 using Daybook.Tiering;
@@ -47,6 +48,32 @@ public sealed class BookieDeletionTests(ThreeBookies shared) : ServerDeletionTes
         await to.ExpectIntactAsync(Load, 3);
         await to.DeleteAsync(0, await to.FillAsync(Load, 3), "--ledger-name", "chosen");
         Assert.Equal(0, await to.CountLedgersAsync());
+    }
+
+    /// <summary>With a wrong ledgers root, the ids in the manifests are those of another book's ledgers.</summary>
+    [SkippableTheory(typeof(MissingToolException)), InlineData(false), InlineData(true), Soak]
+    public async Task Ledgers_of_another_book_with_the_same_ids_and_name_are_kept(bool hasEnded)
+    {
+        var name = $"{Guid.NewGuid()}";
+        var (deleted, kept) = (await NamedAsync(null), await NamedAsync(name));
+        await (await deleted.Book().OpenAsync()).DisposeAsync();
+        var (id, other) = ((await deleted.DryRunAsync()).Id, await kept.FillAsync(Load));
+        if (hasEnded)
+            await deleted.RepartitionAsync(await NamedAsync(null), 3);
+        await using (StoredBook from = await kept.AttachAsync(), to = await deleted.AttachAsync())
+        {
+            for (var number = 0; number < 2; number++)
+            {
+                var source = await from.Coordinator.ReadAsync(BookKeys.Manifest(new(hasEnded ? 1 - number : number)));
+                var target = await to.Coordinator.ReadAsync(BookKeys.Manifest(new(number)));
+                await SettledWrite.WriteAsync(to.Coordinator, target!.Key, source!.Value.ToArray(), target.Version, default);
+            }
+        }
+
+        var refusal = await deleted.DeleteAsync(2, hasEnded ? other : id, "--ledger-name", name);
+
+        Assert.Contains($"belong to book {other}", refusal, StringComparison.Ordinal);
+        await kept.ExpectIntactAsync(Load);
     }
 
     private protected override Task<Location> NewAsync() => NamedAsync(null);

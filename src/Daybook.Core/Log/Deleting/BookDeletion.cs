@@ -29,6 +29,7 @@ internal sealed class BookDeletion(StoredBook book, string? ledgerName)
         if (expected is { } id && id != survey.Id)
             throw new DaybookException(ErrorCode.OtherBook,
                 $"The book at this location has the id {survey.Id}, not {id}. Nothing was deleted. Check the location.");
+        survey.Ledgers.ExpectOf(survey.Id);
         if (survey.State != DeletionSurvey.Deleted)
             await ExpectUnusedAsync(cancellationToken).ConfigureAwait(false);
         return survey;

@@ -8,6 +8,7 @@ internal sealed class LedgerInventory
 {
     private readonly Dictionary<LedgerId, LedgerOrigin?> _found = [];
     private readonly HashSet<LedgerId> _referenced = [];
+    private readonly Dictionary<LedgerId, string> _journals = [];
     private bool _isShared;
     private bool _hasChosenName;
 
@@ -48,7 +49,25 @@ internal sealed class LedgerInventory
         // A chosen name need not be unique, and two promoted copies of a book have the same id. Another journal may be the other copy's.
         if (_hasChosenName && unreferenced.Exists(each => each.Value!.Purpose == LedgerPurpose.Journal))
             unreferenced.Clear();
-        return [.. _found.Keys.Where(_referenced.Contains), .. unreferenced.Select(each => each.Key)];
+
+        // Those with an earlier id of the book go first, so that ExpectOf accepts what an interruption leaves.
+        var referenced = _found.Where(each => _referenced.Contains(each.Key)).OrderBy(each => each.Value?.Book == book);
+        return [.. referenced.Concat(unreferenced).Select(each => each.Key)];
+    }
+
+    /// <summary>Another cluster of bookies has ledgers with the same ids, and they may have the same name too.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the manifests name another book's ledgers.</exception>
+    public void ExpectOf(Guid book)
+    {
+        var named = _found.Where(each => _referenced.Contains(each.Key) && each.Value is not null).ToList();
+        if (!_isShared || named is [])
+            return;
+        var isMisplaced = named.Exists(
+            each => _journals.TryGetValue(each.Key, out var key) && key != $"{BookKeys.Journals}/{each.Value!.Partition}");
+        if (isMisplaced || !named.Exists(each => each.Value!.Book == book))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The ledgers on these bookies do not match the records at this location; they belong to book {LastId}. Nothing was " +
+                "deleted. Check --ledgers-root. If that is an earlier id of this book, open the book once, and try again.");
     }
 
     private async ValueTask ListSharedAsync(INamedLedgers store, string name, CancellationToken cancellationToken)
@@ -73,13 +92,18 @@ internal sealed class LedgerInventory
         {
             try
             {
-                if (await new ManifestRecord(coordinator, key).ReadWholeAsync(cancellationToken).ConfigureAwait(false) is { } manifest)
-                    _referenced.UnionWith(manifest.Named.Select(ledger => relocation?.InStore(ledger) ?? ledger));
+                if (await new ManifestRecord(coordinator, key).ReadWholeAsync(cancellationToken).ConfigureAwait(false) is not { } manifest)
+                    continue;
+                _referenced.UnionWith(manifest.Named.Select(InStore));
+                foreach (var link in manifest.Ledgers)
+                    _journals[InStore(link.Stored)] = key;
             }
             catch (DaybookException e) when (e.Code == ErrorCode.Corrupted)
             {
                 // A damaged book can be deleted too: its ledgers are found by the id in their metadata.
             }
         }
+
+        LedgerId InStore(LedgerId ledger) => relocation?.InStore(ledger) ?? ledger;
     }
 }
