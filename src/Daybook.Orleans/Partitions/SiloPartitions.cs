@@ -46,8 +46,8 @@ internal sealed class SiloPartitions(IBookHost host, BookSilos silos, RemoteSilo
         : throw new DaybookException(ErrorCode.Unavailable, $"Partition {beside} has no silo at the moment; nothing was moved.");
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: this silo's book is not known to be the
-    /// cluster's.</exception>
-    public BookDescription Describe() => Placer.WhyNotAdmitted is { } why
+    /// cluster's, or has stopped and may continue with another id.</exception>
+    public BookDescription Describe() => (Node.Stop ?? Placer.WhyNotAdmitted) is { } why
         ? throw new DaybookException(ErrorCode.Unavailable, why.Message)
         : new(Node.Book, Node.Partitions, Node.Placement.ToStored());
 

@@ -1,7 +1,10 @@
 using System.Net;
 using Daybook.Hosting;
 using Daybook.Orleans.Silo;
+using Daybook.Orleans.Tests.Partitions;
 using Daybook.Postgres;
+using Daybook.Postgres.Coordination;
+using Daybook.Postgres.Ledgers;
 using Daybook.Postgres.Store;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Postgres;
@@ -35,6 +38,26 @@ public sealed class StoppedBookTests
         await Wait.UntilAsync(async () => await SendAsync(starting) is null, "the waiting replica accepted a command");
         await Wait.UntilAsync(() => MemoryReplicas.IsHealthyAsync(starting), "it was healthy");
         await starting.StopAsync();
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Silo_with_the_new_id_serves_while_one_with_the_old_id_still_runs()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        var options = new PostgresOptions { ConnectionString = postgres.ConnectionString, RequiresFsync = false };
+        await using var cluster = new MemoryCluster();
+        var old = await cluster.AddAsync(UseStores);
+        await Wait.UntilAsync(async () => await SendAsync(old) is null, "a command was accepted");
+        await postgres.QueryAsync("update daybook_store.server set lost = true");
+        await ReportsAsync(old);
+        Assert.True(await PostgresFailover.AcceptLossAsync(options));
+
+        var restarted = await cluster.AddAsync(UseStores);
+
+        await Wait.UntilAsync(async () => await SendAsync(restarted) is null, "the new silo accepted a command");
+
+        void UseStores(DaybookBuilder book) => book.UseLedgers(async token => await PostgresLedgerStore.OpenAsync(options, token))
+            .UseCoordinator(async token => await PostgresCoordinator.OpenAsync(options, token));
     }
 
     private static async Task ReportsAsync(IHost host)

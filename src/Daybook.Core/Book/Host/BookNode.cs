@@ -49,8 +49,11 @@ internal sealed class BookNode(
 
     public bool OwnsAny => router.Owners.Any();
 
-    /// <summary>What this process tells the other members of a spread book.</summary>
-    public NodeStatus Status => Serving.WasProbed ? NodeStatus.Of(this, models.Now) : new NodeStatus();
+    /// <summary>What this process tells the other members of a spread book. Without its location, a copy would pass for the
+    /// original.</summary>
+    public NodeStatus Status => Serving.WasProbed && (Serving.Location is not null || Stores?.Coordinator is not ILocatedCoordinator)
+        ? NodeStatus.Of(this, models.Now)
+        : new NodeStatus();
 
     /// <summary>Whether this process has a valid lease of a book with one owner.</summary>
     public bool OwnsBook => Ownership is ElectedOwnership { IsValid: true };

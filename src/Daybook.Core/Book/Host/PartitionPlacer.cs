@@ -141,5 +141,6 @@ internal abstract class PartitionPlacer<TNode>
             : null;
 
     private DaybookException NotAdmitted() => new(ErrorCode.Unavailable,
-        $"This node has not joined its cluster yet. {_book.WhyNotOpen?.Message ?? "It is comparing its book with the other silos' book."}");
+        "This node has not joined its cluster yet. " +
+        (_book.WhyNotOpen?.Message ?? _book.Serving.Problem?.Reason ?? "It is comparing its book with the other silos' book."));
 }

@@ -13,11 +13,16 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
     /// all have responded. Null until then. Nobody has checked the book of an older node, so it cannot displace one that was admitted.
     /// </summary>
     public KnownNode<TNode>? Reference =>
-        members.Where(each => each.Status is { IsAdmitted: true }).OrderBy(each => each.IsOlder).FirstOrDefault()
-        ?? (members.All(each => each.Status is not null) ? members.FirstOrDefault(each => each.Status!.Book is not null) : null);
+        Comparable.Where(each => each.Status is { IsAdmitted: true }).OrderBy(each => each.IsOlder).FirstOrDefault()
+        ?? (members.All(each => each.Status is not null) ? Comparable.FirstOrDefault(each => each.Status!.Book is not null) : null);
 
     /// <summary>The members that get partitions. If none can serve, those that come closest keep trying, and report why.</summary>
     public IReadOnlyList<KnownNode<TNode>> Serving => field ??= FindServing();
+
+    /// <summary>Another id at the same location is no wrong configuration: the book has got a new id, as after an accepted loss. The store
+    /// stops the members that have the old one.</summary>
+    private IEnumerable<KnownNode<TNode>> Comparable =>
+        members.Where(each => each.Status is not { Location: { } location } status || location != own.Location || status.Book == own.Book);
 
     /// <summary>The member of each partition; empty if there is none.</summary>
     public KnownNode<TNode>[] Place(int partitions, IReadOnlyDictionary<int, string> moved)

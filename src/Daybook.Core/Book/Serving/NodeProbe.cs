@@ -55,25 +55,20 @@ internal sealed class NodeProbe(
     /// <summary>Fails for a book that has ended, so that nothing is written to its store.</summary>
     private async Task ReadAsync(StoredBook book, CancellationToken cancellationToken)
     {
-        await BookSuccession.ReadHereAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
-        await level.RefreshAsync(cancellationToken).ConfigureAwait(false);
         if (!services.Ownership.IsWhole && book.Coordinator is ILocatedCoordinator located)
             Location = await located.LocateAsync(cancellationToken).ConfigureAwait(false);
+        await BookSuccession.ReadHereAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
+        await level.RefreshAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private Task LoadPluginsAsync(CancellationToken cancellationToken) =>
         agreement?.ReachAsync(considers: false, cancellationToken).AsTask() ?? Task.CompletedTask;
 
-    /// <summary>Reads as the application does, because a locked table can hold all connections of the projections on any node.</summary>
+    /// <summary>Checkpoints have connections of their own. Busy queries or projections would follow the partitions to any node.</summary>
     private async Task ReadCheckpointAsync(CancellationToken cancellationToken)
     {
         await readModels.Opening.TriedAsync(cancellationToken).ConfigureAwait(false);
-        if (readModels.Opened() is not { Projections: [{ Writer: var writer }, ..], Sink: var sink })
-            return;
-        if (sink is IVersionedSink versions)
-            await versions.ReadVersionsAsync([writer.Projection], isBackground: false, cancellationToken).ConfigureAwait(false);
-        else if (sink is IRollbackAwareSink checkpoints)
-            await checkpoints.ReadCheckpointsAsync([new(writer.Projection, writer.Build, default)], cancellationToken)
-                .ConfigureAwait(false);
+        if (readModels.Opened() is { Projections: [{ Writer: var writer }, ..], Sink: IRollbackAwareSink sink })
+            await sink.ReadCheckpointsAsync([new(writer.Projection, writer.Build, default)], cancellationToken).ConfigureAwait(false);
     }
 }
