@@ -43,7 +43,7 @@ internal sealed class DaybookHealthCheck(IBookHost host) : BookHealthCheck(host)
 
 /// <summary>Whether the book makes progress (<see cref="ProgressWatch"/>). For alerts: a process that fails this check may still take
 /// commands. A standby passes it.</summary>
-internal sealed class DaybookProgressCheck(IBookHost host, ProgressWatch watch, CopyWatch copyWatch) : BookHealthCheck(host)
+internal sealed class DaybookProgressCheck(IBookHost host, ProgressWatch watch) : BookHealthCheck(host)
 {
     protected override Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken)
     {
@@ -63,12 +63,12 @@ internal sealed class DaybookProgressCheck(IBookHost host, ProgressWatch watch, 
     /// <summary>Nothing is stuck, so missing copies and findings only degrade the check.</summary>
     private async Task<HealthCheckResult> CheckDataAsync(Book book, CancellationToken cancellationToken)
     {
-        var copies = await copyWatch.CheckAsync(book, cancellationToken).ConfigureAwait(false);
+        var copies = await watch.CheckCopiesAsync(book, cancellationToken).ConfigureAwait(false);
         if (FindingsOf(book) is not { Count: > 0 } found)
-            return copies;
+            return new(copies.IsWell ? HealthStatus.Healthy : HealthStatus.Degraded, copies.Description, data: copies.Bookies);
         var problems = string.Join(" ", found.Select(each => $"The {each.Key} {each.Value}"));
-        return HealthCheckResult.Degraded(copies.Status == HealthStatus.Healthy ? problems : $"{problems} {copies.Description}",
-            data: found.Concat(copies.Data).ToDictionary());
+        return HealthCheckResult.Degraded(copies.IsWell ? problems : $"{problems} {copies.Description}",
+            data: found.Concat(copies.Bookies).ToDictionary());
     }
 }
 

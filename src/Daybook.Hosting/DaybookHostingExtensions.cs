@@ -49,7 +49,7 @@ public static class DaybookHostingExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(configure);
         var services = builder.Services;
-        if (services.Any(service => service.ServiceType == typeof(CopyWatch) && Equals(service.ServiceKey, key)))
+        if (services.Any(service => service.ServiceType == typeof(ProgressWatch) && Equals(service.ServiceKey, key)))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{nameof(AddDaybook)} was called twice {(key is null ? "without a key" : $"with the key '{key}'")}. Put all handlers " +
                 $"and projections of a book into one call, or give a second book its own key: builder.{nameof(AddDaybook)}(\"stock\", …).");
@@ -69,8 +69,7 @@ public static class DaybookHostingExtensions
     private static void AddHealthChecks(IServiceCollection services, string? key)
     {
         var name = key is null ? "daybook" : $"daybook-{key}";
-        services.AddKeyedSingleton(key, (provider, _) => new ProgressWatch(Time(provider)));
-        services.AddKeyedSingleton(key, (provider, _) => new CopyWatch(Time(provider), LoggerOf(provider)));
+        services.AddKeyedSingleton(key, (provider, _) => new ProgressWatch(Time(provider), LoggerOf(provider)));
         services.AddSingleton<IHostedService>(provider =>
             new ProgressLog(Host(provider), Time(provider), provider.GetRequiredService<ILoggerFactory>().CreateLogger<ProgressLog>()));
         services.AddHealthChecks()
@@ -81,7 +80,7 @@ public static class DaybookHostingExtensions
         IBookHost Host(IServiceProvider provider) => provider.GetRequiredKeyedService<IBookHost>(key);
 
         IHealthCheck Progress(IServiceProvider provider) => new DaybookProgressCheck(
-            Host(provider), provider.GetRequiredKeyedService<ProgressWatch>(key), provider.GetRequiredKeyedService<CopyWatch>(key));
+            Host(provider), provider.GetRequiredKeyedService<ProgressWatch>(key));
 
         static TimeProvider Time(IServiceProvider provider) => provider.GetRequiredService<TimeProvider>();
     }

@@ -1,6 +1,8 @@
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook;
 
@@ -8,13 +10,14 @@ namespace Daybook;
 /// Detects stuck work in a book that otherwise looks healthy: partitions without an owner, commands that wait while none completes,
 /// transactions in doubt, and projections that halt or fall ever further behind. For the last it compares with what it has seen before.
 /// </summary>
-internal sealed class ProgressWatch(TimeProvider time)
+internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
 {
     private static readonly TimeSpan s_stalled = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_inDoubt = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_growing = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
+    private readonly CopyWatch _copies = new(time, logger ?? NullLogger.Instance);
     private Dictionary<(ProjectionId, int Build, PartitionId), (long Lag, long Since)> _before = [];
     private Dictionary<(ProjectionId, int Build, PartitionId), (long Lag, long Since)> _growing = [];
     private long _lookedAt;
@@ -44,6 +47,10 @@ internal sealed class ProgressWatch(TimeProvider time)
         }
         return found;
     }
+
+    /// <inheritdoc cref="CopyWatch.CheckAsync"/>
+    public Task<(bool IsWell, string Description, Dictionary<string, object> Bookies)> CheckCopiesAsync(
+        Book book, CancellationToken cancellationToken) => _copies.CheckAsync(book, cancellationToken);
 
     /// <summary>What is stuck in this process, whichever partitions it owns: an almost full disk, commands of plugins, and commands that
     /// it has sent to other silos.</summary>

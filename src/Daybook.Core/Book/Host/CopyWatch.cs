@@ -1,9 +1,8 @@
-using Daybook.Core.Operations;
 using Daybook.Diagnostics;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
+using CopyStatus = (bool IsWell, string Description, System.Collections.Generic.Dictionary<string, object> Bookies);
 
-namespace Daybook.Hosting;
+namespace Daybook;
 
 /// <summary>
 /// Reports copies that are missing among the ledgers of the partitions owned here. Finding them takes requests for every ledger, so a
@@ -19,12 +18,12 @@ internal sealed partial class CopyWatch(TimeProvider time, ILogger logger)
 
     private readonly Lock _lock = new();
     private readonly ConditionLog _missing = new(time);
-    private HealthCheckResult _last = HealthCheckResult.Healthy("Nothing is stuck. The copies of the ledgers are still being checked.");
+    private CopyStatus _last = (true, "Nothing is stuck. The copies of the ledgers are still being checked.", []);
     private Task _auditing = Task.CompletedTask;
     private (long At, TimeSpan For)? _rest;
 
-    /// <summary>Healthy, or degraded with a line for each bookie that lacks something.</summary>
-    public async Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken)
+    /// <summary>The last result, with a line for each bookie that lacks something.</summary>
+    public async Task<CopyStatus> CheckAsync(Book book, CancellationToken cancellationToken)
     {
         if (CopyAudit.OfOwned(book) is not { } audit)
             return Well;
@@ -40,26 +39,26 @@ internal sealed partial class CopyWatch(TimeProvider time, ILogger logger)
             return _last;
     }
 
-    private static HealthCheckResult Well => HealthCheckResult.Healthy("All is well.");
+    private static CopyStatus Well => (true, "All is well.", []);
 
     private async Task AuditAsync(Func<Task<CopyAudit>> audit)
     {
         var began = time.GetTimestamp();
-        HealthCheckResult result;
+        CopyStatus result;
         try
         {
             result = Report(await audit().ConfigureAwait(false));
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            result = HealthCheckResult.Degraded($"The copies of the ledgers cannot be checked: {e.Message}");
+            result = (false, $"The copies of the ledgers cannot be checked: {e.Message}", []);
             began = time.GetTimestamp(); // waiting for a server that is down was no load
         }
         lock (_lock)
             (_last, _rest) = (result, (time.GetTimestamp(), s_fresh + Rest * time.GetElapsedTime(began)));
     }
 
-    private HealthCheckResult Report(CopyAudit audit)
+    private CopyStatus Report(CopyAudit audit)
     {
         if (audit.Missing.Count == 0)
         {
@@ -70,8 +69,8 @@ internal sealed partial class CopyWatch(TimeProvider time, ILogger logger)
         var findings = string.Join(" ", audit.Findings.Select(each => $"{each.Subject} {each.Problem}"));
         if (_missing.Observe(out _))
             LogMissing(logger, findings);
-        return HealthCheckResult.Degraded($"Some entries have too few copies: {findings}",
-            data: audit.Findings.ToDictionary(each => each.Subject, each => (object)each.Problem));
+        return (false, $"Some entries have too few copies: {findings}",
+            audit.Findings.ToDictionary(each => each.Subject, each => (object)each.Problem));
     }
 
     [LoggerMessage(7030, LogLevel.Warning, "Some entries have too few copies: {Findings}")]

@@ -2,7 +2,7 @@ using System.Globalization;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
 
-namespace Daybook.Core.Operations;
+namespace Daybook;
 
 /// <summary>The copies that are missing among the ledgers of a book, as the health check and the tool report them.</summary>
 /// <param name="Ledgers">How many ledgers were checked.</param>
