@@ -40,6 +40,16 @@ public sealed class HandoverRequestTests
         Assert.False(status.HasBookOf(status with { Location = "copy" }));
     }
 
+    [Fact]
+    public void Node_that_lacks_aggregates_replaces_only_a_node_that_accepts_no_commands()
+    {
+        HandoverRequest[] stored = [s_request, s_request with { Id = Guid.NewGuid(), Impairment = Impairment.ReadModels }];
+        var (machine, complete) = (new HandoverMachine(Guid.NewGuid), new NodeReach("b", [], 0));
+
+        Assert.Equal(2, machine.Answerable(stored, Impairment.None, complete, default).Length);
+        Assert.Equal([s_request.Id], machine.Answerable(stored, Impairment.None, complete with { LacksAggregates = true }, default));
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("null")]

@@ -70,7 +70,7 @@ internal abstract class PartitionPlacer<TNode>
         var view = new MemberView<TNode>(members, own);
         var places = Publish(view);
         Lacking = view.Serving.Contains(self) ? [] : [.. view.Serving.SelectMany(each => own.Lacks(each.Status!)).Distinct()];
-        _book.Serving.Reach = MemberSurvey<TNode>.ReachOf(_self, members);
+        _book.Serving.Reach = MemberSurvey<TNode>.ReachOf(_self, members) with { LacksAggregates = Lacking is not [] };
         _book.Serving.Exclusion = ExclusionIn(view, self);
         if (members.Length > 1)
             _book.WarmUp();

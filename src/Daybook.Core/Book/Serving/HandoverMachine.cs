@@ -2,11 +2,15 @@ using Daybook.Core.Log;
 
 namespace Daybook;
 
-/// <summary>A node's place in the network.</summary>
+/// <summary>A node's place in its cluster.</summary>
 /// <param name="Node">Its name.</param>
 /// <param name="Unreachable">The nodes that have not responded for <see cref="ServingTimes.Unreachable"/>.</param>
 /// <param name="Silent">The number of those, and of those that will soon be among them.</param>
-internal sealed record NodeReach(string Node, IReadOnlyList<string> Unreachable, int Silent);
+internal sealed record NodeReach(string Node, IReadOnlyList<string> Unreachable, int Silent)
+{
+    /// <summary>Whether it lacks aggregates that other nodes have, and so would fail their commands.</summary>
+    public bool LacksAggregates { get; init; }
+}
 
 /// <summary>
 /// Decides whether a node with a problem gives its partitions up. It does so only while another node offers to take them, which that one
@@ -54,6 +58,7 @@ internal sealed class HandoverMachine(Func<Guid> newId)
     [
         .. from request in stored
            where request.OfferedBy is null && request.Id != Request?.Id && impairment < Impairment.Ledgers
+           where !(reach.LacksAggregates && request.Impairment == Impairment.ReadModels)
            where request.Impairment > impairment
                ? ReplacedBy is null || now - _seenAt.GetValueOrDefault(request.Id, now) > ServingTimes.Repeat // healthy nodes come first
                : request.Impairment == impairment && ReplacedBy is null && IsBetterConnected(reach, request)

@@ -83,7 +83,7 @@ internal sealed partial class ServingWatch
         var record = new HandoverRequests(book.Coordinator);
         var stored = await ReadAsync(record, stopping).ConfigureAwait(false);
         var isAsked = stored is not null && MayOffer && _machine.Answerable(stored, Impairment, Reach, _readAt) is not [];
-        if (await HasSymptomsAsync(stopping).ConfigureAwait(false) || isAsked || OwesProof || Problem is not null)
+        if (await NeedsProbeAsync(stopping).ConfigureAwait(false) || isAsked)
             Note(await _probe.RunAsync(book, stopping).ConfigureAwait(false));
         if (stored is null || Impairment == Impairment.Coordinator)
             return;
@@ -118,14 +118,19 @@ internal sealed partial class ServingWatch
         await record.ReplaceAsync(former, request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>A consumer often waits for something else than its sink, so only the sink is tried for it at first.</summary>
-    private async Task<bool> HasSymptomsAsync(CancellationToken stopping)
+    /// <summary>A probe writes a ledger. So while only the read models are in doubt, they are tried alone until that result
+    /// changes.</summary>
+    private async Task<bool> NeedsProbeAsync(CancellationToken stopping)
     {
         _isSuspect |= _symptoms.InPartitions();
-        if (!(_symptoms.InReadModels() || _isSuspect) || Problem is not null || OwesProof || Now - _probedAt < ServingTimes.Repeat)
+        var (isBehind, isRested) = (_symptoms.InReadModels(), Now - _probedAt >= ServingTimes.Repeat);
+        if (OwesProof || Impairment > Impairment.ReadModels || (_isSuspect && isRested))
+            return true;
+        if (Problem is null && !(isBehind && isRested))
             return false;
-        _probedAt = Now;
-        return _isSuspect || await _probe.TryReadModelsAsync(stopping).ConfigureAwait(false) is not null;
+        if (Problem is null)
+            _probedAt = Now;
+        return (await _probe.TryReadModelsAsync(stopping).ConfigureAwait(false))?.Impairment != Problem?.Impairment;
     }
 
     private void Note(NodeProblem? problem)
