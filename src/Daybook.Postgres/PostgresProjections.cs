@@ -3,6 +3,7 @@ using Daybook.Postgres.Builds;
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Events;
 using Daybook.Postgres.Operations;
+using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Raw;
 using Daybook.Postgres.Reactions;
 using Daybook.Postgres.Schema;
@@ -23,7 +24,7 @@ namespace Daybook.Postgres;
 /// </summary>
 public sealed class PostgresProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ILevelAwareSink, IVersionedSink,
-        ITenantSink, IEventsTableSink, IAsyncDisposable
+        ITenantSink, IEventsTableSink, ILocatedSink, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<BuildKey, (long CreatedAt, PostgresProjectionWriter Writer)> _builds = new();
@@ -64,6 +65,16 @@ public sealed class PostgresProjections
     IEnumerable<KeyValuePair<ProjectionId, string>> IVersionedSink.Missing => Database.Losses.Missing;
 
     void ILevelAwareSink.Follow(Func<Version> level) => Database.Level = level;
+
+    /// <summary>The server names the database, because a pooler may have several names for it.</summary>
+    async ValueTask<string> ILocatedSink.LocateAsync(CancellationToken cancellationToken)
+    {
+        using var guard = new GuardedToken(cancellationToken);
+        await using var connection = await Database.OpenAsync(guard.Token, ConnectionUse.Store).ConfigureAwait(false);
+        var names = await connection.QueryAsync("select current_database()::text", row => row.GetString(0), guard.Token)
+            .ConfigureAwait(false);
+        return $"{names[0]}.{Database.Schema.Name}";
+    }
 
     async ValueTask ITenantSink.SweepAsync(string prefix, CancellationToken cancellationToken) => await Database.InTransactionAsync(
         isDurable: true, connection => TenantRows.SweepAsync(connection, Database.Schema, prefix, cancellationToken), cancellationToken)

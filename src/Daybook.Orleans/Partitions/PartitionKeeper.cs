@@ -22,7 +22,7 @@ internal sealed partial class PartitionKeeper(
     private readonly TimeProvider _clock = scheduler.RunningClock(time);
     private readonly ConditionLog _failures = new(time);
     private readonly ConditionLog _damage = new(time);
-    private readonly ConditionLog _lacking = new(time);
+    private readonly ConditionLog _mismatch = new(time);
     private Task _keeping = Task.CompletedTask;
 
     public void Participate(ISiloLifecycle lifecycle)
@@ -105,8 +105,8 @@ internal sealed partial class PartitionKeeper(
         }
         if (partitions.Node.MovedDamage is { } damage && _damage.Observe(out _))
             LogDamaged(damage.Message);
-        if (placer.Lacking is [_, ..] categories && _lacking.Observe(out _))
-            LogLacking(categories);
+        if (placer.Mismatch is { } mismatch && _mismatch.Observe(out _))
+            LogMismatch(mismatch);
     }
 
     /// <summary>Moves all partitions away as soon as the members know that this silo leaves: before, they would move back.</summary>
@@ -128,10 +128,8 @@ internal sealed partial class PartitionKeeper(
     [LoggerMessage(1722, LogLevel.Critical, "This host is stopping. {Reason}")]
     private partial void LogRefused(string reason);
 
-    [LoggerMessage(1723, LogLevel.Warning,
-        "This silo gets no partitions while others have the aggregates that it lacks: {Categories}. Register their handlers, or call " +
-        "RetireCategory")]
-    private partial void LogLacking(IReadOnlyList<string> categories);
+    [LoggerMessage(1723, LogLevel.Warning, "This silo gets no partitions while it differs from the others. {Reason}")]
+    private partial void LogMismatch(string reason);
 
     [LoggerMessage(3211, LogLevel.Warning, "Partitions may not be on the silos that they were moved to: {Reason}")]
     private partial void LogDamaged(string reason);

@@ -30,8 +30,8 @@ public sealed class HandoverRequestTests
     public void Status_has_its_golden_bytes_and_ignores_unknown_members()
     {
         const string Members = $"\"book\":\"{Id}\"," + """
-            "location":"db","isAdmitted":true,"isProven":true,"hasWithdrawn":true,"impairment":1,"categories":["a"],"missing":["b"],
-            """ + "\"claimed\":\"CA==\"";
+            "location":"db","sink":"s","isAdmitted":true,"isProven":true,"hasWithdrawn":true,"impairment":1,"categories":["a"],
+            """ + "\"missing\":[\"b\"],\"claimed\":\"CA==\"";
 
         var status = NodeStatus.Read(Encoding.UTF8.GetBytes($"{{\"later\":1,{Members}}}"));
 
@@ -47,7 +47,7 @@ public sealed class HandoverRequestTests
         var (machine, complete) = (new HandoverMachine(Guid.NewGuid), new NodeReach("b", [], 0));
 
         Assert.Equal(2, machine.Answerable(stored, Impairment.None, complete, default).Length);
-        Assert.Equal([s_request.Id], machine.Answerable(stored, Impairment.None, complete with { LacksAggregates = true }, default));
+        Assert.Equal([s_request.Id], machine.Answerable(stored, Impairment.None, complete with { Mismatch = "It lacks x." }, default));
     }
 
     [Theory]

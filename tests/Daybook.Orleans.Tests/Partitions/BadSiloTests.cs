@@ -80,7 +80,7 @@ public sealed class BadSiloTests(ITestOutputHelper output) : ClusterTest(output)
         var lacking = await cluster.AddAsync();
 
         var placer = lacking.Services.GetRequiredService<SiloPartitions>().Placer;
-        await Wait.UntilAsync(() => placer.Lacking.Count > 0 && MemoryCluster.OwnedBy(lacking) == 0, "the silo knows what it lacks");
+        await Wait.UntilAsync(() => placer.Mismatch is not null && MemoryCluster.OwnedBy(lacking) == 0, "it knows what it lacks");
         await FillAsync(lacking);
         await cluster.RemoveAsync(complete);
         await Wait.UntilAsync(() => MemoryCluster.OwnedBy(lacking) == 4, "a rollback ends with equal shares");

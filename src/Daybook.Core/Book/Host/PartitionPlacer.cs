@@ -31,8 +31,8 @@ internal abstract class PartitionPlacer<TNode>
     /// <summary>The member that should have each partition; empty if there is none.</summary>
     public IReadOnlyList<TNode> Places { get; private set; } = [];
 
-    /// <summary>The categories that keep this node from getting partitions, because others have their states and it does not.</summary>
-    public IReadOnlyList<string> Lacking { get; private set; } = [];
+    /// <inheritdoc cref="NodeReach.Mismatch"/>
+    public string? Mismatch => _book.Serving.Reach.Mismatch;
 
     /// <summary>Set for good once this node has found that the cluster serves another book.</summary>
     public DaybookException? Refusal { get; private set; }
@@ -55,7 +55,7 @@ internal abstract class PartitionPlacer<TNode>
         _book.Serving.WhyNotReady is null ? _mover.FollowAsync(partition) : Task.FromResult(false);
 
     /// <summary>One round. Call it about once a second, and when the members change; one caller at a time.</summary>
-    /// <param name="nodes">The members including this one, in the same order on each.</param>
+    /// <param name="nodes">The members including this one, oldest first, and in the same order on each.</param>
     /// <param name="stopping">Ends the round.</param>
     public async Task PlaceAsync(IReadOnlyList<TNode> nodes, CancellationToken stopping)
     {
@@ -69,8 +69,8 @@ internal abstract class PartitionPlacer<TNode>
         self.Heard(own);
         var view = new MemberView<TNode>(members, own);
         var places = Publish(view);
-        Lacking = view.Serving.Contains(self) ? [] : [.. view.Serving.SelectMany(each => own.Lacks(each.Status!)).Distinct()];
-        _book.Serving.Reach = MemberSurvey<TNode>.ReachOf(_self, members) with { LacksAggregates = Lacking is not [] };
+        var mismatch = view.Serving.Contains(self) ? null : view.FindMismatch();
+        _book.Serving.Reach = MemberSurvey<TNode>.ReachOf(_self, members) with { Mismatch = mismatch };
         _book.Serving.Exclusion = ExclusionIn(view, self);
         if (members.Length > 1)
             _book.WarmUp();

@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Microsoft.Extensions.Logging;
@@ -59,8 +58,8 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
         var found = book.Extension?.Quarantined.ToDictionary(each => each.Key, each => (object)$"is quarantined: {each.Value}") ?? [];
         if (book.Storage.Value?.Ledgers.FreeBytes is { } free && free < book.Options.LowDiskBytes)
             found["disk"] = $"has only {free >> 20:N0} MiB left for the ledgers (option {nameof(DaybookOptions.LowDiskBytes)})";
-        if (book.Node.Serving is { Candidacy.Why: not null } or { Impairment: >= Impairment.Ledgers } or { Exclusion: not null })
-            found["node"] = $"cannot serve. {book.Node.WhyNotReady ?? book.Node.Serving.Problem?.Reason}";
+        if (book.Node.Serving.Trouble is { } trouble)
+            found["node"] = $"cannot serve. {trouble}";
         if (book.Client.Partitions is RoutedPartitions { Remote: var remote })
             AddUnanswered(found, remote);
         foreach (var (projection, lag) in book.Deploys.Behind.Where(each => each.Lag.Kind == LagKind.Parked))

@@ -3,7 +3,7 @@ using Daybook.Core.Log;
 namespace Daybook;
 
 /// <summary>The rules that say which book a cluster serves, and which members get its partitions.</summary>
-/// <param name="members">The members, in the same order on every node.</param>
+/// <param name="members">The members, oldest first.</param>
 /// <param name="own">The status of this node.</param>
 internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members, NodeStatus own)
     where TNode : notnull
@@ -37,6 +37,16 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
             : Array.ConvertAll(PartitionPlaces.Of(partitions, [.. nodes.Select(each => each.Address)], moved), index => nodes[index]);
     }
 
+    /// <inheritdoc cref="NodeReach.Mismatch"/>
+    public string? FindMismatch()
+    {
+        if (own.Sink is { } sink && Serving.Select(each => each.Status!.Sink ?? sink).FirstOrDefault(each => each != sink) is { } shared)
+            return $"Its read models are in {sink} instead of {shared}. Give all silos the same database and schema.";
+        return Serving.SelectMany(each => own.Lacks(each.Status!)).Distinct().ToList() is [_, ..] lacking
+            ? $"It lacks the aggregates {string.Join(", ", lacking)}. Register their handlers, or call RetireCategory."
+            : null;
+    }
+
     /// <summary>Whether a member that has the coordinator waits for a partition, or owns it.</summary>
     public bool IsWantedByHealthy(PartitionId partition) =>
         Serving.Any(each => each.Status is { Impairment: < Impairment.Ledgers } status && status.Wants(partition));
@@ -50,6 +60,8 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
         var present = members.Where(each => each.DoubtedFor < ServingTimes.Grace
             && each.Status is { IsAdmitted: true, HasWithdrawn: false } status && status.HasBookOf(own));
         var best = present.GroupBy(each => Rank(each.Status!)).MinBy(group => group.Key)?.ToList() ?? [];
+        var sink = best.Select(each => each.Status!.Sink).FirstOrDefault(location => location is not null);
+        best.RemoveAll(each => (each.Status!.Sink ?? sink) != sink);
         var complete = best.FindAll(
             each => !best.Exists(other => each.Status!.Lacks(other.Status!).Any() && !other.Status!.Lacks(each.Status).Any()));
         return complete is [] ? best : complete;

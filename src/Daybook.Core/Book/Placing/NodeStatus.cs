@@ -15,6 +15,9 @@ internal sealed record NodeStatus
     /// <inheritdoc cref="NodeProbe.Location"/>
     public string? Location { get; init; }
 
+    /// <inheritdoc cref="NodeProbe.SinkLocation"/>
+    public string? Sink { get; init; }
+
     /// <summary>Whether it has found that the cluster serves this book.</summary>
     public bool IsAdmitted { get; init; }
 
@@ -43,7 +46,7 @@ internal sealed record NodeStatus
         {
             Book = node.Book, Location = serving.Location, IsProven = serving.IsProven, HasWithdrawn = serving.Candidacy.Why is not null,
             Impairment = serving.Impairment, Categories = categories, Claimed = node.Claims.Bits.ToArray(),
-            Missing = [.. known.Categories.Keys.Except(categories).Except(known.Retired)],
+            Missing = [.. known.Categories.Keys.Except(categories).Except(known.Retired)], Sink = serving.SinkLocation,
         };
     }
 

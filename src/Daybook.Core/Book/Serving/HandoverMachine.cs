@@ -8,8 +8,8 @@ namespace Daybook;
 /// <param name="Silent">The number of those, and of those that will soon be among them.</param>
 internal sealed record NodeReach(string Node, IReadOnlyList<string> Unreachable, int Silent)
 {
-    /// <summary>Whether it lacks aggregates that other nodes have, and so would fail their commands.</summary>
-    public bool LacksAggregates { get; init; }
+    /// <summary>How its program or settings differ from those of the nodes that serve instead of it; null if they do not.</summary>
+    public string? Mismatch { get; init; }
 }
 
 /// <summary>
@@ -58,7 +58,7 @@ internal sealed class HandoverMachine(Func<Guid> newId)
     [
         .. from request in stored
            where request.OfferedBy is null && request.Id != Request?.Id && impairment < Impairment.Ledgers
-           where !(reach.LacksAggregates && request.Impairment == Impairment.ReadModels)
+           where !(reach.Mismatch is not null && request.Impairment == Impairment.ReadModels)
            where request.Impairment > impairment
                ? ReplacedBy is null || now - _seenAt.GetValueOrDefault(request.Id, now) > ServingTimes.Repeat // healthy nodes come first
                : request.Impairment == impairment && ReplacedBy is null && IsBetterConnected(reach, request)

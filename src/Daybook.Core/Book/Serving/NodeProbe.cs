@@ -22,6 +22,9 @@ internal sealed class NodeProbe(
     /// <summary>Where the records are stored, which tells a book from a copy with the same id; null if that is not known.</summary>
     public string? Location { get; private set; }
 
+    /// <summary>Where the read models of a spread book are stored; null if they are not shared, or that is not known.</summary>
+    public string? SinkLocation { get; private set; }
+
     /// <returns>The first problem found; null if there is none.</returns>
     public async Task<NodeProblem?> RunAsync(StoredBook book, CancellationToken stopping)
     {
@@ -68,7 +71,10 @@ internal sealed class NodeProbe(
     private async Task ReadCheckpointAsync(CancellationToken cancellationToken)
     {
         await readModels.Opening.TriedAsync(cancellationToken).ConfigureAwait(false);
-        if (readModels.Opened() is { Projections: [{ Writer: var writer }, ..], Sink: IRollbackAwareSink sink })
-            await sink.ReadCheckpointsAsync([new(writer.Projection, writer.Build, default)], cancellationToken).ConfigureAwait(false);
+        if (readModels.Opened() is not { Projections: [{ Writer: var writer }, ..], Sink: IRollbackAwareSink sink })
+            return;
+        await sink.ReadCheckpointsAsync([new(writer.Projection, writer.Build, default)], cancellationToken).ConfigureAwait(false);
+        if (!services.Ownership.IsWhole && sink is ILocatedSink located)
+            SinkLocation ??= await located.LocateAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -48,6 +48,9 @@ internal sealed partial class ServingWatch
     /// <inheritdoc cref="NodeProbe.Location"/>
     public string? Location => _probe.Location;
 
+    /// <inheritdoc cref="NodeProbe.SinkLocation"/>
+    public string? SinkLocation => _probe.SinkLocation;
+
     /// <summary>Set by the placement of a spread book.</summary>
     public NodeReach Reach { get; set; } = new(RunningProcess.Here.Name, [], 0);
 
@@ -56,6 +59,9 @@ internal sealed partial class ServingWatch
 
     /// <summary>Why requests should go to other nodes; null if they can come here.</summary>
     public string? WhyNotReady => (Candidacy.Why ?? Exclusion)?.Message;
+
+    /// <summary>What an operator must look at; null if nothing. Read models that all nodes lack are reported by their consumers.</summary>
+    public string? Trouble => WhyNotReady ?? (Problem is { Impairment: >= Impairment.Ledgers } problem ? problem.Reason : Reach.Mismatch);
 
     private TimeSpan Now => _time.GetElapsedTime(_began);
 
