@@ -66,7 +66,8 @@ public sealed class RemovedValueTests(SharedPostgres postgres)
         await book.MirroredAsync();
         await book.OpenAsync(hasTable: false);
         await RemoveAsync(book, deletes);
-        Assert.True(await book.HoldsAsync(Secret));
+        var isSwept = deletes && book.Database is not null; // a deletion reaches all tables in PostgreSQL that know their rows' tenants
+        Assert.Equal(!isSwept, await book.HoldsAsync(Secret));
 
         await book.OpenAsync();
         await Wait.UntilAsync(async () => !await book.HoldsAsync(Secret), "the value is gone");

@@ -57,7 +57,9 @@ public sealed class PostgresReadModelTests(SharedPostgres postgres)
 
         await (await fixture.Sample.OpenAsync()).DisposeAsync();
 
-        Assert.Contains(Balances.Name, await InProcessTool.RunAsync(["projections", "status", .. place]), StringComparison.Ordinal);
-        Assert.Contains("mails", await InProcessTool.RunAsync(["reactions", "list", .. place]), StringComparison.Ordinal);
+        // The sample's failing reaction may have parked before the book closed, which the tool reports with 1.
+        var status = await InProcessTool.RunAsync(["projections", "status", .. place], highest: 1);
+        Assert.Contains(Balances.Name, status, StringComparison.Ordinal);
+        Assert.Contains("mails", await InProcessTool.RunAsync(["reactions", "list", .. place], highest: 1), StringComparison.Ordinal);
     }
 }
