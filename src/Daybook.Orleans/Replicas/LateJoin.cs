@@ -11,7 +11,7 @@ namespace Daybook.Orleans.Replicas;
 internal sealed partial class LateJoin(
     MemberStore store, ReplicaCluster cluster, ReplicaPresence presence, ReplicaProbe probe, GrainServices<IPingService> silos,
     IBookHost host, ILocalSiloDetails self, IClusterMembershipService members, Scheduler scheduler, TimeProvider time,
-    ILogger<LateJoin> log)
+    IGrainFactory grains, ILogger<LateJoin> log)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
@@ -71,6 +71,9 @@ internal sealed partial class LateJoin(
         // The others come first: their grain directories drop the registrations of a silo that they do not know.
         await Task.WhenAll(others.Select(member => silos.AnnounceAsync(member.Address, stopping))).ConfigureAwait(false);
         await members.Refresh(default, stopping).ConfigureAwait(false);
+        // The directory misses some duplicates when replicas join together. Idle grains are activated again by their next call.
+        await grains.GetGrain<IManagementGrain>(0).ForceActivationCollection([self.SiloAddress], TimeSpan.Zero, stopping)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Of replicas that try together, the compare-and-set lets one in, and the others then have to reach it.</summary>
