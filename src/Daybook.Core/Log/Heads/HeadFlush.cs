@@ -10,6 +10,10 @@ internal sealed class HeadFlush
 {
     private const int PlacesPerList = 128;
 
+    /// <summary>Keeps only as many arrays as were in use together. The shared pool keeps megabytes for each thread that ends a
+    /// flush.</summary>
+    private static readonly ArrayPool<CapturedHead> s_pool = ArrayPool<CapturedHead>.Create(64 * 1024, maxArraysPerBucket: 8);
+
     private readonly HeadChanges.Log _changes;
 
     /// <param name="table">The table.</param>
@@ -17,7 +21,7 @@ internal sealed class HeadFlush
     public HeadFlush(StreamTable table, JournalOffset end)
     {
         (_changes, End) = (table.Changes.Capture(), end);
-        var (heads, count) = (ArrayPool<CapturedHead>.Shared.Rent(table.Changes.Heads), 0);
+        var (heads, count) = (s_pool.Rent(table.Changes.Heads), 0);
         foreach (var head in _changes.Heads())
         {
             var hot = head.Hot is { IsLoaded: true } loaded ? loaded : null;
@@ -37,7 +41,7 @@ internal sealed class HeadFlush
     public void Recycle()
     {
         Heads.AsSpan().Clear();
-        ArrayPool<CapturedHead>.Shared.Return(Heads.Array!);
+        s_pool.Return(Heads.Array!);
         Heads = [];
     }
 
