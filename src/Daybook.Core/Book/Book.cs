@@ -4,6 +4,7 @@ using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -185,6 +186,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     internal DaybookOptions Options => _engine.Plan.Options;
 
     /// <summary>Its threads.</summary>
+    internal JobSupervisor Jobs => _engine.Plan.Jobs;
+
     internal Scheduler Scheduler => _engine.Plan.Scheduler;
 
     /// <summary>Its clock.</summary>

@@ -79,6 +79,7 @@ public sealed class HealthTests
             FilterLoader = new(Scheduler.ThreadPool, TimeProvider.System),
             Transport = new NetworkTransport(null!, send: null, carry: null),
             Logging = NullLoggerFactory.Instance,
+            Jobs = new(Scheduler.ThreadPool, TimeProvider.System),
         };
         host = new PartitionHost(
             new PartitionId(1), services, message => asked.TrySetResult(message is QueryMessage && host!.Owner is not null), _ => { },

@@ -1,5 +1,6 @@
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 
 namespace Daybook;
 
@@ -11,6 +12,9 @@ internal sealed record BookSeams
 
     /// <summary>Wraps the transport of messages, for tests that observe or change them.</summary>
     public Func<ITransport, ITransport> Transport { get; init; } = static transport => transport;
+
+    /// <summary>Wraps the steps of all jobs, for tests that inject faults.</summary>
+    public Func<Job, JobStep, JobStep>? Steps { get; init; }
 
     /// <summary>Reaches partitions that other processes own. Null where one process owns the whole book.</summary>
     public IPartitionNetwork? Network { get; init; }

@@ -26,6 +26,7 @@ internal sealed class BookEngine
     {
         var (options, scheduler, time) = (plan.Options, plan.Scheduler, plan.Time);
         (Plan, _readiness, _codec) = (plan, new BookReadiness(scheduler), new MessageCodec(plan.Models, BookId));
+        Parts.Own(plan.Jobs);
         Storage = Parts.Own(new Opening<StoredBook>("store of the book", open, _readiness, scheduler, time, plan.Logger));
         _agreement = new BookAgreement(plan.Agree, Storage);
         Level = new CurrentLevel(Storage, scheduler);
@@ -33,7 +34,8 @@ internal sealed class BookEngine
         Progress = Parts.Own(
             new BookProgress(Storage, scheduler, time, plan.Logger) { Import = Upgrade.ReactionStartingAsync, Level = Level });
         var readModels = Parts.Own(new ReadModels(
-            plan.ReadModels with { Site = Site with { Vacancies = new(scheduler) } }, _readiness, _closing, time, plan.Logging));
+            plan.ReadModels with { Site = Site with { Vacancies = new(scheduler) }, Jobs = plan.Jobs }, _readiness, _closing, time,
+            plan.Logging));
         _atomic = new AtomicSource(options.Partitions);
         Projections = Parts.Own(
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
@@ -60,6 +62,7 @@ internal sealed class BookEngine
         _atomic.Connect(AtomicReaders(), partitions, Router.HeadOf);
         Node = NewNode(remote);
         Deploys = NewDeploys(readModels);
+        plan.Jobs.IncludeJobsOf(Network);
         Network?.Serve(Node);
     }
 
@@ -115,8 +118,8 @@ internal sealed class BookEngine
 
     /// <summary>Makes projections that are added while the book runs.</summary>
     public ProjectionSet NewProjections(ReadModelPlan added) =>
-        new(new ReadModels(added with { Site = Site }, new BookReadiness(Plan.Scheduler), _closing, Plan.Time, Plan.Logging), Progress,
-            _atomic);
+        new(new ReadModels(added with { Site = Site, Jobs = Plan.Jobs }, new BookReadiness(Plan.Scheduler), _closing, Plan.Time,
+            Plan.Logging), Progress, _atomic);
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>
@@ -137,6 +140,7 @@ internal sealed class BookEngine
         FilterLoader = new FilterLoader(Plan.Scheduler, Plan.Time),
         Time = Plan.Time,
         Scheduler = Plan.Scheduler,
+        Jobs = Plan.Jobs,
         Transport = Plan.Seams.Transport(new NetworkTransport(_codec, Send, Plan.Seams.Carry)),
         Logging = Plan.Logging,
         Pace = Plan.Options.WarmStandby ? new StandbyPace(Plan.Scheduler, Plan.Time) : null,

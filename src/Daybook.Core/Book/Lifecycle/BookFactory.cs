@@ -38,9 +38,10 @@ internal static partial class BookFactory
     private static async ValueTask<StoredBook> OpenStorageAsync(BookPlan plan, CancellationToken cancellationToken)
     {
         var storage = await StoredBook.OpenAsync(
-            plan.Ledgers, plan.Coordinator,
-            plan.Tiers is not { } tiers ? null
-                : (ledgers, records) => tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, plan.Time, plan.Logging),
+            async token => plan.Jobs.IncludeJobsOf(await plan.Ledgers(token).ConfigureAwait(false)),
+            async token => plan.Jobs.IncludeJobsOf(await plan.Coordinator(token).ConfigureAwait(false)),
+            plan.Tiers is not { } tiers ? null : (ledgers, records) =>
+                plan.Jobs.IncludeJobsOf(tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, plan.Time, plan.Logging)),
             ledgers => Check(plan.Limits, ledgers), plan.Map, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken,
             book => DeletedEventsWarning.RunAsync(book, plan.Retention is not null, plan.Logger, cancellationToken)).ConfigureAwait(false);
         try

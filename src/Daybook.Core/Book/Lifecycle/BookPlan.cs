@@ -3,6 +3,7 @@ using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -67,6 +68,12 @@ internal sealed record BookPlan
         RequestTimeout = Options.RequestTimeout,
         HandlerTimeout = Options.HandlerTimeout,
     });
+
+    /// <summary>Supervises all background work of the book.</summary>
+    public JobSupervisor Jobs => field ??= new(Scheduler, Time, Logging.CreateLogger(JobSupervisor.LogCategory))
+    {
+        Interceptor = Seams.Steps,
+    };
 
     /// <summary>The log of the book as a whole.</summary>
     public ILogger Logger => field ??= Logging.CreateLogger(LogCategories.Book);

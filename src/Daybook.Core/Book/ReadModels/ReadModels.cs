@@ -1,4 +1,5 @@
 using Daybook.Core.Model;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -38,6 +39,9 @@ internal sealed record ReadModelPlan
 
     /// <summary>Reads events for them.</summary>
     public required IEventDecoder Decoder { get; init; }
+
+    /// <summary>The book's supervisor; null in a client of silos.</summary>
+    public JobSupervisor? Jobs { get; init; }
 
     public required Scheduler Scheduler { get; init; }
 }

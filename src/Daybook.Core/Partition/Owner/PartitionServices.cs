@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -40,6 +41,8 @@ internal sealed record PartitionServices
     public required TimeProvider Time { get; init; }
 
     public required Scheduler Scheduler { get; init; }
+
+    public required JobSupervisor Jobs { get; init; }
 
     public required ITransport Transport { get; init; }
 

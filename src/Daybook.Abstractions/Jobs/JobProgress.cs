@@ -1,0 +1,130 @@
+namespace Daybook.Jobs;
+
+/// <summary>
+/// Records what a job does. The supervisor reports the start and the result of each step. A long step reports its own progress, and one
+/// that drives a state machine reports every state. Times are recorded when things happen, so the status does not depend on who reads it.
+/// </summary>
+internal sealed class JobProgress(JobOptions options, TimeProvider time, Action changed)
+{
+    private readonly Lock _lock = new();
+    private JobState _state;
+    private bool _isActive;
+    private long? _stalledSince;
+    private long _reports;
+    private long _failures;
+    private string? _activity;
+    private string? _reason;
+    private (long? Done, long? Total) _count;
+    private (string Kind, DateTimeOffset At)? _error;
+    private DateTimeOffset? _succeeded;
+
+    /// <summary>Whether the job is working or about to, as opposed to pausing until a time or an event.</summary>
+    public bool IsActive => Volatile.Read(ref _isActive) || (_state == JobState.Idle && HasUnseenWork());
+
+    public bool IsIdle => _state == JobState.Idle && !IsActive;
+
+    /// <summary>Changes with every report.</summary>
+    public long Reports => Volatile.Read(ref _reports);
+
+    /// <summary>The job is working. A job that was waiting or failing remains so until it makes progress.</summary>
+    /// <param name="activity">Completes "while …". It must not quote users' data.</param>
+    public void Begin(string? activity = null)
+    {
+        lock (_lock)
+        {
+            _activity = activity ?? _activity;
+            Set(_state == JobState.Idle ? JobState.Running : _state, isActive: true, _reason);
+        }
+        changed();
+    }
+
+    /// <summary>A part of the work is done for good. Use <see cref="Heartbeat"/> for work that a retry would repeat.</summary>
+    public void Advance(long? done = null, long? total = null)
+    {
+        lock (_lock)
+        {
+            (_count, _stalledSince, _succeeded) = (done is null ? _count : (done, total), null, time.GetUtcNow());
+            Set(JobState.Running, isActive: true, null);
+        }
+        changed();
+    }
+
+    /// <summary>The step does not hang. This does not hide that earlier attempts failed.</summary>
+    public void Heartbeat()
+    {
+        lock (_lock)
+        {
+            _reports++;
+            if (_state == JobState.Running)
+                _stalledSince = time.GetTimestamp();
+        }
+    }
+
+    /// <summary>The work cannot continue yet.</summary>
+    public void Block(string reason, bool isRetrying = false)
+    {
+        lock (_lock)
+            Set(JobState.Waiting, isActive: isRetrying, reason);
+        changed();
+    }
+
+    /// <summary>An attempt has failed. This only records it; an exception from a step is logged too.</summary>
+    public void Fail(Exception error)
+    {
+        var (kind, text) = (error is DaybookException known ? known.Code.ToString() : error.GetType().Name, ExceptionText.Of(error));
+        lock (_lock)
+        {
+            (_error, _failures) = ((kind, time.GetUtcNow()), _failures + 1);
+            Set(JobState.Failing, isActive: false, text);
+        }
+        changed();
+    }
+
+    /// <summary>All work is done. A step calls it before it waits for more.</summary>
+    public void Idle()
+    {
+        lock (_lock)
+        {
+            _succeeded = _state == JobState.Idle ? _succeeded : time.GetUtcNow();
+            Set(JobState.Idle, isActive: false, null);
+            (_activity, _count, _stalledSince) = (null, default, null);
+        }
+        changed();
+    }
+
+    public JobStatus Status()
+    {
+        var hasWork = HasUnseenWork();
+        lock (_lock)
+        {
+            if (_state == JobState.Idle)
+                _stalledSince = hasWork ? _stalledSince ?? time.GetTimestamp() : null;
+            var stalled = _stalledSince is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
+            return new(options.Name, options.Instance, options.Partition?.Value, hasWork && _state == default ? JobState.Running : _state)
+            {
+                Activity = _activity, Reason = _reason, Done = _count.Done, Total = _count.Total,
+                StalledFor = stalled, IsStuck = stalled > options.StuckAfter, IsCritical = options.IsCritical,
+                LastSuccess = _succeeded, Failures = _failures,
+                LastError = _state == JobState.Failing ? _reason : _error?.Kind, LastErrorAt = _error?.At,
+            };
+        }
+    }
+
+    private void Set(JobState state, bool isActive, string? reason)
+    {
+        (_state, _isActive, _reason, _reports) = (state, isActive, reason, _reports + 1);
+        _stalledSince ??= time.GetTimestamp();
+    }
+
+    private bool HasUnseenWork()
+    {
+        try
+        {
+            return options.HasWork?.Invoke() ?? false;
+        }
+        catch (Exception)
+        {
+            return true; // unknown, so it must not look idle
+        }
+    }
+}

@@ -1,0 +1,59 @@
+namespace Daybook.Jobs;
+
+internal enum JobState
+{
+    /// <summary>It has no work.</summary>
+    Idle,
+
+    Running,
+
+    /// <summary>It has work, and waits for something else.</summary>
+    Waiting,
+
+    /// <summary>Its last attempt failed.</summary>
+    Failing,
+}
+
+/// <summary>What health checks, metrics, the tool and the dashboard know about a job.</summary>
+internal sealed record JobStatus(string Name, string? Instance, int? Partition, JobState State)
+{
+    /// <summary>What it is doing, such as "copying ledger 7".</summary>
+    public string? Activity { get; init; }
+
+    /// <summary>Why it is waiting or failing.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>How much of the current work is done, in the job's own unit; null if it does not count.</summary>
+    public long? Done { get; init; }
+
+    public long? Total { get; init; }
+
+    /// <summary>How long it has had work without making progress.</summary>
+    public TimeSpan StalledFor { get; init; }
+
+    public bool IsStuck { get; init; }
+
+    /// <inheritdoc cref="JobOptions.IsCritical"/>
+    public bool IsCritical { get; init; }
+
+    /// <summary>Whether a step hangs and ignores its cancellation.</summary>
+    public bool NeedsRestart { get; init; }
+
+    public DateTimeOffset? LastSuccess { get; init; }
+
+    /// <summary>Once the job has recovered, only the kind of error remains: its message may quote data that is removed later.</summary>
+    public string? LastError { get; init; }
+
+    public DateTimeOffset? LastErrorAt { get; init; }
+
+    /// <summary>The number of failures since the job started.</summary>
+    public long Failures { get; init; }
+
+    /// <summary>For example "projection balances on partition 3".</summary>
+    public string Title() => $"{Name}{(Instance is null ? "" : $" {Instance}")}{(Partition is null ? "" : $" on partition {Partition}")}";
+
+    /// <summary>Continues a sentence that begins with the title of a stuck job.</summary>
+    public string Problem() =>
+        $"has made no progress for {StalledFor.TotalSeconds:F0} s{(Activity is null ? "" : $" while {Activity}")}" +
+        (NeedsRestart ? ", and cannot be cancelled. Restart the process." : Reason is null ? "." : $": {Reason}");
+}
