@@ -1,3 +1,4 @@
+using Daybook.Jobs;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Diagnostics;
@@ -40,6 +41,7 @@ internal sealed partial class ProgressMeter
     {
         var done = Interlocked.Add(ref _done, count);
         Observer?.Report(done);
+        Job.Heartbeat();
         if (_log is not var (logger, time, operation, unit))
             return;
         var (logged, now) = (Volatile.Read(ref _logged), time.GetTimestamp());

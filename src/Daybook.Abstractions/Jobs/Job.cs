@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Daybook.Scheduling;
 
 namespace Daybook.Jobs;
@@ -10,8 +11,10 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
 {
     private static readonly TimeSpan s_longestPause = TimeSpan.FromDays(30);
     private static readonly TimeSpan s_longestStop = TimeSpan.FromSeconds(20);
+    private static readonly AsyncLocal<StrongBox<JobProgress?>?> s_current = new();
 
     private readonly Lock _lock = new();
+    private readonly TimeProvider _time;
     private readonly JobSupervisor _supervisor;
     private readonly JobStep _step;
     private readonly JobLog _log;
@@ -29,9 +32,10 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
     internal Job(JobSupervisor supervisor, JobOptions options, JobStep step)
     {
         (_supervisor, Options, _step, _stepped) = (supervisor, options, step, new(supervisor.Scheduler));
-        Progress = new(options, supervisor.Time, supervisor.Changed);
-        Pace = new(supervisor.Scheduler, supervisor.Time, Progress.Heartbeat);
-        _log = new(options, Progress.Status().Title(), supervisor.Time, supervisor.Logger);
+        _time = options.Time ?? supervisor.Time;
+        Progress = new(options, _time, supervisor.Changed);
+        Pace = new(supervisor.Scheduler, _time, Progress.Heartbeat);
+        _log = new(options, _time, supervisor.Logger);
     }
 
     public JobOptions Options { get; }
@@ -43,6 +47,13 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
 
     /// <summary>Whether a step is running or queued.</summary>
     public bool IsRunning => _isRunning;
+
+    /// <summary>Whether a step is running, queued, or waiting for its retry.</summary>
+    public bool IsBusy => _isRunning || (Volatile.Read(ref _failures) > 0 && !_isStopped);
+
+    /// <summary>A <see cref="JobProgress.Heartbeat"/> of the step that the caller is part of, if any. Code that reads or writes in bulk
+    /// calls it, so that a long scan never looks like a hang.</summary>
+    public static void Heartbeat() => s_current.Value?.Value?.Heartbeat();
 
     public JobStatus Status() =>
         _hang.IgnoresCancellation ? Progress.Status() with { IsStuck = true, NeedsRestart = true } : Progress.Status();
@@ -57,6 +68,9 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
     public ValueTask PausedAsync(CancellationToken cancellationToken = default) =>
         _stepped.WaitForAsync(() => !_isRunning, cancellationToken);
 
+    /// <summary>Waits until it is not <see cref="IsBusy"/>.</summary>
+    public ValueTask IdleAsync(CancellationToken cancellationToken = default) => _stepped.WaitForAsync(() => !IsBusy, cancellationToken);
+
     /// <summary>Supervises work that a step runs concurrently. If it throws, the step is cancelled and fails with that error.</summary>
     public void Attach(Task work)
     {
@@ -64,7 +78,7 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
             _ = ObserveAsync(work);
     }
 
-    /// <summary>Cancels the job without waiting. It stays in the list until its step has ended.</summary>
+    /// <summary>Cancels the job and removes it from the list, without waiting.</summary>
     public void Stop()
     {
         lock (_lock)
@@ -76,8 +90,8 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
         }
         _lifetime.Unregister();
         _ = CancelAsync(_cancel);
-        if (!_isRunning)
-            _supervisor.Remove(this);
+        _supervisor.Remove(this);
+        _stepped.Raise();
     }
 
     /// <summary>Stops the job and waits for its step. A step that ignores the cancellation is logged and abandoned.</summary>
@@ -88,10 +102,8 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
             return;
         using var late = new CancellationTokenSource(s_longestStop, _supervisor.Scheduler.RunningClock(_supervisor.Time));
         await PausedAsync(late.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!_isRunning)
-            return;
-        _log.Abandoned(s_longestStop);
-        _supervisor.Remove(this);
+        if (_isRunning)
+            _log.Abandoned(s_longestStop);
     }
 
     void IThreadPoolWorkItem.Execute() => _ = RunAsync();
@@ -132,6 +144,7 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
     private async Task RunAsync()
     {
         var (next, failure) = (NextRun.Done, (Exception?)null);
+        var current = s_current.Value = Options.CancelsHungSteps ? new(Progress) : null;
         try
         {
             var token = BeginStep();
@@ -142,6 +155,7 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
         {
             failure = e;
         }
+        current?.Value = null; // work that the step has left running does not speak for the next one
         failure = Interlocked.Exchange(ref _interruption, null) ?? failure;
         _hang.StepEnded(succeeded: failure is null);
         if (!_isStopped)
@@ -149,8 +163,6 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
         if (failure is null && next.IsDone)
             Stop();
         EndStep(next, failure);
-        if (_isStopped)
-            _supervisor.Remove(this);
         _stepped.Raise();
     }
 
@@ -194,7 +206,7 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
     {
         if (pause <= TimeSpan.Zero)
             return pause == Timeout.InfiniteTimeSpan;
-        _timer = _supervisor.Time.CreateTimer(
+        _timer = _time.CreateTimer(
             static job => ((Job)job!).RunNow(), this, pause < s_longestPause ? pause : s_longestPause, Timeout.InfiniteTimeSpan);
         return true;
     }

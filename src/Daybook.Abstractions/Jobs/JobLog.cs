@@ -4,10 +4,12 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Jobs;
 
 /// <summary>Logs that a job fails or is stuck: at the start, once a minute, and at the end. It never throws.</summary>
-internal sealed partial class JobLog(JobOptions options, string title, TimeProvider time, ILogger logger)
+internal sealed partial class JobLog(JobOptions options, TimeProvider time, ILogger logger)
 {
     private readonly ConditionLog _failing = new(time);
     private readonly ConditionLog _stuck = new(time);
+
+    private string Title => field ??= new JobStatus(options.Name, options.Instance, options.Partition?.Value, default).Title();
 
     public void StepEnded(Exception? failure)
     {
@@ -27,24 +29,24 @@ internal sealed partial class JobLog(JobOptions options, string title, TimeProvi
     public void Inspected(JobStatus status)
     {
         if (status.IsStuck && _stuck.Observe(out _))
-            LogStuck(title, status.Problem());
+            LogStuck(Title, status.Problem());
         else if (!status.IsStuck && _stuck.End(out _))
-            LogContinues(title);
+            LogContinues(Title);
     }
 
-    public void Abandoned(TimeSpan limit) => LogAbandoned(title, limit);
+    public void Abandoned(TimeSpan limit) => LogAbandoned(Title, limit);
 
     /// <summary>A transient error is expected, and needs attention only if the job gets stuck.</summary>
     private void Failed(Exception failure)
     {
         var reason = ExceptionText.Of(failure);
         if (failure is DaybookException { IsTransient: true })
-            LogRetrying(title, reason);
+            LogRetrying(Title, reason);
         else
-            LogFailed(title, reason, ExceptionText.Readable(failure));
+            LogFailed(Title, reason, ExceptionText.Readable(failure));
     }
 
-    private void Recovered(TimeSpan duration) => LogRecovered(title, duration);
+    private void Recovered(TimeSpan duration) => LogRecovered(Title, duration);
 
     [LoggerMessage(1800, LogLevel.Warning, "The job {Job} failed and will be retried: {Reason}")]
     private partial void LogFailed(string job, string reason, Exception? failure);

@@ -14,6 +14,9 @@ internal sealed record JobOptions(string Name)
     /// <summary>When the first step runs.</summary>
     public NextRun First { get; init; } = NextRun.Now;
 
+    /// <summary>The job's clock, if it is not the supervisor's.</summary>
+    public TimeProvider? Time { get; init; }
+
     public Backoff Backoff { get; init; } = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(10));
 
     /// <summary>How long the job may have work without making progress.</summary>
@@ -23,7 +26,7 @@ internal sealed record JobOptions(string Name)
     public bool IsCritical { get; init; }
 
     /// <summary>Whether a step that hangs is cancelled and repeated. False where the application decides how long a call may take.
-    /// </summary>
+    /// Such a job gets no <see cref="Job.Heartbeat"/> either: it reports its own progress.</summary>
     public bool CancelsHungSteps { get; init; } = true;
 
     /// <summary>Reports work that the job has not noticed yet, such as new events in a feed. It must be quick and thread-safe.</summary>

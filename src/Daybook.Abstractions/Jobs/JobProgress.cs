@@ -92,6 +92,17 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
         changed();
     }
 
+    /// <summary>Awaits something that another job is responsible for, or that may never come. Meanwhile this job counts as idle, unless it
+    /// is failing.</summary>
+    public async ValueTask<T> IdleUntilAsync<T>(ValueTask<T> arrival)
+    {
+        if (!arrival.IsCompleted && _state == JobState.Running)
+            Idle();
+        var result = await arrival.ConfigureAwait(false);
+        Begin();
+        return result;
+    }
+
     public JobStatus Status()
     {
         var hasWork = HasUnseenWork();

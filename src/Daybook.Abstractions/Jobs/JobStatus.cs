@@ -1,22 +1,32 @@
+using System.Text.Json.Serialization;
+
 namespace Daybook.Jobs;
 
+[JsonConverter(typeof(JsonStringEnumConverter<JobState>))]
 internal enum JobState
 {
     /// <summary>It has no work.</summary>
+    [JsonStringEnumMemberName("idle")]
     Idle,
 
+    [JsonStringEnumMemberName("running")]
     Running,
 
     /// <summary>It has work, and waits for something else.</summary>
+    [JsonStringEnumMemberName("waiting")]
     Waiting,
 
     /// <summary>Its last attempt failed.</summary>
+    [JsonStringEnumMemberName("failing")]
     Failing,
 }
 
 /// <summary>What health checks, metrics, the tool and the dashboard know about a job.</summary>
 internal sealed record JobStatus(string Name, string? Instance, int? Partition, JobState State)
 {
+    /// <summary>Where it runs; set in reports that cover several processes.</summary>
+    public string? Process { get; init; }
+
     /// <summary>What it is doing, such as "copying ledger 7".</summary>
     public string? Activity { get; init; }
 

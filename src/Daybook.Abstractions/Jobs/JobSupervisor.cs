@@ -9,7 +9,6 @@ namespace Daybook.Jobs;
 /// Runs background work as jobs, and owns their waking, backoff, logging and stopping. Supervisors form a tree: a part with its own
 /// lifetime, such as a store, has its own, and the book's supervisor includes it in its status.
 /// </summary>
-[Unsupervised("This is the supervision.")]
 internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILogger? logger = null) : IAsyncDisposable
 {
     public const string LogCategory = "Daybook.Jobs";
@@ -52,7 +51,7 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
         {
             lifetime = _isDisposed ? new(canceled: true) : lifetime;
             _jobs = _jobs.Add(job);
-            _watchdog ??= scheduler.RunningClock(time).CreateTimer(_ => Inspect(), null, HangDetector.Interval, HangDetector.Interval);
+            _watchdog ??= scheduler.RunningClock(time).CreateTimer(_ => Inspect(), null, HangDetector.Interval, Timeout.InfiniteTimeSpan);
         }
         job.Start(lifetime);
         return job;
@@ -136,6 +135,8 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
     {
         foreach (var job in _jobs)
             job.Inspect();
+        lock (_lock)
+            _watchdog?.Change(HangDetector.Interval, Timeout.InfiniteTimeSpan);
         Changed();
     }
 }

@@ -1,6 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -22,28 +22,40 @@ internal sealed class LevelWatch(
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_reminderInterval = TimeSpan.FromDays(1);
 
-    private readonly ConditionLog _failures = new(time);
     private long? _aloneSince;
+    private long? _remindedAt;
 
-    public async Task RunAsync(CancellationToken stopping)
+    public void Start(JobSupervisor jobs) => jobs.Start(
+        new("level-watch") { Backoff = new(s_pollInterval, s_pollInterval), LogFailure = e => logger.LevelNotChecked(e.Message) },
+        StepAsync);
+
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stopping)
     {
-        var book = await storage.OpenedAsync(stopping).ConfigureAwait(false);
-        if (level.Value >= BookLevels.Newest)
-            return;
-        logger.BelowNewestLevel(level.Value, BookLevels.Newest);
-        for (var reminded = time.GetTimestamp(); !await IsRaisedAsync(book, stopping).ConfigureAwait(false);)
+        var book = await job.Progress.IdleUntilAsync(storage.OpenedAsync(stopping)).ConfigureAwait(false);
+        if (level.Value < BookLevels.Newest)
         {
-            if (time.GetElapsedTime(reminded) >= s_reminderInterval)
-            {
-                reminded = time.GetTimestamp();
-                logger.StayedBelowNewestLevel(level.Value, BookLevels.Newest);
-            }
-            await scheduler.DelayAsync(s_pollInterval, time, stopping).ConfigureAwait(false);
+            Remind();
+            await FollowAsync(book, stopping).ConfigureAwait(false);
         }
-        logger.LevelRaised(BookLevels.Newest);
+        if (level.Value < BookLevels.Newest)
+            return NextRun.After(s_pollInterval);
+        if (_remindedAt is not null)
+            logger.LevelRaised(BookLevels.Newest);
+        return NextRun.Done;
     }
 
-    private async ValueTask<bool> IsRaisedAsync(StoredBook book, CancellationToken stopping)
+    private void Remind()
+    {
+        if (_remindedAt is not { } last)
+            logger.BelowNewestLevel(level.Value, BookLevels.Newest);
+        else if (time.GetElapsedTime(last) >= s_reminderInterval)
+            logger.StayedBelowNewestLevel(level.Value, BookLevels.Newest);
+        else
+            return;
+        _remindedAt = time.GetTimestamp();
+    }
+
+    private async ValueTask FollowAsync(StoredBook book, CancellationToken stopping)
     {
         try
         {
@@ -57,15 +69,12 @@ internal sealed class LevelWatch(
                     await raise.ResumeAsync(stopping).ConfigureAwait(false);
                 await level.RefreshAsync(stopping).ConfigureAwait(false);
             }
-            _failures.End(out _);
         }
-        catch (Exception e) when (!stopping.IsCancellationRequested) // a coordinator may throw anything
+        catch
         {
             _aloneSince = null; // an older process may have run meanwhile
-            if (_failures.Observe(out _))
-                logger.LevelNotChecked(e.Message);
+            throw;
         }
-        return level.Value >= BookLevels.Newest;
     }
 
     /// <summary>Whether this process has seen no older one for the configured time.</summary>

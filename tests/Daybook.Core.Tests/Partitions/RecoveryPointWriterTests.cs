@@ -1,8 +1,11 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Memory;
 using Daybook.Servers;
 using Daybook.Testing.Faults;
+using Daybook.Testing.Time;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Core.Tests.Partitions;
 
@@ -15,6 +18,8 @@ public sealed class RecoveryPointWriterTests
     private readonly MemoryCoordinator _coordinator = new();
     private readonly List<string> _reports = [];
     private JournalOffset _next;
+
+    private JobSupervisor Jobs => field ??= new(_scheduler, new ManualTime());
 
     [Fact]
     public async Task Recovery_point_is_due_so_many_records_after_the_last_even_if_another_writer_took_that()
@@ -49,7 +54,7 @@ public sealed class RecoveryPointWriterTests
         var writer = WriterOf(journal);
         _ledgers.FailAppends();
         EndTurn(writer, Every);
-        Assert.Equal(["warn StoreFailed"], _reports);
+        Assert.Equal(JobState.Failing, Assert.Single(Jobs.Status()).State);
         Assert.Equal([journal.Ledger], await _ledgers.ListAsync().ToListAsync());
         Assert.Null(journal.Manifest.RecoveryPoint);
 
@@ -64,7 +69,7 @@ public sealed class RecoveryPointWriterTests
         var writer = WriterOf(await TakeOverAsync());
         await TakeOverAsync();
         EndTurn(writer, Every);
-        Assert.Equal(["stop VersionMismatch", "warn VersionMismatch"], _reports);
+        Assert.Equal(["stop VersionMismatch"], _reports);
     }
 
     private async Task<Journal> TakeOverAsync() =>
@@ -73,7 +78,7 @@ public sealed class RecoveryPointWriterTests
 
     private RecoveryPointWriter WriterOf(Journal journal) =>
         new(journal, new PartitionLimits { RecoveryPointEvery = Every }, Capture,
-            e => _reports.Add($"warn {e.Code}"), e => _reports.Add($"stop {e.Code}"), _scheduler) { FlushHeads = () => default };
+            e => _reports.Add($"stop {e.Code}"), Jobs, NullLogger.Instance, default) { FlushHeads = () => default };
 
     private void EndTurn(RecoveryPointWriter writer, long next) => writer.StartIfDue(_next = new JournalOffset(next));
 

@@ -17,10 +17,9 @@ public sealed class ClientConnectionTests
     {
         var (time, now) = (new ManualTime(), "well");
         using var network = new Network(time);
-        using var stopping = new CancellationTokenSource();
         var connection = new ClientConnection(network, Describe, TimeSpan.FromSeconds(5), Scheduler.ThreadPool, time, NullLogger.Instance);
         Assert.NotNull(connection.WhyNotReady);
-        var running = connection.RunAsync((_, _, _) => { }, stopping.Token);
+        await using var running = connection.Start((_, _, _) => { });
         await UntilAsync(() => connection.WhyNotReady is null);
 
         now = fault;
@@ -30,8 +29,6 @@ public sealed class ClientConnectionTests
 
         now = "well";
         await UntilAsync(() => connection.WhyNotReady is null && connection.ConfirmAsync(default).AsTask().IsCompletedSuccessfully);
-        await stopping.CancelAsync();
-        await running;
 
         Task<(Guid, int, PlacementRule)> Describe(Guid? known)
         {

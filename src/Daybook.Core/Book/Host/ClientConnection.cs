@@ -1,4 +1,5 @@
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -38,21 +39,19 @@ internal sealed partial class ClientConnection(
 
     /// <summary>Checks until it is stopped.</summary>
     /// <param name="connect">Gets the first description.</param>
-    /// <param name="stopping">Stops it.</param>
-    public async Task RunAsync(Action<Guid, int, PlacementRule> connect, CancellationToken stopping)
+    public Job Start(Action<Guid, int, PlacementRule> connect)
     {
         _state = _state with { Problem = null };
-        await scheduler.YieldAsync().ConfigureAwait(false);
-        for (var failures = 0; !stopping.IsCancellationRequested;)
+        var failures = 0;
+        return new JobSupervisor(scheduler, time, logger).Start(new("silo-connection"), async (_, stopping) =>
         {
             var next = await CheckAsync(_state, connect, stopping).ConfigureAwait(false);
             next = next with { FailingSince = next.Problem is null ? null : next.FailingSince ?? time.GetTimestamp() };
             Report(_state, next);
             (_state, failures) = (next, next.Problem is null ? 0 : failures + 1);
             _changed.Raise();
-            await scheduler.DelayAsync(failures == 0 ? s_interval : s_backoff.After(failures), time, stopping)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+            return NextRun.After(failures == 0 ? s_interval : s_backoff.After(failures)); // the health checks read the state
+        });
     }
 
     /// <summary>Waits for the first description, and returns the book's id.</summary>

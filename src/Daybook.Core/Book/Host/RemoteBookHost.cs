@@ -1,5 +1,6 @@
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Microsoft.Extensions.Logging;
 
@@ -16,7 +17,7 @@ internal sealed class RemoteBookHost(
 {
     private readonly BookModel _model = builder.BuildModel();
     private readonly BookClosing _closing = new();
-    private Task _connecting = Task.CompletedTask;
+    private Job? _connecting;
     private ReadModels? _readModels;
 
     public ClientConnection Connection { get; } = new(
@@ -90,14 +91,15 @@ internal sealed class RemoteBookHost(
             _readModels = builder.ReadModels(services, site, _closing, time, logging);
             _readModels.Opening.Start();
         }
-        _connecting = Connection.RunAsync(Connect, _closing.Token);
+        _connecting = Connection.Start(Connect);
     }
 
     protected override async Task CloseAsync()
     {
         await builder.Scheduler.YieldAsync().ConfigureAwait(false); // leaves the caller's lock
         _closing.Begin();
-        await _connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_connecting is { } connecting)
+            await connecting.DisposeAsync().ConfigureAwait(false);
         if (_readModels is { } models)
             await models.DisposeAsync().ConfigureAwait(false);
         if (Client is { } client)

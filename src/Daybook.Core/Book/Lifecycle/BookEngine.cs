@@ -27,7 +27,8 @@ internal sealed class BookEngine
         var (options, scheduler, time) = (plan.Options, plan.Scheduler, plan.Time);
         (Plan, _readiness, _codec) = (plan, new BookReadiness(scheduler), new MessageCodec(plan.Models, BookId));
         Parts.Own(plan.Jobs);
-        Storage = Parts.Own(new Opening<StoredBook>("store of the book", open, _readiness, scheduler, time, plan.Logger));
+        Storage = Parts.Own(
+            new Opening<StoredBook>("store of the book", open, _readiness, scheduler, time, plan.Logger) { Jobs = plan.Jobs });
         _agreement = new BookAgreement(plan.Agree, Storage);
         Level = new CurrentLevel(Storage, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);

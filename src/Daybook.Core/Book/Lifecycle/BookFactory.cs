@@ -25,13 +25,13 @@ internal static partial class BookFactory
         made(book);
         book.Start(engine.NewStart(BookFeatures.StartChecks(book, engine)));
         BookFeatures.Started(book);
-        var ended = new EndedBook(engine.Storage, engine.Router, engine.Services.Ownership, plan.Scheduler, plan.Time);
-        engine.Parts.Own(new BackgroundWork(ended.RunAsync, plan.Scheduler)).Start();
-        engine.Parts.Own(new BackgroundWork(token => engine.Leaks.RunAsync(engine.Router, token), plan.Scheduler)).Start();
+        engine.Parts.Own(engine.Node.Serving).Start();
+        var jobs = engine.Parts.Own(plan.Jobs.NewScope());
+        new EndedBook(engine.Storage, engine.Router, engine.Services.Ownership).Start(jobs);
+        engine.Leaks.Start(jobs, engine.Router);
+        engine.Upgrade.Start(jobs);
         engine.Parts.Own(new BackgroundWork(engine.Deploys.RunAsync, plan.Scheduler)).Start();
-        engine.Parts.Own(new BackgroundWork(engine.Upgrade.WatchAsync, plan.Scheduler)).Start();
         engine.Parts.Own(new BackgroundWork(engine.Progress.Switch.WatchAsync, plan.Scheduler)).Start();
-        engine.Parts.Own(new BackgroundWork(engine.Node.Serving.RunAsync, plan.Scheduler)).Start();
         return book;
     }
 

@@ -32,8 +32,8 @@ internal static class BookFeatures
             AttachEventsTable(book, engine);
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
         book.AllPersonalData = new BookPersonalData(book.Checked, book.Client.Streams, book, engine.Router);
-        if (ForgottenSubjects.Following(book.Checked, engine.Router) is { } following)
-            engine.Parts.Own(following).Start();
+        if (ForgottenSubjects.Start(book.Jobs, book.Checked, engine.Router) is { } following)
+            engine.Parts.Own(following);
         var tenants = new OffboardingBook(
             book.Checked, engine.Storage, engine.Level, engine.Router, new TenantConsumers(book.Running, book));
         engine.Local.Tenants = engine.Tenants = new TenantDesk(tenants);
@@ -48,7 +48,8 @@ internal static class BookFeatures
         if (!plan.Seams.IsChecked)
             return () => Task.CompletedTask;
         var checks = engine.Parts.Own(OpeningChecks.For(book.Checked, plan.AllowsMissingKeys, plan.Logger, book.Closing));
-        checks.Start(token => plan.Seams.Network is null ? engine.Router.Owned.WaitAsync(token) : FirstOwnedAsync(book, token));
+        checks.Start(
+            plan.Jobs, token => plan.Seams.Network is null ? engine.Router.Owned.WaitAsync(token) : FirstOwnedAsync(book, token));
         return () => checks.WaitAsync(TimeSpan.FromTicks(Math.Min(s_longestChecks.Ticks, plan.Options.OwnershipTimeout.Ticks / 4)));
     }
 

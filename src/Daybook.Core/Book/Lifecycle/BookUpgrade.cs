@@ -2,6 +2,7 @@ using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Upgrade;
+using Daybook.Jobs;
 
 namespace Daybook;
 
@@ -15,7 +16,7 @@ internal sealed class BookUpgrade(BookPlan plan, Opening<StoredBook> storage, Cu
         UpgradeSteps.CommandIndex.RunAsync(partition, indexer, _context, cancellationToken);
 
     /// <summary>A partition has a new owner.</summary>
-    public void Owned(PartitionOwner owner) => _ = UpgradeSteps.JournalLevel.RunAsync(owner, level, _context);
+    public void Owned(PartitionOwner owner) => UpgradeSteps.JournalLevel.Start(plan.Jobs, owner, level, _context);
 
     /// <summary>A reaction with a tentative start has read its checkpoint from the sink.</summary>
     public ValueTask<ProgressState> ReactionStartingAsync(
@@ -26,7 +27,6 @@ internal sealed class BookUpgrade(BookPlan plan, Opening<StoredBook> storage, Cu
     public ValueTask TimersStartingAsync(Book book, TimerTableStart table, CancellationToken cancellationToken) =>
         UpgradeSteps.Timers.RunAsync(table, book, plan.Models.Now.Codec, _context, cancellationToken);
 
-    /// <summary>Runs until the book has the newest level.</summary>
-    public Task WatchAsync(CancellationToken stopping) =>
-        new LevelWatch(storage, level, plan.Options.FinalizeUpgradeAfter, plan.Scheduler, plan.Time, plan.Logger).RunAsync(stopping);
+    public void Start(JobSupervisor jobs) =>
+        new LevelWatch(storage, level, plan.Options.FinalizeUpgradeAfter, plan.Scheduler, plan.Time, plan.Logger).Start(jobs);
 }

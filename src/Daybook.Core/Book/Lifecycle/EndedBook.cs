@@ -1,6 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
-using Daybook.Scheduling;
+using Daybook.Jobs;
 
 namespace Daybook;
 
@@ -11,35 +11,27 @@ namespace Daybook;
 /// <param name="storage">The stores that had the book.</param>
 /// <param name="router">The partitions that are owned here.</param>
 /// <param name="ownership">A replica that forwards to the owner has nothing to end, and does not poll.</param>
-/// <param name="scheduler">Runs it.</param>
-/// <param name="time">The clock.</param>
-internal sealed class EndedBook(
-    Opening<StoredBook> storage, PartitionRouter router, IBookOwnership ownership, Scheduler scheduler, TimeProvider time)
+internal sealed class EndedBook(Opening<StoredBook> storage, PartitionRouter router, IBookOwnership ownership)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
-    public async Task RunAsync(CancellationToken stopping)
-    {
-        var opened = await storage.OpenedAsync(stopping).ConfigureAwait(false);
-        if (opened.Ledgers.ListsLocally)
-            return; // no other process can end it
-        DaybookException? end;
-        while (ownership.IsForwarded || (end = await ReadEndAsync(opened, stopping).ConfigureAwait(false)) is null)
-            await scheduler.DelayAsync(s_interval, time, stopping).ConfigureAwait(false);
-        router.StepDown(end);
-    }
+    public void Start(JobSupervisor jobs) => jobs.Start(new("book-end-watch") { Backoff = new(s_interval, s_interval) }, StepAsync);
 
-    /// <returns>Null while the book is here, as far as the coordinator can be reached.</returns>
-    private static async ValueTask<DaybookException?> ReadEndAsync(StoredBook opened, CancellationToken stopping)
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stopping)
     {
+        var opened = await job.Progress.IdleUntilAsync(storage.OpenedAsync(stopping)).ConfigureAwait(false);
+        if (opened.Ledgers.ListsLocally)
+            return NextRun.Done; // no other process can end it
         try
         {
-            await BookSuccession.ReadHereAsync(opened.Coordinator, stopping).ConfigureAwait(false);
-            return null;
+            if (!ownership.IsForwarded)
+                await BookSuccession.ReadHereAsync(opened.Coordinator, stopping).ConfigureAwait(false);
+            return NextRun.After(s_interval);
         }
-        catch (DaybookException e)
+        catch (DaybookException end) when (end.Code == ErrorCode.InvalidArgument)
         {
-            return e.Code == ErrorCode.InvalidArgument ? e : null;
+            router.StepDown(end);
+            return NextRun.Done;
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Model;
 using Daybook.Core.Serialization;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook;
@@ -35,24 +36,20 @@ internal sealed class ModuleUnloader : IAsyncDisposable
                 return;
             _isRunning = true;
         }
-        _ = RunAsync(book);
+        var rounds = 1;
+        book.Jobs.Start(
+            new("plugin-unloading") { First = NextRun.After(s_backoff.After(1)) }, (_, _) => StepAsync(book, ++rounds), book.Closing);
     }
 
     /// <summary>Disposes the remaining services when the book closes.</summary>
     public ValueTask DisposeAsync() => DisposeServicesAsync(_ => true);
 
-    private async Task RunAsync(Book book)
+    private async ValueTask<NextRun> StepAsync(Book book, int round)
     {
-        for (var round = 1; IsAnyLeft(); round++)
-        {
-            await book.Scheduler.DelayAsync(s_backoff.After(round), book.Time, book.Closing)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (book.Closing.IsCancellationRequested)
-                return;
-            await DisposeServicesAsync(each => !each.IsInUse).ConfigureAwait(false);
-            book.Adopt(null);
-            JsonEventSerializer.ForgetUnusedTypes();
-        }
+        await DisposeServicesAsync(each => !each.IsInUse).ConfigureAwait(false);
+        book.Adopt(null);
+        JsonEventSerializer.ForgetUnusedTypes();
+        return IsAnyLeft() ? NextRun.After(s_backoff.After(round)) : NextRun.Done;
     }
 
     private async ValueTask DisposeServicesAsync(Func<Unloading, bool> predicate)

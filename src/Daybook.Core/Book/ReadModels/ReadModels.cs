@@ -53,7 +53,10 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     /// <summary>Opens their store.</summary>
     public Opening<OpenProjections> Opening { get; } = new(
         "read models' store", token => OpenProjections.OpenAsync(plan, readiness, time, logging, token), readiness, plan.Scheduler,
-        time, logging.CreateLogger<Book>());
+        time, logging.CreateLogger<Book>())
+    {
+        Jobs = plan.Jobs,
+    };
 
     public ReadModelPlan Plan => plan;
 

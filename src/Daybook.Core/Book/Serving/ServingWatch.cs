@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -9,7 +10,7 @@ namespace Daybook;
 /// Knows whether this process can serve, and withdraws it while another one can do better. It drives the <see cref="HandoverMachine"/>,
 /// and probes the node when it joins, shows symptoms, has a problem, or is about to make an offer.
 /// </summary>
-internal sealed partial class ServingWatch
+internal sealed partial class ServingWatch : IAsyncDisposable
 {
     private readonly BookEngine _engine;
     private readonly TimeProvider _time;
@@ -23,6 +24,7 @@ internal sealed partial class ServingWatch
     private TimeSpan _probedAt = -ServingTimes.Repeat;
     private bool _isSuspect;
     private Guid? _posted;
+    private Job? _job;
 
     public ServingWatch(BookEngine engine, BookAgreement? agreement)
     {
@@ -70,18 +72,25 @@ internal sealed partial class ServingWatch
     /// <summary>The first owner of a whole book proves itself by its takeover.</summary>
     private bool OwesProof => !WasProbed && _engine.Services.Ownership is { IsWhole: false } or { StandingBy.IsCompleted: true };
 
-    public async Task RunAsync(CancellationToken stopping)
+    /// <remarks>Each call of a round is bounded, but in an outage they add up.</remarks>
+    public void Start() => _job = _engine.Plan.Jobs.Start(
+        new("serving-watch") { Time = _time, Backoff = new(ServingTimes.Round, ServingTimes.Round), StuckAfter = TimeSpan.FromMinutes(1) },
+        StepAsync);
+
+    public async ValueTask DisposeAsync()
     {
-        var book = await _engine.Storage.OpenedAsync(stopping).ConfigureAwait(false);
-        if (book.Ledgers.ListsLocally && _engine.Node.Network is null)
-            return; // no other process has the store open
-        while (!stopping.IsCancellationRequested)
-        {
-            await RoundAsync(book, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // only a logger throws
-            await _engine.Plan.Scheduler.DelayAsync(ServingTimes.Round, _time, stopping)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        if (_job is { } job)
+            await job.DisposeAsync().ConfigureAwait(false);
         await _probe.CleanUpAsync().ConfigureAwait(false);
+    }
+
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stopping)
+    {
+        var book = await job.Progress.IdleUntilAsync(_engine.Storage.OpenedAsync(stopping)).ConfigureAwait(false);
+        if (book.Ledgers.ListsLocally && _engine.Node.Network is null)
+            return NextRun.Done; // no other process has the store open
+        await RoundAsync(book, stopping).ConfigureAwait(false);
+        return NextRun.After(ServingTimes.Round);
     }
 
     private async Task RoundAsync(StoredBook book, CancellationToken stopping)

@@ -1,4 +1,5 @@
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -20,16 +21,19 @@ internal sealed partial class Opening<T>(
     : IAsyncDisposable
     where T : class, IAsyncDisposable
 {
-    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
-    private readonly CancellationTokenSource _stopping = new();
+    private readonly Lock _lock = new();
     private readonly Signal _changed = new(scheduler);
     private readonly Promise<DaybookException> _refused = new(scheduler);
     private readonly ConditionLog _failures = new(time);
     private volatile T? _value;
     private volatile bool _isOver;
     private volatile DaybookException _why = new(ErrorCode.Unavailable, $"The {what} is being opened.");
-    private Task _running = Task.CompletedTask;
+    private Job? _job;
+
+    /// <summary>The book's supervisor; null where there is no book.</summary>
+    public JobSupervisor? Jobs { private get; init; }
 
     /// <summary>Completes with the reason of the first attempt that failed.</summary>
     public Task<DaybookException> Refused => _refused.Task;
@@ -40,7 +44,13 @@ internal sealed partial class Opening<T>(
     /// <summary>What was opened; null while it is not.</summary>
     public T? Value => _value;
 
-    public void Start() => _running = RunAsync(_stopping.Token);
+    public void Start() => _job = (Jobs ?? new(scheduler, time, logger)).Start(
+        new("opening")
+        {
+            Instance = what, Backoff = new(s_pause, TimeSpan.FromSeconds(2)), CancelsHungSteps = false,
+            LogFailure = static _ => { }, // each new kind of failure is logged at once
+        },
+        OpenAsync);
 
     /// <summary>Waits until it is open.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: it was disposed before.</exception>
@@ -56,46 +66,40 @@ internal sealed partial class Opening<T>(
 
     public async ValueTask DisposeAsync()
     {
-        await scheduler.CancelAsync(_stopping).ConfigureAwait(false);
-        await _running.ConfigureAwait(false);
-        _stopping.Dispose();
+        if (_job is { } job)
+            await job.DisposeAsync().ConfigureAwait(false);
+        lock (_lock)
+            _isOver = true;
+        _changed.Raise();
         if (Value is { } value)
             await value.DisposeAsync().ConfigureAwait(false);
     }
 
-    private async Task RunAsync(CancellationToken stopping)
-    {
-        await scheduler.YieldAsync().ConfigureAwait(false); // the caller waits for nothing outside of the process
-        for (var failures = 1; !await TryAsync(stopping).ConfigureAwait(false); failures++)
-        {
-            await scheduler.DelayAsync(s_backoff.After(failures), time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (_why.Code == ErrorCode.AlreadyInUse)
-                failures = 0; // only by trying again does this process learn that the other one has released the folder
-            if (!stopping.IsCancellationRequested)
-                continue;
-            _isOver = true;
-            _changed.Raise();
-            return;
-        }
-    }
-
-    private async ValueTask<bool> TryAsync(CancellationToken stopping)
+    /// <remarks>The job is never done, because what it has opened may keep the token.</remarks>
+    private async ValueTask<NextRun> OpenAsync(Job job, CancellationToken stopping)
     {
         try
         {
-            _value = await open(stopping).ConfigureAwait(false);
-            if (_failures.End(out var episode))
-                LogOpened(what, episode.Duration);
-            _changed.Raise();
-            return true;
+            await KeepAsync(_value ?? await open(stopping).ConfigureAwait(false)).ConfigureAwait(false);
+            return NextRun.WhenWoken;
         }
-        catch (Exception e)
+        catch (Exception e) when (!stopping.IsCancellationRequested)
         {
-            if (!stopping.IsCancellationRequested)
-                Failed(e as DaybookException
-                    ?? new DaybookException(ErrorCode.StoreFailed, $"The {what} could not be opened: {e.Message}", e));
-            return false;
+            Failed(e as DaybookException ?? new DaybookException(ErrorCode.StoreFailed, $"The {what} could not be opened: {e.Message}", e));
+            if (_why.Code == ErrorCode.AlreadyInUse)
+                return NextRun.After(s_pause); // only by trying again does a standby learn that the folder is free
+            throw;
         }
+    }
+
+    private ValueTask KeepAsync(T opened)
+    {
+        lock (_lock)
+            _value = _isOver ? null : opened;
+        if (_failures.End(out var episode))
+            LogOpened(what, episode.Duration);
+        _changed.Raise();
+        return _value is null ? opened.DisposeAsync() : default;
     }
 
     private void Failed(DaybookException why)

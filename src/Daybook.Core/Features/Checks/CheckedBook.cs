@@ -3,6 +3,7 @@ using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -53,6 +54,7 @@ internal sealed record CheckedBook(
                 foreach (var recorded in batch.Events)
                     yield return recorded;
                 next = batch.Next;
+                Job.Heartbeat();
             }
         }
     }

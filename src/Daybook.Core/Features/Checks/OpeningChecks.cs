@@ -1,4 +1,4 @@
-using Daybook.Core.Model;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -15,11 +15,10 @@ namespace Daybook.Core.Features;
 internal sealed partial class OpeningChecks(IOpeningCheck[] checks, CheckedBook book, ILogger logger, CancellationToken closing)
     : IAsyncDisposable
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
-
     private readonly Promise<bool> _concluded = new(book.Scheduler);
-    private readonly Signal _modelChanged = new(book.Scheduler);
-    private Task _running = Task.CompletedTask;
+    private Job? _job;
+    private string?[]? _checked;
+    private int _failures;
 
     /// <summary>The checks of the engine's features. A new <see cref="IOpeningCheck"/> is listed here.</summary>
     public static OpeningChecks For(CheckedBook book, bool mayLackKeys, ILogger logger, CancellationToken closing)
@@ -29,11 +28,17 @@ internal sealed partial class OpeningChecks(IOpeningCheck[] checks, CheckedBook 
         return new([new ExposedKeyCheck(book, logger), .. keys, .. stored], book, logger, closing);
     }
 
+    /// <param name="jobs">The book's supervisor.</param>
     /// <param name="ownedAsync">Waits until this process serves the book.</param>
-    public void Start(Func<CancellationToken, Task> ownedAsync)
+    public void Start(JobSupervisor jobs, Func<CancellationToken, Task> ownedAsync)
     {
-        book.Models.Changed += _modelChanged.Raise;
-        _running = RunAsync(ownedAsync);
+        var options = new JobOptions("opening-checks")
+        {
+            Time = book.Time, Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1)), StuckAfter = TimeSpan.FromMinutes(2),
+            LogFailure = static _ => { }, // the step knows which failures are expected
+        };
+        _job = jobs.Start(options, (job, token) => StepAsync(job, ownedAsync, token), closing);
+        book.Models.Changed += _job.Wake;
     }
 
     /// <summary>Waits, for a limited time, until an attempt completes or fails permanently.</summary>
@@ -51,49 +56,50 @@ internal sealed partial class OpeningChecks(IOpeningCheck[] checks, CheckedBook 
 
     public async ValueTask DisposeAsync()
     {
-        book.Models.Changed -= _modelChanged.Raise;
-        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_job is { } job)
+        {
+            book.Models.Changed -= job.Wake;
+            await job.DisposeAsync().ConfigureAwait(false);
+        }
         foreach (var check in checks.OfType<IAsyncDisposable>())
             await check.DisposeAsync().ConfigureAwait(false);
     }
 
-    private async Task RunAsync(Func<CancellationToken, Task> ownedAsync)
+    private async ValueTask<NextRun> StepAsync(Job job, Func<CancellationToken, Task> ownedAsync, CancellationToken token)
     {
-        await book.Scheduler.YieldAsync().ConfigureAwait(false);
-        await ownedAsync(closing).ConfigureAwait(false);
-        while (true)
+        if (_checked is null && _failures == 0)
         {
-            var inputs = InputsOf(book.Models.Now);
-            for (var failures = 1; !await TryAsync(failures).ConfigureAwait(false); failures++)
-                await book.Scheduler.DelayAsync(s_pause * Math.Min(failures, 60), book.Time, closing).ConfigureAwait(false);
-            _concluded.TrySetResult(true);
-            if (!book.Models.MayChange)
-                return;
-            await _modelChanged.WaitForAsync(() => !InputsOf(book.Models.Now).SequenceEqual(inputs), closing).ConfigureAwait(false);
+            job.Progress.Idle();
+            await ownedAsync(token).ConfigureAwait(false);
         }
+        job.Progress.Begin("checking keys and unique values");
+        var model = book.Models.Now;
+        var inputs = Array.ConvertAll(checks, check => check.InputOf(model));
+        if (_checked is null || _failures > 0 || !inputs.SequenceEqual(_checked))
+            await CheckAsync(token).ConfigureAwait(false);
+        (_checked, _failures) = (inputs, 0);
+        _concluded.TrySetResult(true);
+        return NextRun.WhenWoken;
     }
 
-    private string?[] InputsOf(BookModel model) => Array.ConvertAll(checks, check => check.InputOf(model));
-
-    private async Task<bool> TryAsync(int attempt)
+    private async Task CheckAsync(CancellationToken token)
     {
         try
         {
             foreach (var check in checks)
             {
-                if (!await check.RunAsync(closing).ConfigureAwait(false))
+                if (!await check.RunAsync(token).ConfigureAwait(false))
                     break;
             }
-            return true;
         }
         catch (Exception e) when (!closing.IsCancellationRequested)
         {
             var isPermanent = e is DaybookException { IsTransient: false };
-            if (isPermanent || attempt > 2) // partitions of a cluster that is starting have no owner for a moment
+            if (++_failures > 2 || isPermanent) // partitions of a cluster that is starting have no owner for a moment
                 LogFailed(logger, ExceptionText.Of(e));
             if (isPermanent)
                 _concluded.TrySetResult(true);
-            return false;
+            throw;
         }
     }
 

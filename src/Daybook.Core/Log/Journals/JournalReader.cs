@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Daybook.Jobs;
 using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
@@ -177,8 +178,11 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     }
 
     /// <summary>An entry whose frame is right.</summary>
-    public static JournalEntry Verified(LedgerId ledger, LedgerEntry entry) =>
-        new(ledger, (uint)entry.Id.Value, EntryFrame.Open(entry.Data.Span, ledger, entry.Id), SparseEntry.Fill(entry.Data));
+    public static JournalEntry Verified(LedgerId ledger, LedgerEntry entry)
+    {
+        Job.Heartbeat();
+        return new(ledger, (uint)entry.Id.Value, EntryFrame.Open(entry.Data.Span, ledger, entry.Id), SparseEntry.Fill(entry.Data));
+    }
 
     private async ValueTask<LedgerId> StoredOfAsync(LedgerId ledger, CancellationToken cancellationToken) =>
         (await FindLinkAsync(ledger, cancellationToken).ConfigureAwait(false))?.Stored ?? ledger;

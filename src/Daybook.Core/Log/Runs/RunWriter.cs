@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Daybook.Core.Common;
+using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 
@@ -146,6 +147,7 @@ internal sealed class RunWriter : IDisposable
         entry.Seal(_epoch);
         _open = NewEntry(entry.Entry + 1, entry.First);
         _writing.Enqueue(TryAppendAsync(entry));
+        Job.Heartbeat();
     }
 
     /// <summary>Returns its failure, since nobody waits for the entries after one that has failed.</summary>

@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -16,9 +17,9 @@ internal sealed partial class HeadWorker : IDisposable
     private readonly PartitionServices _services;
     private readonly InlineStates _states;
     private readonly AsyncLock _flushing;
-    private readonly IndexJob _flushes;
-    private readonly IndexJob _merges;
-    private readonly IndexJob _filters;
+    private readonly Job _flushes;
+    private readonly Job _merges;
+    private readonly Job _filters;
     private readonly ConditionLog _fails;
     private PartitionOwner? _owner;
 
@@ -26,14 +27,15 @@ internal sealed partial class HeadWorker : IDisposable
     {
         (_partition, _store, _services, _fails) = (partition, new JournalHeads(journal), services, new ConditionLog(services.Time));
         (Indexer, _states, _flushing) = (new(_store, services.HeadMemory), new(services), new(services.Scheduler));
-        _flushes = new IndexJob(FlushIfDueAsync, FlushFailed, services, _ended.Token);
-        _merges = new IndexJob(() => MergeAsync(long.MaxValue), Failed, services, _ended.Token);
-        _filters = new IndexJob(() => Indexer.Open.LoadFilterAsync(_ended.Token), Failed, services, _ended.Token);
+        var jobs = new IndexJobs(services.Jobs, partition, FailedAsync, _ended.Token);
+        _flushes = new IndexJobs(services.Jobs, partition, FlushFailedAsync, _ended.Token).Start("stream-index", FlushIfDueAsync);
+        _merges = jobs.Start("stream-index-merge", token => MergeAsync(long.MaxValue, token));
+        _filters = jobs.Start("stream-index-filters", Indexer.Open.LoadFilterAsync);
     }
 
     public HeadIndexer Indexer { get; }
 
-    public bool IsRunning => _flushes.IsRunning || _merges.IsRunning;
+    public bool IsRunning => _flushes.IsBusy || _merges.IsBusy;
 
     /// <summary>Runs the replay of a takeover, and looks up the streams that an owner uses before it takes any request.</summary>
     public async ValueTask<PartitionState> PrepareAsync(Func<HeadIndexer, ValueTask<PartitionState>> replay, CancellationToken stopping)
@@ -88,7 +90,7 @@ internal sealed partial class HeadWorker : IDisposable
         try
         {
             var result = await Indexer.Open.ReadAsync(argument, read, cancellationToken).ConfigureAwait(false);
-            if (!_filters.IsRunning && Indexer.Open.MayLoadFilter)
+            if (!_filters.IsBusy && Indexer.Open.MayLoadFilter)
                 _filters.Wake();
             return result;
         }
@@ -104,7 +106,7 @@ internal sealed partial class HeadWorker : IDisposable
     public async ValueTask<JournalOffset> FlushAsync()
     {
         for (var hasMore = true; hasMore; _merges.Wake())
-            hasMore = await FlushAsync(isOptional: false).ConfigureAwait(false);
+            hasMore = await FlushAsync(isOptional: false, _ended.Token).ConfigureAwait(false);
         return Indexer.End;
     }
 
@@ -117,7 +119,7 @@ internal sealed partial class HeadWorker : IDisposable
         }
         catch (Exception e)
         {
-            Failed(e);
+            await FailedAsync(e).ConfigureAwait(false);
         }
     }
 
@@ -146,27 +148,27 @@ internal sealed partial class HeadWorker : IDisposable
     }
 
     /// <summary>Small merges run in this lane too, so that flushes cannot outrun them.</summary>
-    private async ValueTask<bool> FlushIfDueAsync()
+    private async ValueTask<bool> FlushIfDueAsync(CancellationToken token)
     {
-        var hasMore = await FlushAsync(isOptional: true).ConfigureAwait(false);
-        if (_merges.IsRunning)
-            await MergeAsync(HeadIndexer.SmallMerge).ConfigureAwait(false);
+        var hasMore = await FlushAsync(isOptional: true, token).ConfigureAwait(false);
+        if (_merges.IsBusy)
+            await MergeAsync(HeadIndexer.SmallMerge, token).ConfigureAwait(false);
         _merges.Wake();
         return hasMore;
     }
 
     /// <returns>Whether a conversion has more heads left.</returns>
-    private async ValueTask<bool> FlushAsync(bool isOptional)
+    private async ValueTask<bool> FlushAsync(bool isOptional, CancellationToken token)
     {
         var request = new FlushRequest(isOptional);
         try
         {
-            using var turn = await _flushing.EnterAsync(_ended.Token).ConfigureAwait(false);
+            using var turn = await _flushing.EnterAsync(token).ConfigureAwait(false);
             _owner!.Post(request);
             if (await request.Task.ConfigureAwait(false) is not { } flush)
                 return false;
             await _states.AddAsync(flush).ConfigureAwait(false);
-            await Indexer.WriteAsync(flush, _ended.Token).ConfigureAwait(false);
+            await Indexer.WriteAsync(flush, token).ConfigureAwait(false);
             Publish(flush.Last);
             if (!_states.HasHung)
                 flush.Recycle();
@@ -178,9 +180,9 @@ internal sealed partial class HeadWorker : IDisposable
         }
     }
 
-    private async ValueTask<bool> MergeAsync(long mostBytes)
+    private async ValueTask<bool> MergeAsync(long mostBytes, CancellationToken token)
     {
-        if (!await Indexer.MergeAsync(mostBytes, _ended.Token).ConfigureAwait(false))
+        if (!await Indexer.MergeAsync(mostBytes, token).ConfigureAwait(false))
             return false;
         Publish(flushed: null);
         return true;
@@ -223,13 +225,13 @@ internal sealed partial class HeadWorker : IDisposable
         return null;
     }
 
-    private void FlushFailed(Exception failure)
+    private ValueTask FlushFailedAsync(Exception failure)
     {
         _owner!.Post(new FlushesPause());
-        Failed(failure);
+        return FailedAsync(failure);
     }
 
-    private void Failed(Exception failure)
+    private async ValueTask FailedAsync(Exception failure)
     {
         if (failure is DaybookException { Code: ErrorCode.VersionMismatch } overtaken)
         {
@@ -237,7 +239,7 @@ internal sealed partial class HeadWorker : IDisposable
             return;
         }
         Log(failure);
-        _ = DropDamagedAsync().AsTask();
+        await DropDamagedAsync().ConfigureAwait(false);
     }
 
     private void Log(Exception failure)

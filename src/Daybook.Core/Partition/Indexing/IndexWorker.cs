@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Partition;
@@ -14,8 +15,8 @@ internal sealed partial class IndexWorker : IDisposable
     private readonly PartitionServices _services;
     private readonly RetentionClock _clock;
     private readonly CommandIndexer _indexer;
-    private readonly IndexJob _appending;
-    private readonly IndexJob _compacting;
+    private readonly Job _appending;
+    private readonly Job _compacting;
     private readonly ConditionLog _fails;
     private PartitionOwner _owner = null!;
     private CommandRuns _published = CommandRuns.None;
@@ -29,15 +30,15 @@ internal sealed partial class IndexWorker : IDisposable
         {
             Appended = new AppendedCommands(journal.RecoveredNext, services.Limits.BusyRate, services.Time),
         };
-        _appending = new IndexJob(AppendAsync, Failed, services, _ended.Token);
-        _compacting = new IndexJob(CompactAsync, Failed, services, _ended.Token);
+        var jobs = new IndexJobs(services.Jobs, partition, FailedAsync, _ended.Token);
+        (_appending, _compacting) = (jobs.Start("command-index", AppendAsync), jobs.Start("command-index-merge", CompactAsync));
     }
 
     public OpenRuns Runs { get; }
 
     public AppendedCommands Appended => _indexer.Appended;
 
-    public bool IsRunning => _appending.IsRunning || _compacting.IsRunning;
+    public bool IsRunning => _appending.IsBusy || _compacting.IsBusy;
 
     /// <summary>Makes the index and the window of a replayed state cover every remembered command between them.</summary>
     public async ValueTask PrepareAsync(PartitionState state, CancellationToken cancellationToken)
@@ -130,21 +131,21 @@ internal sealed partial class IndexWorker : IDisposable
         Runs.Dispose();
     }
 
-    private async ValueTask<bool> AppendAsync()
+    private async ValueTask<bool> AppendAsync(CancellationToken token)
     {
-        if (!await CatchUpAsync(_ended.Token).ConfigureAwait(false))
+        if (!await CatchUpAsync(token).ConfigureAwait(false))
             return false;
-        await _indexer.MergeNewestAsync(_ended.Token).ConfigureAwait(false);
+        await _indexer.MergeNewestAsync(token).ConfigureAwait(false);
         Publish();
         _compacting.Wake();
         return false;
     }
 
-    private async ValueTask<bool> CompactAsync()
+    private async ValueTask<bool> CompactAsync(CancellationToken token)
     {
         var loader = _services.FilterLoader;
-        var hasWorked = await loader.LoadAsync(Runs.NextFilterBytes, Runs.LoadFilterAsync, _ended.Token).ConfigureAwait(false)
-            || await _indexer.CompactAsync(_ended.Token).ConfigureAwait(false);
+        var hasWorked = await loader.LoadAsync(Runs.NextFilterBytes, Runs.LoadFilterAsync, token).ConfigureAwait(false)
+            || await _indexer.CompactAsync(token).ConfigureAwait(false);
         Publish();
         return hasWorked;
     }
@@ -160,12 +161,13 @@ internal sealed partial class IndexWorker : IDisposable
         }
     }
 
-    private void Failed(Exception failure)
+    private ValueTask FailedAsync(Exception failure)
     {
         if (failure is DaybookException { Code: ErrorCode.VersionMismatch } overtaken)
             _owner.Stop(overtaken); // there is a later owner (invariant J2)
         else
             Log(failure);
+        return default;
     }
 
     private void Log(Exception failure)

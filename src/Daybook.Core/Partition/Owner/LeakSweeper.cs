@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -18,7 +19,7 @@ internal sealed partial class LeakSweeper(Opening<StoredBook> storage, Partition
     private static readonly TimeSpan s_quiet = TimeSpan.FromMilliseconds(250);
 
     private readonly ILogger _logger = services.Logging.CreateLogger(LogCategories.Partitions);
-    private readonly Signal _arrived = new(services.Scheduler);
+    private Job? _job;
     private int _arrivals;
 
     /// <summary>A partition has a new owner.</summary>
@@ -27,50 +28,33 @@ internal sealed partial class LeakSweeper(Opening<StoredBook> storage, Partition
         if (!IsDue(owner))
             return;
         Interlocked.Increment(ref _arrivals);
-        _arrived.Raise();
+        _job?.RunNow();
     }
 
-    /// <summary>Runs until the book is closed.</summary>
-    public async Task RunAsync(PartitionRouter router, CancellationToken stopping)
-    {
-        var book = await storage.OpenedAsync(stopping).ConfigureAwait(false);
-        if (book.Ledgers.ListsLocally)
-            return; // each opening finds its unnamed ledgers
-        for (var pause = s_lookEvery; ;)
+    public void Start(JobSupervisor jobs, PartitionRouter router) => _job = jobs.Start(
+        new("leak-sweep")
         {
-            await WaitAsync(pause, stopping).ConfigureAwait(false);
-            try
-            {
-                if (router.Owners.Where(IsDue).ToList() is [_, ..] due)
-                    await SweepAsync(book, due, stopping).ConfigureAwait(false);
-                pause = s_lookEvery;
-            }
-            catch (Exception e) when (!stopping.IsCancellationRequested) // a store may throw anything
-            {
-                LogFailed(e.Message);
-                pause = s_retryAfter;
-            }
-        }
-    }
+            Backoff = new(s_retryAfter, s_retryAfter), StuckAfter = 1.5 * s_retryAfter, LogFailure = e => LogFailed(e.Message),
+        },
+        (job, stopping) => StepAsync(router, job, stopping));
 
     private bool IsDue(PartitionOwner owner) => owner.Journal.Manifest.Swept is not { } swept
         || Math.Abs(services.Time.GetUtcNow().ToUnixTimeSeconds() - swept) >= s_sweepEvery.TotalSeconds;
 
-    /// <summary>Waits for a time, or until owners have arrived and no more follow: one listing serves all of them.</summary>
-    private async Task WaitAsync(TimeSpan pause, CancellationToken stopping)
+    private async ValueTask<NextRun> StepAsync(PartitionRouter router, Job job, CancellationToken stopping)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var arrival = _arrived.WaitForAsync(() => Volatile.Read(ref _arrivals) > 0, over.Token).AsTask();
-        await Task.WhenAny(arrival, services.Scheduler.DelayAsync(pause, services.Time, over.Token)).ConfigureAwait(false);
-        await services.Scheduler.CancelAsync(over).ConfigureAwait(false);
-        while (Interlocked.Exchange(ref _arrivals, 0) > 0)
+        var book = await job.Progress.IdleUntilAsync(storage.OpenedAsync(stopping)).ConfigureAwait(false);
+        if (book.Ledgers.ListsLocally)
+            return NextRun.Done; // each opening finds its unnamed ledgers
+        while (Interlocked.Exchange(ref _arrivals, 0) > 0) // one listing serves all owners that arrive together
             await services.Scheduler.DelayAsync(s_quiet, services.Time, stopping).ConfigureAwait(false);
-        stopping.ThrowIfCancellationRequested();
+        if (router.Owners.Where(IsDue).ToList() is [_, ..] due)
+            await SweepAsync(book, due, job.Pace, stopping).ConfigureAwait(false);
+        return NextRun.After(s_lookEvery);
     }
 
-    private async Task SweepAsync(StoredBook book, List<PartitionOwner> due, CancellationToken stopping)
+    private async Task SweepAsync(StoredBook book, List<PartitionOwner> due, BackgroundPace pace, CancellationToken stopping)
     {
-        var pace = new BackgroundPace(services.Scheduler, services.Time);
         pace.Begin();
         var survey = await LeakSurvey.RunAsync(book.Ledgers, book.Coordinator, book.Id, pace.RestAsync, stopping).ConfigureAwait(false);
         var leaked = survey.Leaked.ToLookup(ledger => ledger.Origin!.Partition);

@@ -32,7 +32,6 @@ internal sealed partial class PartitionHost(
     private readonly FormerCommands _former = new();
     private readonly ReplayProgress _replay = new(id, services);
     private readonly ConditionLog _takeoverFails = new(services.Time);
-    private readonly RecoveryPointLog _points = new(id, services);
     private readonly ConditionLog _followingFails = new(services.Time);
     private volatile PartitionOwner? _owner;
     private volatile DaybookException? _permanentFailure;
@@ -279,8 +278,7 @@ internal sealed partial class PartitionHost(
         journal.Reader.EntryRead = null;
         taking?.Stop(); // here, since the owner's work is no part of it
         var ended = new Promise<DaybookException>(services.Scheduler);
-        var owner = new PartitionOwner(
-            id, lease, journal, state, index, heads, services, send, e => ended.TrySetResult(e), e => _points.NotTaken(_owner, e));
+        var owner = new PartitionOwner(id, lease, journal, state, index, heads, services, send, e => ended.TrySetResult(e));
         _takeoverFails.End(out _); // the next line in the log is its end
         _former.Keep(null);
         (LastFailure, _permanentFailure, IsTakingOver) = (null, null, false);
@@ -348,7 +346,6 @@ internal sealed partial class PartitionHost(
         owner.Heads.Tick();
         owner.Journal.Reader.Replayed.Clear();
         owner.Summaries.Tick();
-        _points.Tick(owner);
     }
 
     private JournalIdentity IdentityIn(StoredBook book) =>
@@ -359,7 +356,7 @@ internal sealed partial class PartitionHost(
         };
 
     private PartitionRecovery NewRecovery(StoredBook book) =>
-        new(services.CommandWindow, _points.NotRead, services.Limits.DirtyHeads) { Level = book.Level };
+        new(services.CommandWindow, e => RecoveryPointWriter.LogFailed(_logger, id, e), services.Limits.DirtyHeads) { Level = book.Level };
 
     /// <summary>A ledger that cannot be closed soon is left to the next owner, which recovers it.</summary>
     private async ValueTask CloseAsync(Journal journal)

@@ -43,7 +43,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
 
     public PartitionOwner(
         PartitionId id, ILease lease, Journal journal, PartitionState state, IndexWorker index, HeadWorker heads,
-        PartitionServices services, Action<TransactionMessage> send, Action<DaybookException> failed, Action<DaybookException> warn)
+        PartitionServices services, Action<TransactionMessage> send, Action<DaybookException> failed)
     {
         var next = journal.RecoveredNext;
         (Id, Journal, Index, _window, _services, _failed) = (id, journal, index, state.Commands, services, failed);
@@ -64,7 +64,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         {
             Naming = services.Models.Naming ?? BookNaming.Exact, Tenants = services.Models.Tenants,
         });
-        _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler)
+        _recoveryPoints = new RecoveryPointWriter(
+            journal, services.Limits, Post, Stop, services.Jobs, services.Logging.CreateLogger(LogCategories.Partitions), Ended)
         {
             Partition = id, FlushHeads = heads.FlushAsync,
         };

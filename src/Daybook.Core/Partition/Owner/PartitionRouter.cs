@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Partition;
 
@@ -28,6 +29,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
     /// <summary>Ends the waits of clients when the book is closed.</summary>
     public BookClosing Closing { get; }
+
+    public JobSupervisor Jobs => _services.Jobs;
 
     /// <summary>Whether read models of another book would make this one refuse commands: it is new to their database, or no partition had
     /// a record when this process first owned it.</summary>

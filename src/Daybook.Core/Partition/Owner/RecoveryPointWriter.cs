@@ -1,6 +1,8 @@
 using Daybook.Core.Log;
+using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Partition;
 
@@ -12,12 +14,13 @@ namespace Daybook.Core.Partition;
 /// <param name="journal">The owner's journal.</param>
 /// <param name="limits">When a recovery point is due.</param>
 /// <param name="post">Gives the owner work.</param>
-/// <param name="warn">Receives the failure of a recovery point.</param>
 /// <param name="stop">Stops the owner.</param>
-/// <param name="scheduler">Runs what follows the last one.</param>
-internal sealed class RecoveryPointWriter(
-    Journal journal, PartitionLimits limits, Action<PartitionInput> post, Action<DaybookException> warn, Action<DaybookException> stop,
-    Scheduler scheduler)
+/// <param name="jobs">The book's supervisor.</param>
+/// <param name="logger">Receives failures.</param>
+/// <param name="ended">The end of the ownership.</param>
+internal sealed partial class RecoveryPointWriter(
+    Journal journal, PartitionLimits limits, Action<PartitionInput> post, Action<DaybookException> stop, JobSupervisor jobs, ILogger logger,
+    CancellationToken ended)
 {
     /// <summary>A book that is closed leaves fewer records than this to the next replay.</summary>
     public const int FewAtClose = 500;
@@ -41,6 +44,15 @@ internal sealed class RecoveryPointWriter(
     /// <inheritdoc cref="HeadWorker.FlushAsync()"/>
     public required Func<ValueTask<JournalOffset>> FlushHeads { private get; init; }
 
+    private Job Job => field ??= jobs.Start(
+        new("recovery-point")
+        {
+            Partition = Partition, First = NextRun.WhenWoken, Backoff = new(TimeSpan.FromSeconds(20), TimeSpan.FromMinutes(2)),
+            StuckAfter = TimeSpan.FromMinutes(2), LogFailure = e => LogFailed(logger, Partition, e),
+            LogRecovery = _ => LogTakenAgain(logger, Partition),
+        },
+        StepAsync, ended);
+
     private long Every => Math.Min(limits.RecoveryPointEvery, journal.Manifest.Level is null ? long.MaxValue : SmallEvery);
 
     /// <summary>It differs by partition. Points that are all written at once would stall commands, and would fill segments of the
@@ -57,7 +69,7 @@ internal sealed class RecoveryPointWriter(
     /// <summary>Has one taken at the end of the next turn, unless few records have come since the last:
     /// the owner is about to leave.</summary>
     /// <returns>Completes when it has been taken, or has failed.</returns>
-    public Task TakeLastAsync() => (_lastOne ??= new Promise<bool>(scheduler)).Task;
+    public Task TakeLastAsync() => (_lastOne ??= new Promise<bool>(jobs.Scheduler)).Task;
 
     /// <summary>Has one taken at the end of a turn, however few records have come since the last.</summary>
     public void Demand() => _isDemanded = true;
@@ -76,20 +88,21 @@ internal sealed class RecoveryPointWriter(
         }
         (_running, _isDemanded) = (true, false);
         (_last, _hasReplacedHeads) = (next, _hasReplacedHeads || replacesHeads);
-        _ = RunAsync();
+        Job.RunNow();
     }
 
-    private async Task RunAsync()
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
         try
         {
+            _running = true;
             await journal.TakeRecoveryPointAsync(WriteAsync, CancellationToken.None).ConfigureAwait(false);
+            return NextRun.WhenWoken;
         }
-        catch (DaybookException e)
+        catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch)
         {
-            if (e.Code is ErrorCode.VersionMismatch)
-                stop(e);
-            warn(e);
+            stop(e);
+            throw;
         }
         finally
         {
@@ -125,6 +138,13 @@ internal sealed class RecoveryPointWriter(
     {
         var request = new CaptureRequest(capture, ledger, RecoveryPointCapture.StreamsPerSlice);
         post(request);
+        Job.Progress.Heartbeat();
         return request.Task;
     }
+
+    [LoggerMessage(1003, LogLevel.Warning, "A recovery point of partition {Partition} could not be taken or read")]
+    public static partial void LogFailed(ILogger logger, PartitionId partition, Exception failure);
+
+    [LoggerMessage(1023, LogLevel.Information, "Recovery points of partition {Partition} are taken again")]
+    private static partial void LogTakenAgain(ILogger logger, PartitionId partition);
 }

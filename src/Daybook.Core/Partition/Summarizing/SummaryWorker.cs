@@ -1,7 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
-using Daybook.Scheduling;
+using Daybook.Jobs;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Partition;
@@ -24,8 +24,8 @@ internal sealed partial class SummaryWorker
     private readonly RecentSummaries _recent;
     private readonly SummaryStore _store;
     private readonly SummaryBackfill _backfill;
-    private readonly IndexJob _storing;
-    private readonly IndexJob _filling;
+    private readonly Job _storing;
+    private readonly Job _filling;
     private readonly ConditionLog _fails;
     private readonly long _began;
     private long _storedAt;
@@ -41,15 +41,15 @@ internal sealed partial class SummaryWorker
         _recent = new RecentSummaries(owner.Journal.RecoveredNext, _limits);
         Source = new JournalSummaries(owner.Journal.Reader) { Recent = _recent };
         _store = new SummaryStore(owner.Journal, Source, _limits, services.Scheduler);
-        _backfill = new SummaryBackfill(owner.Journal, _store, _limits, new BackgroundPace(services.Scheduler, services.Time));
-        _storing = new IndexJob(StoreAsync, Failed, services, owner.Ended);
-        _filling = new IndexJob(FillAsync, Failed, services, owner.Ended);
+        var jobs = new IndexJobs(services.Jobs, owner.Id, FailedAsync, owner.Ended);
+        (_storing, _filling) = (jobs.Start("summaries", StoreAsync), jobs.Start("summary-backfill", FillAsync));
+        _backfill = new SummaryBackfill(owner.Journal, _store, _limits, _filling.Pace);
     }
 
     /// <summary>What the owner's feed reads.</summary>
     public JournalSummaries Source { get; }
 
-    public bool IsRunning => _storing.IsRunning || _filling.IsRunning;
+    public bool IsRunning => _storing.IsBusy || _filling.IsBusy;
 
     private bool HasLevel => _owner.Journal.Manifest.WritesAt >= BookLevels.V03;
 
@@ -111,13 +111,13 @@ internal sealed partial class SummaryWorker
         return layout.Ledgers is [.., var last] && last.End == gap.From && !IsLongTail(gap.From) ? layout.GapBefore(gap.From) : gap;
     }
 
-    private async ValueTask<bool> StoreAsync()
+    private async ValueTask<bool> StoreAsync(CancellationToken token)
     {
         foreach (var lost in Source.Stored.Select(each => Source.Lost.GetValueOrDefault(each.Ledger)).OfType<DaybookException>())
-            Failed(lost);
-        await _store.PruneAsync(_owner.Ended).ConfigureAwait(false);
+            await FailedAsync(lost).ConfigureAwait(false);
+        await _store.PruneAsync(token).ConfigureAwait(false);
         if (IsDue && _recent.UpTo(_owner.Feed.Head) is [.., var last] ranges
-            && await _store.AddAsync(ranges, _isLeaving, _owner.Ended).ConfigureAwait(false))
+            && await _store.AddAsync(ranges, _isLeaving, token).ConfigureAwait(false))
         {
             _recent.Release(last.End);
             Volatile.Write(ref _storedAt, _services.Time.GetTimestamp());
@@ -125,18 +125,19 @@ internal sealed partial class SummaryWorker
         return false;
     }
 
-    private async ValueTask<bool> FillAsync()
+    private async ValueTask<bool> FillAsync(CancellationToken token)
     {
-        using var turn = await _services.Backfilling.EnterAsync(_owner.Ended).ConfigureAwait(false);
-        return FindGap() is var (from, end) && await _backfill.StepAsync(from, end, _owner.Ended).ConfigureAwait(false);
+        using var turn = await _filling.Progress.IdleUntilAsync(_services.Backfilling.EnterAsync(token)).ConfigureAwait(false);
+        return FindGap() is var (from, end) && await _backfill.StepAsync(from, end, token).ConfigureAwait(false);
     }
 
-    private void Failed(Exception failure)
+    private ValueTask FailedAsync(Exception failure)
     {
         if (failure is DaybookException { Code: ErrorCode.VersionMismatch } overtaken)
             _owner.Stop(overtaken); // there is a later owner (invariant J2)
         else if (_fails.Observe(out _))
             LogFailed(_services.Logging.CreateLogger(LogCategories.Partitions), _owner.Id, failure);
+        return default;
     }
 
     [LoggerMessage(1380, LogLevel.Warning, "Summaries of partition {Partition} could not be written or read")]

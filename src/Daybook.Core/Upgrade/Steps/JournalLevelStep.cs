@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Upgrade;
 
@@ -14,23 +15,35 @@ internal sealed class JournalLevelStep : UpgradeStep
 
     public override bool IsPending(PartitionFacts partition) => partition.Journal.Level < partition.BookLevel;
 
-    /// <summary>Follows each raise of the book's level, for as long as the ownership lasts. Never throws.</summary>
-    public async Task RunAsync(PartitionOwner owner, CurrentLevel level, UpgradeContext context)
+    /// <summary>Follows each raise of the book's level, for as long as the ownership lasts.</summary>
+    public void Start(JobSupervisor jobs, PartitionOwner owner, CurrentLevel level, UpgradeContext context)
+    {
+        if (owner.Journal.Manifest.WritesAt >= BookLevels.Newest)
+            return;
+        jobs.Start(
+            new("journal-level") { Partition = owner.Id, HasWork = () => level.Value > owner.Journal.Manifest.WritesAt },
+            async (job, token) =>
+            {
+                var next = await job.Progress.IdleUntilAsync(level.AboveAsync(owner.Journal.Manifest.WritesAt, token))
+                    .ConfigureAwait(false);
+                return await RaiseAsync(owner, next, context, token).ConfigureAwait(false);
+            },
+            owner.Ended);
+    }
+
+    private async ValueTask<NextRun> RaiseAsync(PartitionOwner owner, Version next, UpgradeContext context, CancellationToken token)
     {
         try
         {
-            while (owner.Journal.Manifest.WritesAt is var current && current < BookLevels.Newest)
-            {
-                var next = await level.AboveAsync(current, owner.Ended).ConfigureAwait(false);
-                await LogAsync(owner.Id, context, () => owner.Journal.RaiseAsync(next, owner.Ended)).ConfigureAwait(false);
-                owner.Post(new LevelRaised(next));
-            }
+            await LogAsync(owner.Id, context, () => owner.Journal.RaiseAsync(next, token)).ConfigureAwait(false);
+            owner.Post(new LevelRaised(next));
+            return next < BookLevels.Newest ? NextRun.Now : NextRun.Done;
         }
-        catch (Exception e) // the state of the manifest is unknown, so the next owner takes it from here
+        catch (Exception e) when (!owner.Ended.IsCancellationRequested) // the manifest is in doubt, so the next owner continues
         {
-            if (!owner.Ended.IsCancellationRequested)
-                owner.Stop(e as DaybookException ?? new DaybookException(
-                    ErrorCode.StoreFailed, $"The level of partition {owner.Id} could not be raised: {e.Message}", e));
+            owner.Stop(e as DaybookException ?? new DaybookException(
+                ErrorCode.StoreFailed, $"The level of partition {owner.Id} could not be raised: {e.Message}", e));
+            return NextRun.Done;
         }
     }
 }

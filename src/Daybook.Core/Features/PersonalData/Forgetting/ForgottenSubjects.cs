@@ -1,5 +1,5 @@
 using Daybook.Core.Partition;
-using Daybook.Scheduling;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Features;
 
@@ -9,9 +9,8 @@ namespace Daybook.Core.Features;
 /// </summary>
 /// <param name="keys">The keys.</param>
 /// <param name="router">The partitions that are owned here.</param>
-/// <param name="scheduler">Runs it.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter router, Scheduler scheduler, TimeProvider time)
+internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter router, TimeProvider time)
 {
     /// <summary>How long after an erasure another process may still know the key.</summary>
     public static readonly TimeSpan Bound = TimeSpan.FromSeconds(10);
@@ -20,30 +19,15 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
 
     private int? _seen;
+    private long _knownAt = time.GetTimestamp();
 
-    /// <summary>The background work; null if no other process can erase a key that this one uses.</summary>
-    public static BackgroundWork? Following(CheckedBook book, PartitionRouter router) =>
+    /// <returns>Null if no other process can erase a key that this one uses.</returns>
+    public static Job? Start(JobSupervisor jobs, CheckedBook book, PartitionRouter router) =>
         (book.Models.First.Codec.Transforms || book.Models.MayChange)
         && book.Models.First.Codec.Personal.Keys is { Store.IsShared: true } keys
-            ? new(new ForgottenSubjects(keys, router, book.Scheduler, book.Time).RunAsync, book.Scheduler)
+            ? jobs.Start(
+                new("erasure-watch") { Backoff = new(s_interval, s_interval) }, new ForgottenSubjects(keys, router, book.Time).StepAsync)
             : null;
-
-    private async Task RunAsync(CancellationToken stopping)
-    {
-        await scheduler.YieldAsync().ConfigureAwait(false);
-        for (var known = time.GetTimestamp(); !stopping.IsCancellationRequested;)
-        {
-            var asked = time.GetTimestamp();
-            if (await TryFollowAsync(stopping).ConfigureAwait(false))
-                known = asked;
-            else if (time.GetElapsedTime(known) + s_interval + s_timeout > Bound)
-            {
-                keys.Clear();
-                router.Invalidate();
-            }
-            await scheduler.DelayAsync(s_interval, time, stopping).ConfigureAwait(false);
-        }
-    }
 
     /// <summary>Earlier erasures are not listed. They matter only for the few keys that this process has loaded so far.</summary>
     private async Task<int> SkipEarlierAsync(CancellationToken stopping)
@@ -57,8 +41,9 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
         return count;
     }
 
-    private async Task<bool> TryFollowAsync(CancellationToken stopping)
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stopping)
     {
+        var asked = time.GetTimestamp();
         try
         {
             _seen ??= await SkipEarlierAsync(stopping).ConfigureAwait(false);
@@ -69,12 +54,14 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
                 keys.Forget(forgotten);
                 router.Invalidate();
             }
-            _seen += forgotten.Count;
-            return true;
+            (_seen, _knownAt) = (_seen + forgotten.Count, asked);
+            return NextRun.After(s_interval);
         }
-        catch (Exception) when (!stopping.IsCancellationRequested)
+        catch (Exception) when (time.GetElapsedTime(_knownAt) + s_interval + s_timeout > Bound)
         {
-            return false; // the next call that needs a key gets the error
+            keys.Clear();
+            router.Invalidate();
+            throw;
         }
     }
 }
