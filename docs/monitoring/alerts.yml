@@ -24,6 +24,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.daybook_projection }} is parked or stopped on partition {{ $labels.daybook_partition }}"
+      - alert: DaybookJobStuck
+        expr: sum by (daybook_job) (daybook_job_stuck) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The job {{ $labels.daybook_job }} makes no progress; daybook jobs shows why"
       - alert: DaybookDeadLetters
         expr: sum by (daybook_projection) (daybook_reaction_dead_letters) > 0
         labels: { severity: warning }

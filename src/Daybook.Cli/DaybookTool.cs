@@ -12,6 +12,7 @@ using Daybook.Cli.Deleting;
 using Daybook.Cli.Diagnosis;
 using Daybook.Cli.Events;
 using Daybook.Cli.Importing;
+using Daybook.Cli.Jobs;
 using Daybook.Cli.Keys;
 using Daybook.Cli.Ledgers;
 using Daybook.Cli.Outcomes;
@@ -124,6 +125,7 @@ internal static class DaybookTool
             ProjectionCommands.Create(variable, time),
             ReactionCommands.Create(variable),
             DeadLetterCommands.Create(variable),
+            JobsCommand.Create(variable),
             RedactCommand.Create(variable),
             TenantCommands.Create(variable),
             BackupCommands.Backup(time ?? TimeProvider.System),

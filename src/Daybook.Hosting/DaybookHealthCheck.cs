@@ -79,6 +79,7 @@ internal sealed class DaybookLiveCheck(IBookHost host) : BookHealthCheck(host)
         IBookHost.Of(book).Node.Stop switch
         {
             { Code: ErrorCode.OtherBook } replaced => HealthCheckResult.Unhealthy(replaced.Message),
+            _ when ProgressWatch.WhyRestart(book) is { } hung => HealthCheckResult.Unhealthy(hung),
             { } stop => HealthCheckResult.Healthy($"The book is stopped. {stop.Message}"),
             _ when book.Partitions.All(p => p.Error is null) => HealthCheckResult.Healthy("The book is owned here."),
             _ => HealthCheckResult.Healthy("The book is on standby."),

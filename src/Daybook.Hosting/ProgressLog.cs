@@ -1,4 +1,6 @@
 using Daybook.Diagnostics;
+using Daybook.Jobs;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -15,12 +17,14 @@ internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILo
 
     private readonly ProgressWatch _watch = new(time);
     private readonly ConditionLog _stuck = new(time);
-    private ITimer? _timer;
+    private Job? _job;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
         if (!BuildTool.IsRunning)
-            _timer ??= time.CreateTimer(_ => Look(), null, s_interval, s_interval);
+            _job ??= new JobSupervisor(Scheduler.ThreadPool, time).Start( // without a logger: it fails only while the book is closed
+                new("progress-log") { First = NextRun.After(s_interval), Backoff = new(s_interval, s_interval) }, StepAsync,
+                CancellationToken.None);
         return Task.CompletedTask;
     }
 
@@ -30,24 +34,18 @@ internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILo
         return Task.CompletedTask;
     }
 
-    public void Dispose() => Interlocked.Exchange(ref _timer, null)?.Dispose();
+    public void Dispose() => Interlocked.Exchange(ref _job, null)?.Stop();
 
-    private void Look()
+    private ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
-        try
-        {
-            var book = host.Local!;
-            var owned = book.Partitions.Where(partition => partition.IsOwned).ToList();
-            var stuck = _watch.Look(owned, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToList();
-            if (stuck.Count == 0 && _stuck.End(out var episode))
-                LogEnded(logger, episode.Duration);
-            else if (stuck.Count > 0 && _stuck.Observe(out _))
-                LogStuck(logger, stuck.Count, string.Join("; ", stuck.Take(MostNamed).Select(part => $"{part.Key} {part.Value}")));
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            // The book is closing, or its store cannot be asked. An exception in a timer would end the process.
-        }
+        var book = host.Local!;
+        var owned = book.Partitions.Where(partition => partition.IsOwned).ToList();
+        var stuck = _watch.Look(owned, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToList();
+        if (stuck.Count == 0 && _stuck.End(out var episode))
+            LogEnded(logger, episode.Duration);
+        else if (stuck.Count > 0 && _stuck.Observe(out _))
+            LogStuck(logger, stuck.Count, string.Join("; ", stuck.Take(MostNamed).Select(part => $"{part.Key} {part.Value}")));
+        return new(NextRun.After(s_interval));
     }
 
     [LoggerMessage(2010, LogLevel.Warning, "The progress check fails ({Count} stuck): {Reasons}")]

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
+using Daybook.Jobs;
 using Daybook.Reactions;
 using Daybook.Subjects;
 
@@ -34,6 +35,13 @@ internal abstract partial class BookOperations : IAsyncDisposable
     /// <summary>Runs the query that produces a type of report.</summary>
     public Task<TReport> QueryAsync<TReport>(CancellationToken cancellationToken, params (string Name, string? Value)[] arguments) =>
         RunAsync(Catalog.Queries.OfType<Query<TReport>>().Single(), arguments, cancellationToken);
+
+    /// <inheritdoc cref="JobsReport"/>
+    public async Task<(IReadOnlyList<JobStatus> Jobs, IReadOnlyList<string> Notes)> JobsAsync(CancellationToken cancellationToken)
+    {
+        var report = await QueryAsync<JobsReport>(cancellationToken).ConfigureAwait(false);
+        return (report.Jobs, report.Notes);
+    }
 
     /// <summary>All partitions, in order. Without their journals it reads no ledger, and so works while the ledger store is down.</summary>
     public abstract Task<IReadOnlyList<PartitionSummary>> PartitionsAsync(bool withJournals, CancellationToken cancellationToken);

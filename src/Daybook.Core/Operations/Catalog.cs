@@ -15,6 +15,7 @@ internal static class Catalog
     [
         Overview.Summary,
         ProjectionRun.All,
+        JobsReport.All,
         PartitionQueries.List,
         PartitionQueries.Details,
         PartsReport.All,
@@ -49,6 +50,7 @@ internal static class Catalog
     internal static void RegisterOwnerQueries()
     {
         OwnerQueries.Register(StatusQuery.Number, StatusQuery.Read);
+        OwnerQueries.Register(JobsQuery.Number, JobsQuery.Read);
         OwnerQueries.Register(SettledQuery.Number, SettledQuery.Read);
         OwnerQueries.Register(AcceptQuery.Number, AcceptQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);

@@ -1,5 +1,6 @@
 import { asOf } from './asof.js';
 import { commands } from './commands.js';
+import { jobs } from './jobs.js';
 import { keys } from './keys.js';
 import { letters } from './letters.js';
 import { overview } from './overview.js';
@@ -13,7 +14,7 @@ import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
 const pages = {
-  '': overview, partitions: partition, streams, 'as-of': asOf, commands, keys, rejections, timeline, timers, tenants, 'dead-letters': letters,
+  '': overview, partitions: partition, streams, 'as-of': asOf, commands, keys, rejections, timeline, timers, tenants, jobs, 'dead-letters': letters,
 };
 let refresh = null, timer = 0;
 

@@ -17,7 +17,7 @@ internal sealed partial class OperatorReaders(MarkedBook book)
         ["status"] = "", ["streams list"] = "", ["streams read"] = "{stream}", ["events find"] = "", ["events tail"] = "",
         ["aggregates show"] = "{stream}", ["aggregates diff"] = "{stream} 1 2", ["aggregates as-of"] = "{time} {stream}",
         ["outcome"] = "{id}", ["rejections"] = "{stream}", ["timeline"] = "{correlation}", ["transactions list"] = "", ["export"] = "",
-        ["projections status"] = "", ["dead-letters list"] = "", ["tenants list"] = "",
+        ["projections status"] = "", ["dead-letters list"] = "", ["tenants list"] = "", ["jobs"] = "",
     };
 
     /// <summary>Commands that write, or read something else than the data in a book. A group stands for its other commands.</summary>

@@ -111,7 +111,7 @@ public sealed partial class MonitoringTests
     private static IEnumerable<string> Alerts() =>
         Metric().Matches(File.ReadAllText(Path.Combine(s_files, "alerts.yml"))).Select(found => found.Value).Distinct();
 
-    [GeneratedRegex(@"\bdaybook_(?!book\b|partition\b|projection\b)\w+")]
+    [GeneratedRegex(@"\bdaybook_(?!book\b|job\b|partition\b|projection\b)\w+")]
     private static partial Regex Metric();
 
     [Reaction("idle")]

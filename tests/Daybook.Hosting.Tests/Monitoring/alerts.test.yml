@@ -11,7 +11,14 @@ tests:
       - { series: 'daybook_projection_lag{daybook_projection="rows",daybook_partition="0"}', values: '2000+100x60' }
       - { series: 'daybook_projection_lag{daybook_projection="good",daybook_partition="0"}', values: '5000-10x60' }
       - { series: 'daybook_reaction_dead_letters{daybook_projection="reaction:pay",daybook_partition="0"}', values: '0x20 2x20' }
+      - { series: 'daybook_job_stuck{daybook_job="retention"}', values: '0x20 2x20' }
     alert_rule_test:
+      - { eval_time: 4m, alertname: DaybookJobStuck, exp_alerts: [] }
+      - eval_time: 19m
+        alertname: DaybookJobStuck
+        exp_alerts:
+          - exp_labels: { severity: warning, daybook_job: retention }
+            exp_annotations: { summary: 'The job retention makes no progress; daybook jobs shows why' }
       - { eval_time: 4m, alertname: DaybookDeadLetters, exp_alerts: [] }
       - eval_time: 19m
         alertname: DaybookDeadLetters

@@ -51,8 +51,8 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
     public Task<(bool IsWell, string Description, Dictionary<string, object> Bookies)> CheckCopiesAsync(
         Book book, CancellationToken cancellationToken) => _copies.CheckAsync(book, cancellationToken);
 
-    /// <summary>What is stuck in this process, whichever partitions it owns: an almost full disk, commands of plugins, and commands that
-    /// it has sent to other silos.</summary>
+    /// <summary>What is stuck in this process, whichever partitions it owns: critical jobs, an almost full disk, commands of
+    /// plugins, and commands that it has sent to other silos.</summary>
     public static IReadOnlyDictionary<string, object> Look(Book book)
     {
         var found = book.Extension?.Quarantined.ToDictionary(each => each.Key, each => (object)$"is quarantined: {each.Value}") ?? [];
@@ -66,8 +66,17 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
             found[$"projection {projection}"] = lag.Reason;
         foreach (var (projection, what) in book.Deploys.Missing)
             found[$"projection {projection}"] = what;
-        return found;
+        return found.Concat(StuckJobs(book, critical: true)).ToDictionary();
     }
+
+    /// <summary>The jobs that have work and make no progress, with what each is doing and why.</summary>
+    public static IEnumerable<KeyValuePair<string, object>> StuckJobs(Book book, bool critical) => book.Jobs.Status()
+        .Where(job => job.IsStuck).OrderByDescending(job => job.IsCritical).DistinctBy(job => job.Title())
+        .Where(job => job.IsCritical == critical).Select(job => KeyValuePair.Create($"job {job.Title()}", (object)job.Problem()));
+
+    /// <summary>Why only a restart can help; null if that is not so.</summary>
+    public static string? WhyRestart(Book book) =>
+        book.Jobs.Status().FirstOrDefault(job => job.NeedsRestart) is { } hung ? $"The job {hung.Title()} {hung.Problem()}" : null;
 
     /// <summary>Why a client of silos must restart, and why it cannot serve calls now; each null if that is not so.</summary>
     public static (string? Restart, string? NotReady) StateOfClient(BookHost client) =>
@@ -87,9 +96,10 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
     public static bool RunsOn(Book book, ProjectionId projection, PartitionId partition) =>
         partition == AtomicSource.Lead || !book.Running.IsAtomic(projection.Name);
 
-    /// <summary>What the checks of keys and unique values have found, and the read models that are being built next to another release.
-    /// The book still works, but an operator should look.</summary>
+    /// <summary>Stuck jobs that are not critical, what the checks of keys and unique values have found, and the read models that are
+    /// being built next to another release. The book still works, but an operator should look.</summary>
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe()
+        .Concat(StuckJobs(book, critical: false))
         .Concat(book.Deploys.Behind.Select(each => KeyValuePair.Create($"projection {each.Projection}", (object)each.Lag.Reason)))
         .Concat(book.Deploys.Refilling.Select(each => KeyValuePair.Create($"read model {each}", (object)"is restoring what its sink lost")))
         .ToDictionary();

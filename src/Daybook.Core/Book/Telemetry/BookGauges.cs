@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Daybook.Core.Common;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Projections;
 
 namespace Daybook;
@@ -38,6 +39,14 @@ internal sealed class BookGauges : IDisposable
             Projections(each => each.State is ProjectionState.Parked or ProjectionState.Stopped ? 1 : 0));
         Observe("daybook.reaction.dead_letters", null, "How many dead letters of a reaction wait to be replayed or dropped.",
             Projections(each => each.DeadLetters, ProjectionId.ReactionPrefix));
+        Observe("daybook.job.stuck", null, "How many jobs have had work for too long without making progress.",
+            Jobs(jobs => jobs.Count(job => job.IsStuck)));
+        Observe("daybook.job.failing", null, "How many jobs have failed in their last attempt.",
+            Jobs(jobs => jobs.Count(job => job.State == JobState.Failing)));
+        Observe("daybook.job.stalled", "s", "The longest time that a job has had work without making progress.",
+            Jobs(jobs => jobs.Max(job => job.StalledFor.TotalSeconds)));
+        Observe("daybook.job.last_success", "s", "The Unix time at which a job last made progress; 0 if none has.",
+            Jobs(jobs => jobs.Max(job => job.LastSuccess?.ToUnixTimeSeconds() ?? 0)));
         Count("daybook.partition.commands", "The commands whose outcome a partition has recorded.", total => total.All);
         Count("daybook.partition.crossing_commands", "Those that also locked a stream of another partition.", total => total.Crossing);
     }
@@ -70,6 +79,11 @@ internal sealed class BookGauges : IDisposable
     private static Func<BookGauges, IEnumerable<Measurement<double>>> Partitions(Func<PartitionStatus, double> value) =>
         book => book._partitions()
             .Select(each => new Measurement<double>(value(each), [new("daybook.partition", each.Partition.Value), .. book._name]));
+
+    /// <summary>One series for each kind of job: partitions and instances would make thousands.</summary>
+    private static Func<BookGauges, IEnumerable<Measurement<double>>> Jobs(Func<IEnumerable<JobStatus>, double> value) =>
+        book => book._router.Jobs.Status().GroupBy(job => job.Name)
+            .Select(kind => new Measurement<double>(value(kind), [new("daybook.job", kind.Key), .. book._name]));
 
     private static Func<BookGauges, IEnumerable<Measurement<double>>> Projections(
         Func<ProjectionStatus, double> value, string prefix = "") =>

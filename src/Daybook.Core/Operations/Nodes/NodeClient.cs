@@ -87,6 +87,9 @@ internal sealed class NodeClient : IDisposable
             HttpStatusCode.NotFound when request.RequestUri?.OriginalString.EndsWith(UpgradeQuery.Status.Route, StringComparison.Ordinal)
                 == true => $"{Host} runs a release of Daybook before 0.3.0, or has no dashboard at {_http.BaseAddress}. Ask an upgraded " +
                     "node, or pass the book's store as --book.",
+            HttpStatusCode.NotFound when request.RequestUri?.OriginalString.EndsWith(JobsReport.All.Route, StringComparison.Ordinal)
+                == true => $"{Host} runs a release of Daybook before 0.4.0, or has no dashboard at {_http.BaseAddress}. Ask an upgraded " +
+                    "node whose application calls MapDaybookDashboard.",
             _ => $"There is no dashboard at {_http.BaseAddress}. Call MapDaybookDashboard in the application. If it uses a different " +
                 "path, include that path in the address.",
         });

@@ -72,7 +72,7 @@ internal sealed class BookWatch(RunningBook book)
         var report = await _survey.LookAsync(cancellationToken).ConfigureAwait(false);
         var troubles = _progress.Look(report.Partitions, report.Projections);
         if (book.Local is { } own)
-            troubles = troubles.Concat(ProgressWatch.Look(own)).ToDictionary();
+            troubles = troubles.Concat(ProgressWatch.Look(own)).Concat(ProgressWatch.StuckJobs(own, critical: false)).ToDictionary();
         var now = book.Time.GetUtcNow();
         return new BookLook(now, report, troubles, _last is { } last && now - last.At < s_old ? last with { Before = null } : null)
         {
