@@ -9,7 +9,7 @@ namespace Daybook.Jobs;
 /// Runs background work as jobs, and owns their waking, backoff, logging and stopping. Supervisors form a tree: a part with its own
 /// lifetime, such as a store, has its own, and the book's supervisor includes it in its status.
 /// </summary>
-internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILogger? logger = null) : IAsyncDisposable
+internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILogger? logger = null) : IThreadPoolWorkItem, IAsyncDisposable
 {
     public const string LogCategory = "Daybook.Jobs";
 
@@ -51,7 +51,8 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
         {
             lifetime = _isDisposed ? new(canceled: true) : lifetime;
             _jobs = _jobs.Add(job);
-            _watchdog ??= scheduler.RunningClock(time).CreateTimer(_ => Inspect(), null, HangDetector.Interval, Timeout.InfiniteTimeSpan);
+            _watchdog ??= scheduler.RunningClock(time).CreateTimer(
+                _ => scheduler.Queue(this), null, HangDetector.Interval, Timeout.InfiniteTimeSpan);
         }
         job.Start(lifetime);
         return job;
@@ -88,6 +89,10 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
 
     /// <summary>Waits until no job has work. Work that is scheduled for later does not count.</summary>
     public ValueTask IdleAsync(CancellationToken cancellationToken = default) => AllAsync(job => job.Progress.IsIdle, cancellationToken);
+
+    /// <summary>The same for some of the jobs.</summary>
+    public ValueTask IdleAsync(Func<Job, bool> isAwaited, CancellationToken cancellationToken) =>
+        AllAsync(job => !isAwaited(job) || job.Progress.IsIdle, cancellationToken);
 
     /// <summary>Waits until every job is idle, blocked or backing off.</summary>
     public ValueTask SettledAsync(CancellationToken cancellationToken = default) =>
@@ -131,7 +136,8 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
         () => Interlocked.Read(ref _changes) is var before && All.All(holds) && Interlocked.Read(ref _changes) == before,
         cancellationToken);
 
-    private void Inspect()
+    /// <summary>A tick of the watchdog. Each sets the next, so a scenario that advances its clock by a year causes only one.</summary>
+    void IThreadPoolWorkItem.Execute()
     {
         foreach (var job in _jobs)
             job.Inspect();
