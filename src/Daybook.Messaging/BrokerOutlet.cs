@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Daybook.Projections;
-using Daybook.Scheduling;
 
 namespace Daybook.Messaging;
 
@@ -8,8 +7,7 @@ namespace Daybook.Messaging;
 /// Publishes the events of each partition. The log at the broker shows what is published; the checkpoint, which moves once for
 /// each batch, bounds what is read again after a crash, and is all there is where the broker has deleted old messages.
 /// </summary>
-internal sealed class BrokerOutlet(
-    ProjectionId outlet, int partitions, IBroker broker, Func<ProjectedEvent, Message?> select, Scheduler scheduler, TimeProvider time)
+internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker broker, Func<ProjectedEvent, Message?> select)
     : Outlet(select)
 {
     private readonly ConcurrentDictionary<PartitionId, Claim> _claims = new();
@@ -38,13 +36,13 @@ internal sealed class BrokerOutlet(
             await publisher.DisposeAsync().ConfigureAwait(false);
             throw;
         }
-        var watch = publisher is IReadablePublisher readable ? new TailWatch(readable, scheduler, time) : null;
+        var watch = publisher is IReadablePublisher readable ? new TailWatch(readable, Jobs) : null;
         var claim = new Claim(producer, publisher, feed, watch)
         {
             Last = publisher.Last, End = publisher.Last is { } last ? new LogEnd(last.Offset, last.Id) : null,
         };
         _claims[partition] = claim;
-        watch?.Start(() => claim.End);
+        watch?.Start(_name, partition, () => claim.End);
         return claim.End?.Pair;
     }
 

@@ -27,6 +27,6 @@ public static class OutletExtensions
         ArgumentNullException.ThrowIfNull(book);
         ArgumentNullException.ThrowIfNull(broker);
         return Outlet.Add(book, name, broker.GetType(), start,
-            (id, partitions, scheduler, time) => new BrokerOutlet(id, partitions, broker, select ?? Message.Of, scheduler, time));
+            (id, partitions, _, _) => new BrokerOutlet(id, partitions, broker, select ?? Message.Of));
     }
 }

@@ -1,49 +1,50 @@
-using Daybook.Scheduling;
+using Daybook.Jobs;
 
 namespace Daybook.Messaging;
 
 /// <summary>Polls the end of a claimed log while nothing is published there, so that lost messages are noticed without traffic.</summary>
-internal sealed class TailWatch(IReadablePublisher publisher, Scheduler scheduler, TimeProvider time) : IAsyncDisposable
+internal sealed class TailWatch(IReadablePublisher publisher, JobSupervisor jobs) : IAsyncDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(30);
 
-    // Neither has a timer, and their tokens outlive the watch, so they are not disposed of.
-    private readonly CancellationTokenSource _stop = new();
+    // It has no timer, and its token outlives the watch, so it is not disposed of.
     private readonly CancellationTokenSource _loss = new();
+    private LogEnd? _seen;
+    private Job? _job;
 
     /// <summary>Is cancelled when the log ends before the last message that was published.</summary>
     public CancellationToken Loss => _loss.Token;
 
+    /// <param name="outlet">The name of the outlet.</param>
+    /// <param name="partition">The partition whose log it is.</param>
     /// <param name="published">Returns the last message that should be in the log; null if there is none.</param>
-    public void Start(Func<LogEnd?> published) => _ = RunAsync(published);
-
-    /// <summary>A read in flight is left behind; it changes nothing.</summary>
-    public async ValueTask DisposeAsync() => await scheduler.CancelAsync(_stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    private async Task RunAsync(Func<LogEnd?> published)
+    public void Start(string outlet, PartitionId partition, Func<LogEnd?> published)
     {
-        while (!_stop.IsCancellationRequested && !_loss.IsCancellationRequested)
+        var options = new JobOptions("broker-watch")
         {
-            var end = published();
-            await scheduler.DelayAsync(s_interval, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!_stop.IsCancellationRequested && end is not null && end == published() && await IsLostAsync(end).ConfigureAwait(false))
-                await scheduler.CancelAsync(_loss).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+            Instance = outlet, Partition = partition, First = NextRun.After(s_interval), Backoff = new(s_interval, s_interval),
+            StuckAfter = 2 * s_interval,
+        };
+        _seen = published();
+        _job = jobs.Start(options, (_, stop) => StepAsync(published(), stop));
     }
 
-    /// <summary>An empty log is no loss, because its messages may have expired.</summary>
-    private async ValueTask<bool> IsLostAsync(LogEnd end)
+    public ValueTask DisposeAsync() => _job?.DisposeAsync() ?? default;
+
+    private async ValueTask<NextRun> StepAsync(LogEnd? end, CancellationToken stop)
     {
-        try
-        {
-            return await publisher.ReadLastAsync(_stop.Token).ConfigureAwait(false) is { } last
-                && last.Offset <= end.Offset && last.Id != end.Id;
-        }
-        catch (Exception) // an adapter may throw anything, and an outage matters only once there is something to publish
-        {
-            return false;
-        }
+        var isQuiet = end == _seen;
+        _seen = end;
+        if (end is null || !isQuiet || !await IsLostAsync(end, stop).ConfigureAwait(false))
+            return NextRun.After(s_interval);
+        await jobs.Scheduler.CancelAsync(_loss).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return NextRun.Done;
     }
+
+    /// <summary>An empty log is no loss, because its messages may have expired. A read that ignores its token is abandoned.</summary>
+    private async ValueTask<bool> IsLostAsync(LogEnd end, CancellationToken stop) =>
+        await publisher.ReadLastAsync(stop).AsTask().WaitAsync(stop).ConfigureAwait(false) is { } last
+        && last.Offset <= end.Offset && last.Id != end.Id;
 }
 
 /// <summary>The last message of a log. A class, so that other threads read it whole.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Daybook.Files;
+using Daybook.Jobs;
 using Microsoft.Data.Sqlite;
 
 namespace Daybook.Embedded.Sqlite;
@@ -25,10 +26,13 @@ internal sealed class SqliteDatabase : IAsyncDisposable
         _options = options;
         _scrubber = new SqliteScrubber(options);
         Path = options.Path;
+        Jobs = new JobSupervisor(options.Scheduler, TimeProvider.System);
         Writes = new SqliteWriteQueue(this, options.MaxGroup, options.Scheduler);
     }
 
     internal string Path { get; }
+
+    internal JobSupervisor Jobs { get; }
 
     internal SqliteWriteQueue Writes { get; }
 
@@ -155,6 +159,7 @@ internal sealed class SqliteDatabase : IAsyncDisposable
             _closed = true;
             CloseReaders();
         }
+        await Jobs.DisposeAsync().ConfigureAwait(false);
         await Writes.WhenIdleAsync(CloseWriter).ConfigureAwait(false);
     }
 

@@ -1,19 +1,16 @@
 using System.Text.Json;
-using Daybook.Scheduling;
+using Daybook.Jobs;
 
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>Makes the indexes of a table match the declared ones. It works in short transactions, between those of projections.</summary>
-internal sealed class SqliteIndexer<TDocument>(SqliteDatabase database, SqliteDocuments<TDocument> documents, Scheduler scheduler)
+internal sealed class SqliteIndexer<TDocument>(SqliteDatabase database, SqliteDocuments<TDocument> documents)
     where TDocument : class
 {
     private const int RowsPerStep = 500;
 
     private readonly string _next = $"SELECT key FROM {documents.Table} WHERE key > ?1 ORDER BY key LIMIT {RowsPerStep}";
-    private readonly Lock _mutex = new();
-
-    /// <summary>Completes when the work in the background has stopped.</summary>
-    internal Task Running { get; private set; } = Task.CompletedTask;
+    private bool _isRunning;
 
     /// <summary>Retires the indexes that are not declared, and takes the first step, which completes those of a small table.</summary>
     /// <returns>Whether to <see cref="Continue"/> after the commit.</returns>
@@ -26,25 +23,16 @@ internal sealed class SqliteIndexer<TDocument>(SqliteDatabase database, SqliteDo
 
     internal void Continue()
     {
-        lock (_mutex)
-        {
-            if (Running.IsCompleted)
-                Running = RunAsync();
-        }
+        if (!Interlocked.Exchange(ref _isRunning, true))
+            database.Jobs.Start(new("sqlite-index") { Instance = documents.Table.Trim('"') }, StepAsync);
     }
 
-    private async Task RunAsync()
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
-        try
-        {
-            do
-                await scheduler.YieldAsync().ConfigureAwait(false);
-            while (await database.Writes.RunAsync(scope => Step(scope.Session), CancellationToken.None).ConfigureAwait(false));
-        }
-        catch (DaybookException)
-        {
-            // The file is closed, or fails for the projections too, which report it. The next query or start continues.
-        }
+        var isLeft = await database.Writes.RunAsync(
+            scope => SqliteSchema.Has(scope.Session, documents.Table) && Step(scope.Session), cancellationToken).ConfigureAwait(false);
+        Volatile.Write(ref _isRunning, isLeft);
+        return isLeft ? NextRun.Now : NextRun.Done;
     }
 
     /// <returns>Whether work is left.</returns>

@@ -21,7 +21,7 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
 
     internal SqliteDocuments<TDocument> Documents { get; }
 
-    internal SqliteIndexer<TDocument> Indexer => field ??= new(Database, Documents, _scheduler);
+    internal SqliteIndexer<TDocument> Indexer => field ??= new(Database, Documents);
 
     public override async ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken = default)

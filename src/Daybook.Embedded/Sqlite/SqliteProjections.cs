@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Projections;
 using Daybook.Reactions;
@@ -14,7 +15,7 @@ namespace Daybook.Embedded.Sqlite;
 /// </summary>
 public sealed class SqliteProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IPurgingStore, ITenantSink,
-        IEventsTableSink, IAsyncDisposable
+        IEventsTableSink, IHasJobs, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
@@ -31,6 +32,8 @@ public sealed class SqliteProjections
     }
 
     internal SqliteDatabase Database { get; }
+
+    JobSupervisor IHasJobs.Jobs => Database.Jobs;
 
     long IVersionedSink.Layout => Database.ReadLayout();
 

@@ -1,4 +1,5 @@
 using Daybook.Projections;
+using Daybook.Scheduling;
 using Microsoft.Data.Sqlite;
 
 namespace Daybook.Embedded.Sqlite;
@@ -7,6 +8,9 @@ namespace Daybook.Embedded.Sqlite;
 internal sealed class SqliteRelationalWriter(SqliteDatabase database, ProjectionId projection, IRelationalProjection code)
     : SqliteWriter(database, projection, ProjectionAttribute.IsAtomic(code.GetType()))
 {
+    /// <summary>Only one batch queues for the file's writer, so other consumers wait for one batch, not for one per partition.</summary>
+    private readonly AsyncLock _turn = new(database.Jobs.Scheduler);
+
     public override ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken = default) =>
         Database.Writes.RunAloneAsync(
@@ -30,6 +34,7 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
     protected override async ValueTask WriteAsync(
         ProjectionBatch batch, AtomicBatch? atomic, Task gathered, CancellationToken cancellationToken)
     {
+        using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         await Database.Writes.RunAloneAsync(
             async session =>
             {

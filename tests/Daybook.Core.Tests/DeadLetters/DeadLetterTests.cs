@@ -5,7 +5,6 @@ using Daybook.Core.Tests.Remote;
 using Daybook.Core.Tests.Subjects;
 using Daybook.Projections;
 using Daybook.Reactions;
-using Daybook.Servers;
 
 namespace Daybook.Core.Tests.DeadLetters;
 
@@ -42,7 +41,8 @@ public sealed class DeadLetterTests
             Assert.Equal("Declined in attempt 2.", (await first.ReplayAsync(letter)).Error);
         }
         await using var book = await _billing.OpenAsync();
-        await Wait.UntilAsync(() => book.CountedLetters() == 1, "the letter is counted");
+        await book.Jobs.IdleAsync();
+        Assert.Equal(1, book.CountedLetters());
         var updated = Assert.Single(await book.DeadLetters.ListAsync());
         Assert.Equal((2, "Declined in attempt 2."), (updated.Attempts, updated.Error));
 

@@ -38,6 +38,17 @@ public sealed class LetterRecordTests
         Assert.Equal(new PartitionMap(64).Of(s_paid.Stream), s_key.PartitionIn(new PartitionMap(64)));
     }
 
+    [Fact]
+    public void Unfinished_replay_keeps_its_bytes()
+    {
+        var golden = Golden.Replace(
+            "\"parts\"", "\"unfinished\":{\"count\":2,\"at\":\"2020-01-01T00:00:00+00:00\"},\"parts\"", StringComparison.Ordinal);
+
+        var letter = LetterRecord.Parse(new(GoldenKey, Encoding.UTF8.GetBytes(golden), 0));
+
+        Assert.Equal((new UnfinishedReplays(2, s_time), golden), (letter.Unfinished, Encoding.UTF8.GetString(letter.ToBytes())));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -161,9 +161,10 @@ public sealed class LostCommitTests
     /// <summary>Fills a pot, and waits until the projection has nothing left to write.</summary>
     private static async Task<Position> SettleAsync(Book book, int amount)
     {
-        await Wait.UntilAsync(() => book.Projections.Status is [{ State: ProjectionState.Running }], "the projection ran");
+        await book.Jobs.IdleAsync(Runs.Limit);
         var filled = await book.FillAsync("a", amount);
-        await Wait.UntilAsync(() => book.Projections.Status[0].Checkpoint > filled.Offset, "the event was applied");
+        await book.Jobs.IdleAsync(Runs.Limit);
+        Assert.True(book.Projections.Status[0].Checkpoint > filled.Offset);
         return filled;
     }
 

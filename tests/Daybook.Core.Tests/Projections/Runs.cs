@@ -39,9 +39,8 @@ internal sealed class Runs : IAsyncDisposable
 
     internal async Task BecomesAsync(ProjectionState state)
     {
-        var limit = Limit;
-        for (; Status.State != state; await Task.Yield())
-            limit.ThrowIfCancellationRequested();
+        await Host.Context.Jobs.SettledAsync(Limit);
+        Assert.Equal(state, Status.State);
     }
 
     internal async Task<decimal> SumAsync(string key) => (await Model.GetAsync(key))?.Sum ?? 0m;

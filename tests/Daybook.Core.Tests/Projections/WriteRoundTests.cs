@@ -26,7 +26,7 @@ public sealed class WriteRoundTests : IAsyncLifetime
     {
         foreach (var feed in _feeds)
             await _host.AttachAsync(feed);
-        await Wait.UntilAsync(() => _host.Status.All(s => s.State == ProjectionState.Running), "the projection was running");
+        await LevelAsync();
     }
 
     public Task DisposeAsync() => _host.DisposeAsync().AsTask();
@@ -110,7 +110,8 @@ public sealed class WriteRoundTests : IAsyncLifetime
 
         var broken = _feeds[0].Append("s", new Broken());
 
-        await Wait.UntilAsync(() => _host.Status[0].State == ProjectionState.Parked, "it parked");
+        await _host.Context.Jobs.SettledAsync(Runs.Limit);
+        Assert.Equal(ProjectionState.Parked, _host.Status[0].State);
         Assert.Equal((broken, broken.Offset), (_host.Status[0].ParkedAt?.Position, _host.Status[0].Checkpoint));
     }
 
@@ -126,7 +127,7 @@ public sealed class WriteRoundTests : IAsyncLifetime
         await Wait.UntilAsync(async () => await _time.NextTimerAsync(Runs.Limit) == s_tick, "the runner waited for a tick");
     }
 
-    private Task LevelAsync() => Wait.UntilAsync(() => _host.Status.All(s => s.Lag == 0), "there was no lag");
+    private Task LevelAsync() => _host.Context.Jobs.IdleAsync(Runs.Limit).AsTask();
 
     private async Task WrittenAsync(params string[] batches)
     {

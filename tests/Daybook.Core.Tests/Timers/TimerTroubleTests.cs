@@ -38,6 +38,33 @@ public sealed class TimerTroubleTests
         Assert.Equal((2, 1), (book.Logged("Warning", "are late"), book.Logged("Information", "no longer late")));
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Command_that_hangs_makes_the_job_stuck_and_a_later_timer_does_not(bool hasTraffic) => SimulatedBook.Run(async book =>
+    {
+        await book.OpenAsync(Gated);
+        book.Gate.Before = async (command, _) =>
+        {
+            if (command is Expire { Seat: "hangs" })
+                await book.WaitAsync(400);
+            return null;
+        };
+        await book.SendAsync(new Hold("tomorrow", "ann", book.Time.GetUtcNow().AddDays(1)));
+        await HoldAsync(book, "hangs");
+        for (var i = 0; i < 7; i++)
+        {
+            await HoldAsync(book, hasTraffic ? [$"{i}"] : []);
+            await book.WaitAsync(10);
+        }
+
+        var stuck = Assert.Single(book.Book.Jobs.Status(), job => job.IsStuck);
+        Assert.Equal(("timers on partition 0", true), (stuck.Title(), stuck.IsCritical));
+        Assert.Contains(nameof(Expire), stuck.Reason, StringComparison.Ordinal);
+        await book.Book.Jobs.IdleAsync();
+        Assert.Equal("tomorrow", await HeldAsync(book, "hangs", "tomorrow"));
+    });
+
     [Fact]
     public async Task Command_that_blocks_its_thread_holds_up_no_other()
     {
@@ -71,7 +98,7 @@ public sealed class TimerTroubleTests
         Assert.InRange(attempts, 16, 30);
         Assert.True(book.StatusOf(Sender).IsOverdue);
         Assert.Matches("retried: 2, such as .*Expire.*: no answer", book.StatusOf(Sender).Error);
-        Assert.Equal(2, book.Logged("Warning", "no answer"));
+        Assert.Equal((2, 1), (book.Logged("Warning: Timers", "no answer"), book.Logged("Warning: The job timers", "no answer")));
         await book.SendAsync(new Buy("cancelled"));
         book.Gate.Before = (_, _) => Task.FromResult<string?>(null);
         await book.WaitAsync(60);

@@ -43,7 +43,7 @@ public sealed class SqliteIndexTests(ITestOutputHelper output) : IAsyncLifetime
         {
             await WriteAsync(sink, new Indexed(), [Numbered(1) with { At = s_start.AddYears(2) }, Numbered(999) with { State = -1 }]);
             Assert.Equal("1 2999", await NewestAsync(sink));
-            await IndexedAsync(sink, new Indexed());
+            await IndexedAsync(sink);
             Assert.Equal("1 2999", await NewestAsync(sink));
             Assert.InRange(await CostAsync(sink, () => NewestAsync(sink)), 1, 60);
             Assert.Equal(2999, await sink.ReadModel(new Indexed()).Query().Where(o => o.At >= s_start).CountAsync());
@@ -51,7 +51,7 @@ public sealed class SqliteIndexTests(ITestOutputHelper output) : IAsyncLifetime
         }
 
         await WriteAsync(_books.Sink, new Plain(), []);
-        await IndexedAsync(_books.Sink, new Plain());
+        await IndexedAsync(_books.Sink);
         Assert.Equal("", IndexTables);
     }
 
@@ -67,7 +67,7 @@ public sealed class SqliteIndexTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Equal("3 of 2", _books.Query(entries));
 
         Assert.Equal("0 2", await NewestAsync(_books.Sink));
-        await IndexedAsync(_books.Sink, new Indexed());
+        await IndexedAsync(_books.Sink);
         Assert.Equal(("3 of 3", "0 2"), (_books.Query(entries), await NewestAsync(_books.Sink)));
     }
 
@@ -143,8 +143,7 @@ public sealed class SqliteIndexTests(ITestOutputHelper output) : IAsyncLifetime
     private static async Task<string> NewestAsync(SqliteProjections sink) => string.Join(' ',
         (await sink.ReadModel(new Indexed()).Query().OrderByDescending(o => o.At).PageAsync(2)).Items.Select(item => item.Value.Id));
 
-    private static Task IndexedAsync(SqliteProjections sink, Plain code) =>
-        ((SqliteProjectionWriter<Order>)sink.Writer(code)).Indexer.Running;
+    private static Task IndexedAsync(SqliteProjections sink) => sink.Database.Jobs.IdleAsync().AsTask();
 
     private static Order Numbered(int i) => new(i.ToString(CultureInfo.InvariantCulture), i % 3, i % 4, s_start.AddSeconds(i));
 

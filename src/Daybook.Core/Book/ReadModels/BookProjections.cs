@@ -128,10 +128,11 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     {
         Unsent?.Watch(owner);
         Timers?.Attach(owner);
+        DeadLetters.CountSoon();
         lock (_lock)
         {
             foreach (var set in _sets)
-                set.Attach(owner.Feed);
+                set.Attach(owner.Feed, owner.Ended);
         }
     }
 
@@ -194,11 +195,11 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
         lock (_lock)
         {
             _sets = _sets.Add(set);
-            foreach (var feed in own.Feeds)
-                set.Attach(feed);
+            foreach (var (feed, ownership) in own.Feeds)
+                set.Attach(feed, ownership);
         }
         set.Models.Opening.Start();
-        _ = BindAsync(set, book);
+        set.Bind(book, closing.Token);
     }
 
     /// <summary>Ends projections that were added, and closes their sink.</summary>
@@ -214,18 +215,6 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     {
         foreach (var added in _sets.Remove(own))
             await RemoveAsync(added).ConfigureAwait(false);
-    }
-
-    private static async Task BindAsync(ProjectionSet set, IReactingBook book)
-    {
-        try
-        {
-            var opened = await set.Models.Opening.OpenedAsync().ConfigureAwait(false);
-            opened.Bind(book);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.Closed)
-        {
-        }
     }
 
     private ProjectionSet SetOf(string projection) =>

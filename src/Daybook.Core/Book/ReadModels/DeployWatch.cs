@@ -1,6 +1,6 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
-using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Microsoft.Extensions.Logging;
@@ -20,14 +20,16 @@ namespace Daybook;
 /// <param name="logger">Where to log.</param>
 internal sealed class DeployWatch(
     ReadModels models, BookProgress progress, Opening<StoredBook> storage, BookFeeds feeds, AtomicSource source, TimeProvider time,
-    ILogger logger)
+    ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(5);
 
     private readonly Vacancies _vacancies = models.Plan.Site.Vacancies!;
     private readonly ReadinessHold _hold = new(models.Plan.Options, time, logger);
-    private readonly ConditionLog _failures = new(time);
+    private readonly JobSupervisor _jobs = models.Plan.Jobs!.NewScope();
+    private (VacancySearch Search, List<ReadModelGate> Gates)? _watched;
+    private bool _isUnsettled = true;
     private volatile (ProjectionId Projection, VersionLag Lag)[] _behind = [];
     private volatile bool _hasLooked;
 
@@ -51,21 +53,27 @@ internal sealed class DeployWatch(
         return _hold.Why;
     }
 
-    /// <summary>Runs until it is cancelled.</summary>
-    public async Task RunAsync(CancellationToken stop)
+    public void Start() => _jobs.Start(new("deploy-watch") { Backoff = new(s_interval, s_interval), LogFailure = LogFailure }, StepAsync);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _jobs.DisposeAsync().ConfigureAwait(false);
+        EndLook();
+    }
+
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stop)
     {
         try
         {
-            var opened = await models.Opening.OpenedAsync(stop).ConfigureAwait(false);
-            // An owner lists only these in its manifests, see Vacancies.IsVacant.
-            var gates = opened.Gates.Values.Where(gate => gate.IsShared && models.Plan.Names.Contains(gate.Projection.Name)).ToList();
-            if (gates.Count == 0)
-                return;
-            await storage.TriedAsync(stop).ConfigureAwait(false);
-            if (storage.Value is null)
-                _vacancies.NoteTried(); // a standby serves read models while the store is down
-            if (await storage.OpenedAsync(stop).ConfigureAwait(false) is { Ledgers.ListsLocally: false } book)
-                await RunAsync(opened, gates, book, stop).ConfigureAwait(false);
+            if (_watched is null || !_isUnsettled)
+                job.Progress.Idle();
+            if ((_watched ??= await OpenAsync(stop).ConfigureAwait(false)) is not var (search, gates))
+                return NextRun.Done;
+            var isThorough = _isUnsettled || await RestAsync(stop).ConfigureAwait(false);
+            job.Progress.Begin("comparing the versions of read models");
+            _isUnsettled = true; // if it fails
+            _isUnsettled = await LookAsync(search, gates, isThorough, stop).ConfigureAwait(false);
+            return NextRun.After(s_interval);
         }
         finally
         {
@@ -73,54 +81,50 @@ internal sealed class DeployWatch(
         }
     }
 
-    private Task RunAsync(OpenProjections opened, List<ReadModelGate> gates, StoredBook book, CancellationToken stop)
+    /// <summary>Waits for the sink and the store, and starts the stand-ins.</summary>
+    /// <returns>Null if no other process shares them.</returns>
+    private async Task<(VacancySearch Search, List<ReadModelGate> Gates)?> OpenAsync(CancellationToken stop)
     {
+        var opened = await models.Opening.OpenedAsync(stop).ConfigureAwait(false);
+        // An owner lists only these in its manifests, see Vacancies.IsVacant.
+        var gates = opened.Gates.Values.Where(gate => gate.IsShared && models.Plan.Names.Contains(gate.Projection.Name)).ToList();
+        if (gates.Count == 0)
+            return null;
+        await storage.TriedAsync(stop).ConfigureAwait(false);
+        if (storage.Value is null)
+            _vacancies.NoteTried(); // a standby serves read models while the store is down
+        if (await storage.OpenedAsync(stop).ConfigureAwait(false) is not { Ledgers.ListsLocally: false } book)
+            return null;
         opened.Identify(progress, models.Reactions);
         var context = new StandInContext(opened.Host, _vacancies, book, feeds, source);
-        var search = new VacancySearch(opened, gates.ConvertAll(gate => gate.Projection), context);
-        var standIns = gates.Select(gate => new StandIn(gate.Projection, gate.Sampler!, context).RunAsync(stop));
-        return Task.WhenAll([WatchAsync(search, gates, stop), .. standIns]);
-    }
-
-    private async Task WatchAsync(VacancySearch search, List<ReadModelGate> gates, CancellationToken stop)
-    {
-        for (var isThorough = true; ;)
-        {
-            isThorough = await TryLookAsync(search, gates, isThorough, stop).ConfigureAwait(false);
-            EndLook();
-            await models.Plan.Scheduler.DelayAsync(s_interval, time, stop).ConfigureAwait(false);
-            isThorough = isThorough || await RestAsync(stop).ConfigureAwait(false);
-        }
+        gates.ForEach(gate => new StandIn(gate.Projection, gate.Sampler!, context).Start(_jobs));
+        return (new VacancySearch(opened, gates.ConvertAll(gate => gate.Projection), context), gates);
     }
 
     /// <returns>Whether to look again soon.</returns>
-    private async Task<bool> TryLookAsync(VacancySearch search, List<ReadModelGate> gates, bool isThorough, CancellationToken stop)
+    private async Task<bool> LookAsync(VacancySearch search, List<ReadModelGate> gates, bool isThorough, CancellationToken stop)
     {
-        try
-        {
-            var found = await search.LookAsync([.. source.Partitions.Where(each => !feeds.IsOwned(each))], isThorough, stop)
-                .ConfigureAwait(false);
-            var wasBehind = _behind.Length > 0;
-            _vacancies.Set(found.Vacant);
-            _behind =
-            [
-                .. from gate in gates
-                   let survey = found.Surveys.GetValueOrDefault(gate.Projection.Name)
-                   let lag = survey is not null && (survey.HasRival || _vacancies.Has(gate.Projection.Name)) ? gate.LagIn(survey) : null
-                   where lag is not null
-                   select (gate.Projection, lag),
-            ];
-            _hold.Observe(_behind, _behind.Sum(each => found.Surveys[each.Projection.Name].Progress));
-            return found.IsUnsettled || wasBehind || _behind.Length > 0;
-        }
-        catch (Exception e) when (!stop.IsCancellationRequested)
-        {
-            // The store and the sink log their own outages.
-            if (e is not DaybookException { IsTransient: true } and not DaybookException { Code: ErrorCode.Closed }
-                && _failures.Observe(out _))
-                logger.CannotStandIn(e.Message);
-            return true;
-        }
+        var found = await search.LookAsync([.. source.Partitions.Where(each => !feeds.IsOwned(each))], isThorough, stop)
+            .ConfigureAwait(false);
+        var wasBehind = _behind.Length > 0;
+        _vacancies.Set(found.Vacant);
+        _behind =
+        [
+            .. from gate in gates
+               let survey = found.Surveys.GetValueOrDefault(gate.Projection.Name)
+               let lag = survey is not null && (survey.HasRival || _vacancies.Has(gate.Projection.Name)) ? gate.LagIn(survey) : null
+               where lag is not null
+               select (gate.Projection, lag),
+        ];
+        _hold.Observe(_behind, _behind.Sum(each => found.Surveys[each.Projection.Name].Progress));
+        return found.IsUnsettled || wasBehind || _behind.Length > 0;
+    }
+
+    /// <summary>The store and the sink log their own outages.</summary>
+    private void LogFailure(Exception failure)
+    {
+        if (failure is not (DaybookException { IsTransient: true } or DaybookException { Code: ErrorCode.Closed }))
+            logger.CannotStandIn(failure.Message);
     }
 
     /// <returns>Whether a reader ended the rest.</returns>

@@ -2,6 +2,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -57,12 +58,13 @@ internal sealed record OpenProjections(
     }
 
     /// <summary>Prepares a local book for meeting another one on its database server. Await it before any claim.</summary>
+    [Unsupervised("The callers await it.")]
     public Task EnterAsync(StoredBook book)
     {
         if (Sink is not ISupervisedSink server || !book.Ledgers.ListsLocally)
             return Task.CompletedTask;
         lock (_lock)
-            return _entering ??= OnceAsync();
+            return _entering is { IsFaulted: false, IsCanceled: false } ? _entering : _entering = OnceAsync();
 
         async Task OnceAsync()
         {
@@ -86,8 +88,6 @@ internal sealed record OpenProjections(
     {
         foreach (var reaction in Reactions)
             reaction.Bind(book);
-        if (Reactions.OfType<IRedelivering>().Any())
-            book.DeadLetters.CountSoon();
     }
 
     /// <summary>Opens the sink and the projections on it; when anything fails, nothing stays open.</summary>
@@ -98,6 +98,7 @@ internal sealed record OpenProjections(
         try
         {
             var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
+            plan.Jobs?.IncludeJobsOf(sink);
             var objects = parts.Own(new OwnedObjects(logging.CreateLogger<Book>(), time));
             var projections = await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, cancellationToken).ConfigureAwait(false);
             foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffect>())
@@ -109,7 +110,8 @@ internal sealed record OpenProjections(
                 logging.CreateLogger<ProjectionHost>(), plan.Scheduler)
             {
                 Audiences = audiences,
-                Watch = SinkWatch.Of(sink, plan.Scheduler, time),
+                Watch = SinkWatch.Of(sink),
+                Jobs = plan.Jobs,
                 Claims = new SinkClaims(readiness, plan.Scheduler),
             });
             if (sink is ISupervisedSink supervised)

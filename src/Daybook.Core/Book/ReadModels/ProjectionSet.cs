@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Log;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Scheduling;
 
 namespace Daybook;
 
@@ -21,16 +23,39 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress, At
     /// <summary>What runs them; null while their sink is not open.</summary>
     public ProjectionHost? Host => models.Opening.Value?.Host;
 
-    /// <summary>What they run on now.</summary>
-    public IEnumerable<IEventFeed> Feeds => _attached.Values.Select(attachment => attachment.Feed);
+    /// <summary>What they run on now, each with the end of its ownership.</summary>
+    public IEnumerable<(IEventFeed Feed, CancellationToken Ownership)> Feeds =>
+        _attached.Values.Select(attachment => (attachment.Feed, attachment.Ownership));
 
     /// <summary>Starts every projection on a partition, now or when the sink is open. A later feed of the partition replaces it.</summary>
-    public void Attach(IEventFeed feed)
+    [Unsupervised("The first attempt begins in this call, so that the owner's first waits find the runners. A job awaits and repeats it.")]
+    public void Attach(IEventFeed feed, CancellationToken ownership)
     {
-        var attachment = new Attachment(feed) { PrecedesSink = Host is null };
+        var attachment = new Attachment(feed) { PrecedesSink = Host is null, Ownership = ownership };
         _attached[feed.Partition] = attachment;
         attachment.Done = AttachAsync(attachment);
+        if (attachment.Done.IsCompletedSuccessfully)
+            return;
+        StartWhenOpen(RunnerJob.OptionsOf("consumer-start", feed.Partition), token =>
+        {
+            if (attachment.Done.IsFaulted || attachment.Done.IsCanceled)
+                attachment.Done = AttachAsync(attachment);
+            return attachment.Done.WaitAsync(token);
+        }, ownership);
     }
+
+    /// <summary>Sets the book that the reactions send commands to, as soon as the sink is open.</summary>
+    public void Bind(IReactingBook book, CancellationToken closing) => StartWhenOpen(new("reaction-binding"), async token =>
+    {
+        try
+        {
+            (await models.Opening.OpenedAsync(token).ConfigureAwait(false)).Bind(book);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Closed)
+        {
+            // Their plugin was removed meanwhile.
+        }
+    }, closing);
 
     /// <summary>Waits until the projections run on every partition that is owned now.</summary>
     public Task AttachedAsync() => Task.WhenAll(_attached.Values.Select(a => a.Done));
@@ -44,6 +69,15 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress, At
         return opened.Host;
     }
 
+    /// <summary>Starts a job for work that waits for the sink. Until that is open, the job is idle.</summary>
+    private void StartWhenOpen(JobOptions options, Func<CancellationToken, Task> work, CancellationToken lifetime) =>
+        models.Plan.Jobs!.StartOnce(options with { HasWork = () => Host is not null }, (job, token) =>
+        {
+            if (Host is null)
+                job.Progress.Idle();
+            return work(token);
+        }, lifetime);
+
     /// <summary>The first thing that is written to a sink is written for a book, so the sink is bound to it before. An owner that appears
     /// while the book is being closed gets no projections.</summary>
     private async Task AttachAsync(Attachment attachment)
@@ -56,7 +90,8 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress, At
             if (_attached[attachment.Feed.Partition] == attachment)
             {
                 var incomplete = new IncompleteRecord(progress.Storage.Coordinator, attachment.Feed.Partition);
-                await opened.Host.AttachAsync(attachment.Feed, incomplete, source, CancellationToken.None).ConfigureAwait(false);
+                await opened.Host.AttachAsync(attachment.Feed, incomplete, source, attachment.Ownership, CancellationToken.None)
+                    .ConfigureAwait(false);
             }
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Closed)
@@ -67,6 +102,8 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress, At
     private sealed class Attachment(IEventFeed feed)
     {
         public IEventFeed Feed => feed;
+
+        public CancellationToken Ownership { get; init; }
 
         public bool PrecedesSink { get; init; }
 

@@ -45,9 +45,10 @@ internal sealed class BookSettling(ITenantHost host)
             if (pending.Length == 0 && now.SequenceEqual(before))
                 return;
             _pending = pending.Length > 0 ? pending : "Commands keep arriving, from clients or from reactions that trigger each other.";
-            before = now;
-            if (pending.Length > 0)
+            // An owner waits for its consumers and timers before it responds. Only an error, such as a missing owner, returns at once.
+            if (now.SequenceEqual(before))
                 await Task.Delay(s_pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            before = now;
         }
     }
 

@@ -34,7 +34,10 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
         var pending = string.Join(' ', behind.OfType<string>());
         if (pending.Length == 0 && projections.Models.Opened().Reactions.OfType<TimerWriter>().FirstOrDefault() is { } timers
             && await timers.FirstDueAsync(Partition, cancellationToken).ConfigureAwait(false) is { } due)
+        {
+            await WaitAsync(timers, cancellationToken).ConfigureAwait(false);
             pending = $"A timer in partition {Partition} has been due since {due:u}.{ErrorOf(projections, TimerWriter.Identity)}";
+        }
         return new SettledPartition(last.Offset.Plus(1), pending);
     }
 
@@ -77,6 +80,13 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
         {
             return e.Message;
         }
+    }
+
+    private async Task WaitAsync(TimerWriter timers, CancellationToken cancellationToken)
+    {
+        using var late = new CancellationTokenSource(s_patience, TimeProvider.System);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        await timers.IdleAsync(Partition, ending.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private string ErrorOf(BookProjections projections, ProjectionId id) =>

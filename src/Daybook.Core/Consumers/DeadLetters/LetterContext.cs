@@ -1,7 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Projections;
-using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Reactions;
@@ -12,12 +12,12 @@ namespace Daybook.Reactions;
 /// <param name="Router">Knows which partitions are owned here, and when the book closes.</param>
 /// <param name="Options">The limit, and how long replayed letters are kept.</param>
 /// <param name="Decoder">Knows the personal data of events.</param>
-/// <param name="Scheduler">Runs the waits.</param>
+/// <param name="Jobs">Runs the background work.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Logger">The log of projections and reactions.</param>
 internal sealed record LetterContext(
     Opening<StoredBook> Storage, CurrentLevel Level, PartitionRouter Router, ProjectionOptions Options, IEventDecoder Decoder,
-    Scheduler Scheduler, TimeProvider Time, ILogger Logger)
+    JobSupervisor Jobs, TimeProvider Time, ILogger Logger)
 {
     public async ValueTask<LetterStore> OpenStoreAsync(CancellationToken cancellationToken) =>
         new((await Storage.OpenedAsync(cancellationToken).ConfigureAwait(false)).Coordinator);

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Scheduling;
 
@@ -15,8 +16,13 @@ internal sealed class LetterIndex(LetterContext context)
     private const int ListedPerChange = 16;
 
     private static readonly TimeSpan s_sweepInterval = TimeSpan.FromMinutes(1);
+    private static readonly JobOptions s_sweep = new("dead-letter-sweep")
+    {
+        First = NextRun.After(s_sweepInterval), Backoff = new(s_sweepInterval, s_sweepInterval), StuckAfter = 2 * s_sweepInterval,
+    };
 
-    private readonly AsyncLock _changing = new(context.Scheduler);
+    private readonly AsyncLock _changing = new(context.Jobs.Scheduler);
+    private readonly ParkedEventsWatch _parked = new(context);
     private readonly Dictionary<PartitionId, Epoch?> _listedUnder = [];
     private volatile ListedLetters? _letters;
     private long _listedAt;
@@ -43,6 +49,7 @@ internal sealed class LetterIndex(LetterContext context)
         try
         {
             await use(letters).ConfigureAwait(false);
+            _parked.Observe(_letters!);
         }
         catch (Exception error) when (error is not PoisonEventException)
         {
@@ -58,7 +65,7 @@ internal sealed class LetterIndex(LetterContext context)
     public void ScheduleSweep()
     {
         if (!context.Router.Closing.HasBegun && !Interlocked.Exchange(ref _isSweepScheduled, true))
-            _ = SweepAsync(context.Router.Closing.Token);
+            context.Jobs.Start(s_sweep, SweepAsync, context.Router.Closing.Token);
     }
 
     private async ValueTask<ListedLetters> OfOwnerAsync(PartitionId partition, bool isStale, CancellationToken cancellationToken)
@@ -77,25 +84,22 @@ internal sealed class LetterIndex(LetterContext context)
         (_listedAt, _changesLeft) = (context.Time.GetTimestamp(), entries.Count / ListedPerChange);
         if (entries.Count > 0)
             ScheduleSweep();
-        return _letters = new ListedLetters(store, context.Router.Map, entries);
+        _parked.Observe(_letters = new ListedLetters(store, context.Router.Map, entries));
+        return _letters;
     }
 
     /// <summary>Lists the letters, and deletes what the partitions owned here do not need any more.</summary>
-    private async Task SweepAsync(CancellationToken closing)
+    private async ValueTask<NextRun> SweepAsync(Job job, CancellationToken stop)
     {
-        try
+        using var turn = await _changing.EnterAsync(stop).ConfigureAwait(false);
+        var letters = await ListAsync(stop).ConfigureAwait(false);
+        foreach (var entry in letters.All.Where(IsObsolete).ToList())
         {
-            await context.Scheduler.DelayAsync(s_sweepInterval, context.Time, closing).ConfigureAwait(false);
-            Volatile.Write(ref _isSweepScheduled, false);
-            using var turn = await _changing.EnterAsync(closing).ConfigureAwait(false);
-            var letters = await ListAsync(closing).ConfigureAwait(false);
-            foreach (var entry in letters.All.Where(IsObsolete).ToList())
-                await letters.DeleteAsync(entry, closing).ConfigureAwait(false);
+            await letters.DeleteAsync(entry, stop).ConfigureAwait(false);
+            job.Progress.Advance();
         }
-        catch (Exception e) when (e is DaybookException or OperationCanceledException or ObjectDisposedException)
-        {
-            ScheduleSweep(); // unless the book is closing, its coordinator is unavailable, which the partitions report
-        }
+        Volatile.Write(ref _isSweepScheduled, letters.All.Count > 0);
+        return letters.All.Count > 0 ? NextRun.After(s_sweepInterval) : NextRun.Done;
     }
 
     /// <summary>Parts without a letter are left alone in other partitions, whose owners may be writing that letter.</summary>

@@ -28,6 +28,16 @@ internal sealed class ListedLetters
     /// <summary>How many letters of a reaction wait in a partition.</summary>
     public int PendingIn(ProjectionId reaction, PartitionId partition) => _pending.GetValueOrDefault((reaction.Name, partition));
 
+    /// <summary>How many parked events each subscription has in some partitions.</summary>
+    public IEnumerable<(string Subscription, int Count)> ParkedIn(Func<PartitionId, bool> partitions)
+    {
+        var prefix = ProjectionId.ReactionPrefix + LetterKey.OfSubscription("");
+        return from each in _pending
+               where each.Value > 0 && each.Key.Projection.StartsWith(prefix, StringComparison.Ordinal) && partitions(each.Key.Partition)
+               group each.Value by each.Key.Projection[prefix.Length..] into subscription
+               select (subscription.Key, subscription.Sum());
+    }
+
     /// <summary>How much of a reaction's limit its waiting letters use.</summary>
     public int UsedBy(string reaction) => UsageOf(reaction).Pending;
 

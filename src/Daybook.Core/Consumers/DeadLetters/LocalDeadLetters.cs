@@ -30,7 +30,7 @@ internal sealed class LocalDeadLetters : IDeadLetters
     public ValueTask LoadAsync(PartitionId partition, CancellationToken cancellationToken) =>
         _index.LoadAsync(partition, cancellationToken);
 
-    /// <summary>Counts the letters within a minute. A reaction that parks may have some from a release in which it did not.</summary>
+    /// <summary>Counts the letters within a minute. Subscriptions may have some, and so may a reaction that parks now.</summary>
     public void CountSoon() => _index.ScheduleSweep();
 
     /// <inheritdoc cref="LetterIndex.Annotate"/>
@@ -129,24 +129,10 @@ internal sealed class LocalDeadLetters : IDeadLetters
     private ValueTask UseAsync(LetterKey key, Func<ListedLetters, ValueTask> use, CancellationToken cancellationToken) =>
         _index.UseAsync(key.PartitionIn(_context.Router.Map), use, cancellationToken);
 
-    /// <summary>Once the attempt has ended, its result is recorded even if the caller has stopped waiting.</summary>
     private async ValueTask<ReplayResult> DeliverAsync(LetterKey key, CancellationToken cancellationToken)
     {
         var target = _targetOf(key.Reaction);
         var store = await _context.OpenStoreAsync(cancellationToken).ConfigureAwait(false);
-        var letter = await store.ReadAsync(key, cancellationToken).ConfigureAwait(false)
-            ?? throw new DaybookException(ErrorCode.InvalidArgument, "The dead letter has just been dropped.");
-        var recorded = await store.ReadEventAsync(key, letter, cancellationToken).ConfigureAwait(false);
-        if (await target.DeliverAsync(recorded, letter.Attempts + 1, cancellationToken).ConfigureAwait(false) is { } error)
-        {
-            var failure = _context.FailureOf(recorded, letter.Attempts + 1, error);
-            _context.Logger.ReplayFailed(key.Reaction, recorded.Stream, recorded.Version, failure.Error);
-            await store.RecordFailureAsync(key, failure, CancellationToken.None).ConfigureAwait(false);
-            return new ReplayResult(failure.Error);
-        }
-        await UseAsync(key, letters => letters.MarkReplayedAsync(key, _context.Time.GetUtcNow()), CancellationToken.None)
-            .ConfigureAwait(false);
-        _context.Logger.LetterReplayed(key.Reaction, recorded.Stream, recorded.Version);
-        return new ReplayResult(Error: null);
+        return await new LetterReplay(_context, _index, store, key).RunAsync(target, cancellationToken).ConfigureAwait(false);
     }
 }

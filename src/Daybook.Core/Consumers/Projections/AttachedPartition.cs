@@ -20,29 +20,34 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     /// <summary>What atomic projections read; null outside a book.</summary>
     internal AtomicSource? Source { get; init; }
 
+    /// <summary>Is cancelled when the feed's owner is gone.</summary>
+    internal CancellationToken Ownership { get; init; }
+
     /// <summary>Starts a runner for each build that has none, and ends those of builds that are not named.</summary>
     internal async ValueTask RunAsync(IReadOnlyCollection<ProjectionBuild> wanted, Func<Random> random)
     {
         var before = _builds;
         var after = wanted.Where(w => !w.IsAtomic || Partition == AtomicSource.Lead).Select(
             w => before.FirstOrDefault(b => b.IsOf(w))?.As(w)
-                ?? new AttachedBuild(w, RunnerOf(w, random()), context) { Replaces = before.Any(b => b.IsReplacedBy(w)) });
+                ?? new AttachedBuild(w, JobOf(w, random())) { Replaces = before.Any(b => b.IsReplacedBy(w)) });
         _builds = [.. after];
         foreach (var added in _builds.Where(b => !before.Any(b.IsSame)))
         {
-            added.Start();
+            added.Job.Start(Partition, Ownership);
             if (added.Replaces)
                 TellListeners(added.Projection);
         }
         foreach (var gone in before.Where(b => !_builds.Any(b.IsSame)))
-            await gone.DisposeAsync().ConfigureAwait(false);
+            await gone.Job.DisposeAsync().ConfigureAwait(false);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(Array.ConvertAll(_builds, b => b.DisposeAsync().AsTask())).ConfigureAwait(false);
+        await Task.WhenAll(Array.ConvertAll(_builds, b => b.Job.DisposeAsync().AsTask())).ConfigureAwait(false);
         await _tail.DisposeAsync().ConfigureAwait(false);
     }
+
+    private RunnerJob JobOf(ProjectionBuild build, Random random) => new(build, current => RunnerOf(current, random), context);
 
     private IProjectionRunner RunnerOf(ProjectionBuild build, Random random)
     {
@@ -87,14 +92,8 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
 }
 
 /// <summary>A build on a partition, with its runner.</summary>
-internal sealed class AttachedBuild(ProjectionBuild build, IProjectionRunner runner, ProjectionRunnerContext context) : IAsyncDisposable
+internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
 {
-    /// <summary>How long the end of a runner is waited for. Only user code that does not return takes longer.</summary>
-    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-
-    private CancellationTokenSource _stop = new();
-    private Task _running = Task.CompletedTask;
-
     internal ProjectionId Projection => build.Writer.Projection;
 
     internal IProjectionWriter Writer => build.Writer;
@@ -104,49 +103,31 @@ internal sealed class AttachedBuild(ProjectionBuild build, IProjectionRunner run
     /// <summary>Whether it reads the partition's own feed, and so may be shown one day.</summary>
     internal bool IsWhole => build.Feed is null;
 
-    internal IProjectionRunner Runner => runner;
+    internal IProjectionRunner Runner => job.Runner;
+
+    internal RunnerJob Job => job;
 
     /// <summary>Whether it was current from its start, in place of an earlier runner.</summary>
     internal bool Replaces { get; init; }
 
     /// <summary>Whether it has not yet restored what readers saw before the sink lost it.</summary>
-    internal bool IsRefilling => (Replaces && !runner.HasCaughtUp) || runner.Status.Checkpoint < runner.Guard?.Highest;
+    internal bool IsRefilling => (Replaces && !Runner.HasCaughtUp) || Runner.Status.Checkpoint < Runner.Guard?.Highest;
 
     internal IEnumerable<ProjectionStatus> Statuses =>
-        runner.Statuses.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
+        Runner.Statuses.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
 
     internal bool IsOf(ProjectionBuild other) => ReferenceEquals(build.Writer, other.Writer);
 
     internal bool IsReplacedBy(ProjectionBuild other) => IsCurrent && other.IsCurrent && other.Writer.Projection == Projection;
 
-    internal bool IsSame(AttachedBuild other) => ReferenceEquals(runner, other.Runner);
+    internal bool IsSame(AttachedBuild other) => ReferenceEquals(job, other.Job);
 
     /// <summary>The same runner, for a build that readers have begun or ceased to see.</summary>
     internal AttachedBuild As(ProjectionBuild changed)
     {
         if (build == changed)
             return this;
-        runner.Follow(changed);
-        return new AttachedBuild(changed, runner, context) { _stop = _stop, _running = _running, Replaces = Replaces };
-    }
-
-    internal void Start() => _running = runner.RunAsync(_stop.Token);
-
-    /// <summary>Ends the runner, or leaves it behind when its code does not return: it can write nothing once a later owner has claimed the
-    /// partition.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        var ending = EndAsync();
-        await ending.WaitAsync(Patience, context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!ending.IsCompleted)
-            context.LeaveBehind(build.Writer.Projection, runner.Status.Partition, Patience);
-    }
-
-    private async Task EndAsync()
-    {
-        // A driver may fail while it is being cancelled, over a connection that was cut; the runner ends all the same.
-        await context.Scheduler.CancelAsync(_stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _running.ConfigureAwait(false);
-        _stop.Dispose();
+        job.Follow(changed);
+        return new AttachedBuild(changed, job) { Replaces = Replaces };
     }
 }

@@ -19,6 +19,9 @@ internal abstract class BatchSource(RunnerSetup setup)
     /// <summary>How many records are known to follow those that were applied or passed over.</summary>
     public abstract long Behind { get; }
 
+    /// <summary>The same, but it always includes a batch that was read and is not applied yet.</summary>
+    public virtual long Unapplied => Behind;
+
     /// <summary>Whether the next read is certain not to wait for more records.</summary>
     public virtual bool HasBatch => false;
 

@@ -1,3 +1,5 @@
+using Daybook.Jobs;
+
 namespace Daybook.Projections;
 
 /// <summary>Runs one build of a projection while a partition is owned here.</summary>
@@ -18,6 +20,9 @@ internal interface IProjectionRunner
     /// <summary>True from just before the sink is notified that the end of the journal was reached.</summary>
     bool HasCaughtUp { get; }
 
+    /// <inheritdoc cref="JobOptions.HasWork"/>
+    bool HasWork { get; }
+
     /// <summary>Completes when the record at a position has been applied; fails when it cannot be for now.</summary>
     Task WaitForAsync(Position position, CancellationToken cancellationToken);
 
@@ -35,6 +40,10 @@ internal interface IProjectionRunner
     {
     }
 
-    /// <summary>Runs until a later owner takes over, the feed ends or the token is cancelled. Never throws.</summary>
-    Task RunAsync(CancellationToken stop);
+    /// <summary>Runs until a later owner takes over, the feed ends or the token is cancelled, and reports to the job. Call it once.
+    /// </summary>
+    Task RunAsync(Job job, CancellationToken stop);
+
+    /// <summary>Shows it as stopped, and fails the waits for it. It must not be running. Can be repeated.</summary>
+    void End();
 }

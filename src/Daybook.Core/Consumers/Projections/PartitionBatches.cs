@@ -86,10 +86,9 @@ internal sealed class PartitionBatches : BatchSource
         if (_last.Skipped.Count > 0)
             batch = batch with { Skipped = _last.Skipped.FindAll(e => e.Position.Offset < limit) };
         using var activity = BookTelemetry.Project(_writer.Projection, batch);
-        if (member is null)
-            await _writer.ApplyAsync(batch, stop).ConfigureAwait(false);
-        else
-            await member.ApplyAsync(batch, stop).ConfigureAwait(false);
+        await ConsumerThreads.CallAsync(
+            Setup.Context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop))
+            .ConfigureAwait(false);
         Next = _applied = limit;
         return new RunnerInput.Applied();
     }

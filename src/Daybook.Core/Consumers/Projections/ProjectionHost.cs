@@ -1,7 +1,8 @@
 using Daybook.Core.Log;
+using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Projections;
 
@@ -27,7 +28,7 @@ public sealed partial class ProjectionHost(
 {
     private readonly HostedBuilds _builds = new(writers);
     private readonly ProjectionRunnerContext _context = new(decoder, Valid(options), scheduler ?? Scheduler.ThreadPool, time,
-        logger ?? NullLogger<ProjectionHost>.Instance);
+        SafeLogger.Of(logger));
     private readonly AsyncLock _changing = new(scheduler ?? Scheduler.ThreadPool);
     private readonly Lock _lock = new();
     private readonly Dictionary<PartitionId, AttachedPartition> _attached = [];
@@ -37,6 +38,12 @@ public sealed partial class ProjectionHost(
     internal IReadOnlyDictionary<string, EventAudience> Audiences
     {
         init => _context = _context with { Audiences = value };
+    }
+
+    /// <inheritdoc cref="ProjectionRunnerContext.Jobs"/>
+    internal JobSupervisor? Jobs
+    {
+        init => _context = _context with { Jobs = value ?? _context.Jobs };
     }
 
     /// <inheritdoc cref="ProjectionRunnerContext.Watch"/>
@@ -75,7 +82,7 @@ public sealed partial class ProjectionHost(
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host was stopped.
     /// <see cref="ErrorCode.InvalidArgument"/>: a projection is atomic; only a book can run it.</exception>
     public ValueTask AttachAsync(IEventFeed feed, CancellationToken cancellationToken = default) =>
-        AttachAsync(feed, null, null, cancellationToken);
+        AttachAsync(feed, null, null, CancellationToken.None, cancellationToken);
 
     /// <summary>Stops every projection on a partition and waits until the last one has; nothing happens when none runs there.</summary>
     public async ValueTask DetachAsync(PartitionId partition, CancellationToken cancellationToken = default)
@@ -152,15 +159,16 @@ public sealed partial class ProjectionHost(
     {
         using var turn = await _changing.EnterAsync().ConfigureAwait(false);
         _stopped = true;
-        if (_context.Watch is { } watch)
-            await watch.DisposeAsync().ConfigureAwait(false);
+        if (_context.Watch?.Job is { } watching)
+            await _context.TryStopAsync(watching).ConfigureAwait(false);
         await StandIns.RemoveAsync(static (_, _) => true).ConfigureAwait(false);
         await Task.WhenAll(Attached().Select(a => RemoveAsync(a.Partition).AsTask())).ConfigureAwait(false);
     }
 
     /// <summary>Attaches a partition of a book, which records the read models that lack events.</summary>
     internal async ValueTask AttachAsync(
-        IEventFeed feed, IncompleteRecord? incomplete, AtomicSource? source, CancellationToken cancellationToken)
+        IEventFeed feed, IncompleteRecord? incomplete, AtomicSource? source, CancellationToken ownership,
+        CancellationToken cancellationToken)
     {
         if (source is null && Atomic.Count > 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -170,7 +178,7 @@ public sealed partial class ProjectionHost(
             throw Stopped($"partition {feed.Partition} cannot be attached");
         await StandIns.RemoveAsync((_, partition) => partition == feed.Partition).ConfigureAwait(false);
         await RemoveAsync(feed.Partition).ConfigureAwait(false);
-        var attached = new AttachedPartition(feed, _context) { Incomplete = incomplete, Source = source };
+        var attached = new AttachedPartition(feed, _context) { Incomplete = incomplete, Source = source, Ownership = ownership };
         lock (_lock)
             _attached.Add(feed.Partition, attached);
         await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
@@ -215,7 +223,7 @@ public sealed partial class ProjectionHost(
     private void WatchSink(AttachedPartition attached)
     {
         if (attached.Builds.Any(b => b.Runner.Guard is not null))
-            _context.Watch!.Start(Guarded);
+            _context.Watch!.Start(_context.Jobs, Guarded);
     }
 
     private AttachedBuild[] Find(string projection, PartitionId partition)

@@ -1,4 +1,4 @@
-using Daybook.Core.Model;
+using Daybook.Jobs;
 
 namespace Daybook.Projections;
 
@@ -23,6 +23,8 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
 
     public bool HasCaughtUp => _setup.HasCaughtUp;
 
+    public bool HasWork => source.Unapplied > 0 || Guard is { IsRecheckDue: true };
+
     /// <summary>A runner that is catching up or retrying writes each batch at once, and alone.</summary>
     private RoundMember? MemberNow => _setup.Machine.State == ProjectionState.Running ? _member : null;
 
@@ -46,12 +48,31 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
         _member?.Wake();
     }
 
-    public async Task RunAsync(CancellationToken stop)
+    public async Task RunAsync(Job job, CancellationToken stop)
     {
-        AmbientTenant.LeaveAll();
-        await _setup.Context.Scheduler.YieldAsync().ConfigureAwait(false);
+        _status.Report = new RunnerReport(source, job.Progress);
+        _status.Report.Begin(RunnerAct.Start);
         using var member = _member = RoundMember.Of(source);
         var running = source.Begin(stop);
+        try
+        {
+            await DriveAsync(running, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            await _retries.EndAsync().ConfigureAwait(false);
+            await source.EndAsync().ConfigureAwait(false);
+        }
+    }
+
+    public void End()
+    {
+        _status.End();
+        Guard?.End(_status.Published);
+    }
+
+    private async Task DriveAsync(CancellationToken running, CancellationToken stop)
+    {
         for (var step = RunnerMachine.First; step.Act != RunnerAct.Stop;)
         {
             var input = await TryAsync(step, running).ConfigureAwait(false);
@@ -63,15 +84,11 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
             if (IsParkedAtTentativeNotice())
                 step = _setup.Machine.On(new RunnerInput.Resumed(Skip: false));
             if (step.Act != RunnerAct.Apply)
-                member?.Withdraw();
+                _member?.Withdraw();
             _status.Publish(step);
             _retries.Observe(input);
             Guard?.Observe(input, _status.Published);
         }
-        await _retries.EndAsync().ConfigureAwait(false);
-        await source.EndAsync().ConfigureAwait(false);
-        _status.End();
-        Guard?.End(_status.Published);
     }
 
     /// <summary>If so, the next read leaves the notice out.</summary>
@@ -86,6 +103,8 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
 
     private async ValueTask<RunnerInput> TryAsync(RunnerStep step, CancellationToken stop)
     {
+        var pace = step.Act is RunnerAct.Read or RunnerAct.Apply ? _setup.Pace : null;
+        pace?.TurnEnded += _status.Report!.Heartbeat; // waiting in a queue that moves is not being stuck
         try
         {
             return Guard is null
@@ -95,6 +114,10 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
         catch (Exception error)
         {
             return new RunnerInput.Failed(source.CauseOf(error), _setup.Random.NextDouble());
+        }
+        finally
+        {
+            pace?.TurnEnded -= _status.Report!.Heartbeat;
         }
     }
 

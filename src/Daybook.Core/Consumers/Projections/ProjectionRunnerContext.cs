@@ -1,3 +1,4 @@
+using Daybook.Jobs;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -8,7 +9,13 @@ namespace Daybook.Projections;
 internal sealed record ProjectionRunnerContext(
     IEventDecoder Decoder, ProjectionOptions Options, Scheduler Scheduler, TimeProvider Time, ILogger Logger)
 {
+    /// <summary>How long a job may take to stop. Only code that ignores its cancellation takes longer.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+
     private readonly Shared _shared = new();
+
+    /// <summary>The book's supervisor. A host without a book has its own.</summary>
+    internal JobSupervisor Jobs { get; init; } = new(Scheduler, Time, Logger);
 
     /// <summary>Which events the projections get, by name. One that is not listed gets those of the application.</summary>
     internal IReadOnlyDictionary<string, EventAudience> Audiences { get; init; } = new Dictionary<string, EventAudience>();
@@ -28,11 +35,20 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
     internal bool HasLeftBehind => _shared.HasLeftBehind;
 
+    /// <returns>False if the job did not stop in time, and was abandoned.</returns>
+    internal async ValueTask<bool> TryStopAsync(Job job)
+    {
+        job.Stop();
+        await job.PausedAsync().AsTask().WaitAsync(s_patience, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Jobs.Remove(job);
+        return !job.IsRunning;
+    }
+
     /// <summary>Notes a runner that did not end.</summary>
-    internal void LeaveBehind(ProjectionId projection, PartitionId partition, TimeSpan waited)
+    internal void LeaveBehind(ProjectionId projection, PartitionId partition)
     {
         _shared.HasLeftBehind = true;
-        Logger.LeftBehind(projection.Label, partition, waited.TotalSeconds);
+        Logger.LeftBehind(projection.Label, partition, s_patience.TotalSeconds);
     }
 
     /// <summary>Shared by the copies of a context.</summary>

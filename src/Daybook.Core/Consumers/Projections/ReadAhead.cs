@@ -1,3 +1,5 @@
+using Daybook.Scheduling;
+
 namespace Daybook.Projections;
 
 /// <summary>A decoded run of the feed, and the head as it was before it was asked for.</summary>
@@ -48,6 +50,7 @@ internal sealed class ReadAhead
         _reading = null;
     }
 
+    [Unsupervised("Nobody needs the batch any more.")]
     internal void Drop()
     {
         // If it fails, the next reader of the same place fails the same way and is heard.

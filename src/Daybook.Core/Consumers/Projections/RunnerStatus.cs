@@ -40,6 +40,9 @@ internal sealed class RunnerStatus
     /// <summary>What <see cref="PassedAsync"/> waits for instead of the checkpoint; null for the checkpoint.</summary>
     internal Func<JournalOffset>? Progress { get; init; }
 
+    /// <summary>Set when the runner starts.</summary>
+    internal RunnerReport? Report { get; set; }
+
     /// <summary>Whether a caller waits for a position that is not stored yet.</summary>
     internal bool IsWaitedFor => _waiters.Any;
 
@@ -154,6 +157,7 @@ internal sealed class RunnerStatus
             Volatile.Write(ref _status, status);
             if (step.Act != RunnerAct.Apply)
                 _passed = null;
+            Report?.Publish(step.Act, status);
             ReleaseWaiters();
         }
         if (before != status.State || step.Act == RunnerAct.Pause)
@@ -197,6 +201,7 @@ internal sealed class RunnerStatus
             throw Refused(Current, $"is not parked at an event at offset {skip}");
         Volatile.Write(ref _troubledSince, _context.Time.GetTimestamp());
         Volatile.Write(ref _status, _status with { State = ProjectionState.Starting, Error = null, Code = null, ParkedAt = null });
+        Report?.Begin(RunnerAct.Start);
         _parked.TrySetResult(skip is not null);
         _parked = null;
     }

@@ -88,6 +88,7 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
         return new DecodedBatch(next, head, _events.GetRange(first, last - first));
     }
 
+    [Unsupervised("Runners wait for the read, and repeat it themselves if it fails.")]
     private void Begin(JournalOffset from)
     {
         if (from > _end)

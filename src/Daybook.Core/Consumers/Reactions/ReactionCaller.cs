@@ -51,7 +51,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         using var current = CurrentReaction.Enter(context);
         try
         {
-            await ReactAsync(context, book, cancellationToken).ConfigureAwait(false);
+            await ConsumerThreads.CallAsync(scheduler, () => ReactAsync(context, book, cancellationToken)).ConfigureAwait(false);
         }
         catch (Exception e) when (projected.IsTentative && !cancellationToken.IsCancellationRequested && RejectsNotice(e, delivery))
         {

@@ -12,18 +12,21 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
     /// <summary>The most events that wait. At this limit the runner stops reading until one finishes.</summary>
     public const int Limit = 10_000;
 
+    /// <summary>The same for their stored size.</summary>
+    public const int ByteLimit = 32 << 20;
+
     private readonly Lock _lock = new();
     private readonly WaitingEvents _waiting = new();
     private int _running;
 
-    public override string? Remark => IsFull ? $"No more events are read while {Limit} are waiting." : null;
+    public override string? Remark => IsFull ? $"No more events are read while {_waiting.Count} are waiting." : null;
 
     private bool IsFull
     {
         get
         {
             lock (_lock)
-                return _waiting.Count >= Limit;
+                return _waiting.Count >= Limit || _waiting.Bytes >= ByteLimit;
         }
     }
 
@@ -91,7 +94,7 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
         lock (_lock)
             ready = _waiting.Add(projected);
         if (ready is not null)
-            _ = RunAsync(ready, hasWaited: false);
+            run.Job.Attach(RunAsync(ready, hasWaited: false));
     }
 
     private async Task RunAsync(WaitingEvents.Entry entry, bool hasWaited)
@@ -118,10 +121,13 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
     {
         List<WaitingEvents.Entry> ready;
         JournalOffset watermark;
+        bool wasOldest;
         lock (_lock)
-            (ready, watermark) = (_waiting.Finish(entry), _waiting.Watermark);
+            (wasOldest, ready, watermark) = (entry.Node.Previous is null, _waiting.Finish(entry), _waiting.Watermark);
+        if (wasOldest)
+            run.Job.Progress.Heartbeat(); // the checkpoint does not move within a record, which may have many events
         foreach (var next in ready)
-            _ = RunAsync(next, hasWaited: true);
+            run.Job.Attach(RunAsync(next, hasWaited: true));
         Pass(watermark);
     }
 

@@ -23,6 +23,8 @@ internal sealed class RegisteredReaction : SideEffect, IRedelivering
         _caller = new ReactionCaller(Name, reaction, time, scheduler, () => Logger);
     }
 
+    public override string JobName => "reaction";
+
     /// <summary>Few, because a batch stays in memory, decoded, until its last event is delivered.</summary>
     public override int BatchRecords => 128;
 

@@ -16,6 +16,9 @@ internal sealed class WaitingEvents
 
     public int Count => _inOrder.Count;
 
+    /// <summary>The stored size of their bodies.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>The low watermark: every event before this offset is finished.</summary>
     public JournalOffset Watermark => _inOrder.First?.Value.Event.Recorded.Position.Offset ?? Unread;
 
@@ -29,6 +32,7 @@ internal sealed class WaitingEvents
     {
         var entry = new Entry(projected);
         _inOrder.AddLast(entry.Node);
+        Bytes += projected.Recorded.Data.Length;
         foreach (var stream in entry.Streams)
         {
             if (_streams.TryGetValue(stream, out var queue))
@@ -47,6 +51,7 @@ internal sealed class WaitingEvents
     {
         var ready = new List<Entry>();
         _inOrder.Remove(entry.Node);
+        Bytes -= entry.Event.Recorded.Data.Length;
         foreach (var stream in entry.Streams)
         {
             var queue = _streams[stream];

@@ -24,6 +24,7 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
     /// <param name="feed">Its feed.</param>
     /// <param name="from">The first record.</param>
     /// <param name="end">Reading ends with the batch that reaches this offset.</param>
+    [Unsupervised("The reader gets the result with its next batch.")]
     public void Add(MeasuredFeed feed, JournalOffset from, JournalOffset end)
     {
         if (from >= end)

@@ -1,14 +1,13 @@
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Projections;
-using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Reactions;
 
 /// <summary>The progress of the reactions and outlets that run in this process, on its way into the book.</summary>
-internal sealed partial class BookProgress(Opening<StoredBook> storage, Scheduler scheduler, TimeProvider time, ILogger logger)
-    : IAsyncDisposable
+internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSupervisor jobs, ILogger logger) : IAsyncDisposable
 {
     /// <summary>How long an owner that leaves waits for its last writes.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
@@ -19,7 +18,7 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
     private readonly Lock _lock = new();
     private readonly Dictionary<PartitionId, Dictionary<string, ProgressRecorder>> _recorders = [];
     private readonly CancellationTokenSource _closing = new();
-    private readonly ConditionLog _failures = new(time);
+    private readonly ConditionLog _failures = new(jobs.Time);
     private ProgressSchedule? _schedule;
     private volatile bool _isHostStopping;
 
@@ -33,14 +32,16 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
     public required CurrentLevel Level { get; init; }
 
     /// <summary>Whether they may run at all.</summary>
-    public SideEffectSwitch Switch { get; } = new(storage, scheduler, time, logger);
+    public SideEffectSwitch Switch { get; } = new(storage, jobs, logger);
 
-    public SuspectGate Suspects { get; } = new(scheduler, time);
+    public SuspectGate Suspects { get; } = new(jobs.Scheduler, jobs.Time);
 
-    public DateTimeOffset Now => time.GetUtcNow();
+    public DateTimeOffset Now => jobs.Time.GetUtcNow();
 
     /// <summary>Whether the host is stopping the services that were registered before the book, and closes the book next.</summary>
     public bool IsHostStopping => _isHostStopping;
+
+    public void Start() => Switch.Watch(_closing.Token);
 
     public void NoteHostStopping() => _isHostStopping = true;
 
@@ -73,7 +74,7 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
 
     /// <summary>Waits for the start of a reaction, unless its sink takes too long.</summary>
     public async Task WaitForSinkAsync(Task started) =>
-        await started.WaitAsync(s_sinkPatience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await started.WaitAsync(s_sinkPatience, jobs.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Writes the progress on a partition before its lease is released, so that the next owner repeats nothing. Never
     /// throws.</summary>
@@ -104,7 +105,7 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
     public void Schedule(ProgressRecorder recorder)
     {
         lock (_lock)
-            _schedule ??= new ProgressSchedule(TryFlushAsync, scheduler, time, _closing.Token);
+            _schedule ??= new ProgressSchedule(jobs, LogFailure, _closing.Token);
         _schedule.Add(recorder);
     }
 
@@ -118,20 +119,27 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
         }
         catch (Exception e) // a coordinator may throw anything
         {
-            if (!cancellationToken.IsCancellationRequested && _failures.Observe(out _))
-                LogNotRecorded(logger, e.Message);
+            if (!cancellationToken.IsCancellationRequested)
+                LogFailure(e);
         }
+    }
+
+    /// <summary>Logs at most once a minute, however many consumers and partitions fail.</summary>
+    public void LogFailure(Exception failure)
+    {
+        if (_failures.Observe(out _))
+            LogNotRecorded(logger, failure.Message);
     }
 
     /// <summary>Waits for the last writes of an owner that leaves, unless they take too long. Never throws.</summary>
     public async Task BrieflyAsync(Task writing) =>
-        await writing.WaitAsync(s_patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await writing.WaitAsync(s_patience, jobs.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Call it when the reactions have stopped, and the storage is still open.</summary>
     public async ValueTask DisposeAsync()
     {
         await FlushBrieflyAsync(Recorders(null)).ConfigureAwait(false);
-        await scheduler.CancelAsync(_closing).ConfigureAwait(false);
+        await jobs.Scheduler.CancelAsync(_closing).ConfigureAwait(false);
     }
 
     private Task TryFlushAsync(ProgressRecorder recorder) => TryAsync(() => recorder.FlushAsync(_closing.Token), _closing.Token);

@@ -117,10 +117,16 @@ internal sealed class EffectProgress(EffectRun run)
             stores = !_isStoring && !_isFailing && (IsPastEffect || _isSinkWanted);
             _isStoring |= stores;
         }
-        Stored.InBook?.Advance(checkpoint, hasEffect: checkpoint <= _inherited); // the last owner may not have written the book
-        run.Changed();
-        if (stores)
-            _ = StoreAsync();
+        try
+        {
+            Stored.InBook?.Advance(checkpoint, hasEffect: checkpoint <= _inherited); // the last owner may not have written the book
+            run.Changed();
+        }
+        finally
+        {
+            if (stores) // the end of the run waits for it
+                run.Job.Attach(StoreAsync());
+        }
     }
 
     /// <summary>Stores until nothing is due. If the run ends during a failure, nothing is stored any more.</summary>
@@ -174,10 +180,12 @@ internal sealed class EffectProgress(EffectRun run)
             await run.Obstacles.WaitAsync(this, error, Checkpoint).ConfigureAwait(false);
             return true;
         }
-        catch (OperationCanceledException)
+        catch (Exception ended)
         {
             lock (_lock)
                 _isStoring = false;
+            if (ended is not OperationCanceledException)
+                throw;
             return false;
         }
     }

@@ -1,3 +1,4 @@
+using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Scheduling;
 
@@ -32,6 +33,9 @@ internal sealed class EffectRun
 
     public EffectProgress Progress { get; }
 
+    /// <summary>Supervises its concurrent parts. Set before anything runs.</summary>
+    public Job Job { get; set; } = null!;
+
     /// <summary>Cancelled when the host stops, or the run cannot continue. Set before anything runs.</summary>
     public CancellationToken Ending { get; set; }
 
@@ -44,8 +48,14 @@ internal sealed class EffectRun
 
     public void Changed()
     {
-        _changed();
-        _signal.Raise();
+        try
+        {
+            _changed();
+        }
+        finally
+        {
+            _signal.Raise();
+        }
     }
 
     /// <summary>The message of an error, without the personal data of its event.</summary>

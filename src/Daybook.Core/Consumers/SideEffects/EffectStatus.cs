@@ -10,6 +10,9 @@ internal sealed class EffectStatus(EffectRun run, PartitionEffect effect)
     private readonly long _began = run.Context.Time.GetTimestamp();
     private volatile ProjectionState _phase = ProjectionState.Starting;
     private ProjectionState? _logged = ProjectionState.Starting;
+    private volatile bool _isClaiming = true;
+    private (JournalOffset Checkpoint, long? Obstacle, string? Activity)? _reported;
+    private long _lastFailure;
 
     /// <summary>Its state apart from obstacles: starting, catching up, running, or stopped by the host.</summary>
     public ProjectionState Phase
@@ -17,12 +20,14 @@ internal sealed class EffectStatus(EffectRun run, PartitionEffect effect)
         get => _phase;
         set
         {
-            _phase = value;
+            (_phase, _isClaiming) = (value, false);
             Publish();
         }
     }
 
     public ProjectionStatus Current => StatusWith(run.Obstacles.Worst);
+
+    public bool HasWork => ActivityAt(run.Progress.Checkpoint) is not null;
 
     private bool IsOff => run.Effect.Switch is { IsOff: true };
 
@@ -30,12 +35,21 @@ internal sealed class EffectStatus(EffectRun run, PartitionEffect effect)
     public Task WaitForAsync(JournalOffset offset, CancellationToken cancellationToken) =>
         IsOff ? Task.FromException(SideEffectSwitch.Refusal()) : _waiters.WaitAsync(offset, cancellationToken);
 
+    /// <summary>The run starts, or starts again. That lasts until <see cref="Phase"/> is set.</summary>
+    public void NoteClaiming()
+    {
+        _isClaiming = true;
+        Publish();
+    }
+
     /// <summary>Completes the waits that progress has passed, and fails the others if it cannot move by itself.</summary>
     public void Publish()
     {
         lock (_lock)
         {
             var (phase, checkpoint, worst) = (_phase, run.Progress.Checkpoint, run.Obstacles.Worst);
+            if (phase != ProjectionState.Stopped && run.Job is not null)
+                Report(checkpoint, worst);
             _waiters.Pass(checkpoint);
             if (phase == ProjectionState.Stopped || worst?.State == ProjectionState.Stopped
                 || (worst?.State == ProjectionState.Parked && checkpoint >= worst.Offset))
@@ -44,6 +58,41 @@ internal sealed class EffectStatus(EffectRun run, PartitionEffect effect)
                 run.Log(phase, checkpoint);
             _logged = worst is null ? phase : null;
         }
+    }
+
+    /// <returns>Null if it has no work.</returns>
+    private string? ActivityAt(JournalOffset checkpoint) =>
+        IsOff ? null : _isClaiming ? "claiming the partition" : checkpoint < run.Feed.Head ? "handling events" : null;
+
+    /// <summary>Reports changes to the job. Only the checkpoint counts as progress, so one call that hangs among many is noticed.</summary>
+    private void Report(JournalOffset checkpoint, Obstacle? worst)
+    {
+        var (progress, before, activity) = (run.Job.Progress, _reported, ActivityAt(checkpoint));
+        _reported = (checkpoint, worst?.Number, activity);
+        if (_reported == before)
+            return;
+        if (checkpoint > before?.Checkpoint && !_isClaiming)
+            progress.Advance(checkpoint.Value, run.Feed.Head.Value);
+        if (worst is not null)
+            Report(worst, hasMoved: checkpoint != before?.Checkpoint || worst.Number != before?.Obstacle);
+        else if (activity is null)
+            progress.Idle();
+        else if (activity != before?.Activity || before?.Obstacle is not null)
+            progress.Begin(activity);
+    }
+
+    /// <summary>Each failure is counted once.</summary>
+    private void Report(Obstacle worst, bool hasMoved)
+    {
+        if (!hasMoved)
+            return;
+        if (worst.State != ProjectionState.Retrying)
+            RunnerReport.Park(run.Job.Progress, StatusWith(worst));
+        else if (worst.Number > _lastFailure)
+            RunnerReport.Fail(run.Job.Progress, StatusWith(worst));
+        else
+            run.Job.Progress.Block(StatusWith(worst).Error!);
+        _lastFailure = Math.Max(_lastFailure, worst.Number);
     }
 
     private ProjectionStatus StatusWith(Obstacle? worst)

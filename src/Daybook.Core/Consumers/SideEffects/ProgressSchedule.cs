@@ -1,3 +1,4 @@
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook.Reactions;
@@ -7,12 +8,7 @@ namespace Daybook.Reactions;
 /// together, and the book gets what is urgent. Progress over ignored events reaches the book at a fixed rate, however many side effects
 /// and partitions there are. While nothing is waiting, there is no timer. Safe for many threads.
 /// </summary>
-/// <param name="write">Writes one record. Never throws.</param>
-/// <param name="scheduler">Runs the pauses.</param>
-/// <param name="time">Measures them.</param>
-/// <param name="closing">Ends the schedule.</param>
-internal sealed class ProgressSchedule(
-    Func<ProgressRecorder, Task> write, Scheduler scheduler, TimeProvider time, CancellationToken closing)
+internal sealed class ProgressSchedule(JobSupervisor jobs, Action<Exception> logFailure, CancellationToken closing)
 {
     /// <summary>How many records that are not urgent are written in a round.</summary>
     private const int LazyWrites = 2;
@@ -29,32 +25,33 @@ internal sealed class ProgressSchedule(
     {
         lock (_lock)
         {
-            _waiting.Add((recorder, time.GetTimestamp()));
+            _waiting.Add((recorder, jobs.Time.GetTimestamp()));
             if (_isRunning)
                 return;
             _isRunning = true;
         }
-        _ = RunAsync();
+        var options = new JobOptions("reaction-progress")
+        {
+            First = NextRun.After(s_round), Backoff = new(s_round, s_round), LogFailure = logFailure,
+        };
+        jobs.Start(options, StepAsync, closing);
     }
 
-    private async Task RunAsync()
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stop)
     {
-        while (true)
+        var (all, due) = TakeDue();
+        try
         {
-            await scheduler.DelayAsync(s_round, time, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (closing.IsCancellationRequested)
-                return;
-            var (all, due) = TakeDue();
             using (CallBurst.Begin())
                 all.ForEach(recorder => recorder.CatchUpSink());
-            await Task.WhenAll(due.Select(write)).ConfigureAwait(false);
-            due.ForEach(recorder => recorder.Reschedule());
-            lock (_lock)
-            {
-                if (!(_isRunning = _waiting.Count > 0))
-                    return;
-            }
+            await Task.WhenAll(due.Select(recorder => recorder.FlushAsync(stop))).WaitAsync(stop).ConfigureAwait(false);
         }
+        finally
+        {
+            due.ForEach(recorder => recorder.Reschedule());
+        }
+        lock (_lock)
+            return (_isRunning = _waiting.Count > 0) ? NextRun.After(s_round) : NextRun.Done;
     }
 
     private (List<ProgressRecorder> All, List<ProgressRecorder> Due) TakeDue()
@@ -63,7 +60,7 @@ internal sealed class ProgressSchedule(
         {
             var all = _waiting.ConvertAll(each => each.Recorder);
             var urgent = all.FindAll(recorder => recorder.IsUrgent);
-            var lazy = _waiting.TakeWhile(each => time.GetElapsedTime(each.Since) >= s_lazyAfter).Select(each => each.Recorder);
+            var lazy = _waiting.TakeWhile(each => jobs.Time.GetElapsedTime(each.Since) >= s_lazyAfter).Select(each => each.Recorder);
             List<ProgressRecorder> due = [.. urgent, .. lazy.Except(urgent).Take(LazyWrites)];
             var taken = due.ToHashSet();
             _waiting.RemoveAll(each => taken.Contains(each.Recorder));

@@ -22,6 +22,9 @@ internal abstract partial class SideEffect(ProjectionId id, ReactionStart start,
 
     public ICheckpoints? Checkpoints => checkpoints;
 
+    /// <summary>The name of its runners' jobs.</summary>
+    public abstract string JobName { get; }
+
     /// <summary>How many records it reads at a time.</summary>
     public virtual int BatchRecords => 1024;
 
@@ -37,7 +40,7 @@ internal abstract partial class SideEffect(ProjectionId id, ReactionStart start,
     public ILogger Logger { get; set; } = NullLogger.Instance;
 
     /// <summary>The name without its prefix.</summary>
-    protected string Name { get; } = id.Name[ProjectionId.ReactionPrefix.Length..];
+    public string Name { get; } = id.Name[ProjectionId.ReactionPrefix.Length..];
 
     /// <summary>Creates its part of a run. Does no I/O.</summary>
     public abstract PartitionEffect On(EffectRun run);

@@ -1,5 +1,5 @@
-using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Scheduling;
 
@@ -40,6 +40,8 @@ internal sealed class SideEffectRunner : IProjectionRunner
 
     public bool HasCaughtUp => _status.Phase == ProjectionState.Running;
 
+    public bool HasWork => _status.HasWork;
+
     public Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
         _status.WaitForAsync(position.Offset, cancellationToken);
 
@@ -58,22 +60,32 @@ internal sealed class SideEffectRunner : IProjectionRunner
     {
     }
 
-    public async Task RunAsync(CancellationToken stop)
+    public async Task RunAsync(Job job, CancellationToken stop)
     {
-        AmbientTenant.LeaveAll();
-        await _run.Context.Scheduler.YieldAsync().ConfigureAwait(false);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        (_run.Stopping, _run.Ending) = (stop, ending.Token);
-        var working = Task.WhenAll(WatchOwnerAsync(), InsistAsync());
+        (_run.Job, _run.Stopping, _run.Ending) = (job, stop, ending.Token);
+        var working = Task.WhenAll(SuperviseAsync(WatchOwnerAsync()), SuperviseAsync(InsistAsync()));
         await ((Task)_stopped.Task).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _run.Context.Scheduler.CancelAsync(ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await working.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await working.ConfigureAwait(false);
         await _effect.DisposeAsync().ConfigureAwait(false);
         await _run.Obstacles.Retries.EndAsync().ConfigureAwait(false);
         await _run.Progress.EndAsync().ConfigureAwait(false);
+    }
+
+    public void End()
+    {
         _tail?.Dispose();
         _run.Effect.NoteStarted(_run.Feed.Partition);
         _status.Phase = ProjectionState.Stopped;
+    }
+
+    /// <summary>A part that fails restarts the runner, unless the run is ending anyway.</summary>
+    private async Task SuperviseAsync(Task part)
+    {
+        await part.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_run.Stopping.IsCancellationRequested && !_run.Ending.IsCancellationRequested)
+            _run.Job.Attach(part);
     }
 
     /// <summary>A run that waits for a retry or an operator reads nothing, and would not notice that the owner is gone.</summary>
@@ -108,11 +120,13 @@ internal sealed class SideEffectRunner : IProjectionRunner
 
     private async ValueTask StartAsync(CancellationToken stop)
     {
+        _status.NoteClaiming();
         var (stored, checkpoint) = (_run.Progress.Stored, await ClaimAsync(stop).ConfigureAwait(false));
         await _effect.PrepareAsync(stop).ConfigureAwait(false);
         _run.Effect.NoteStarted(_run.Feed.Partition);
         if (_run.Effect.Switch is { } held)
             await held.WaitUntilOnAsync(stop).ConfigureAwait(false);
+        _status.Publish(); // it may have been off
         if (!_hasBegun)
         {
             await stored.CheckAsync(checkpoint, stop).ConfigureAwait(false);
@@ -150,6 +164,7 @@ internal sealed class SideEffectRunner : IProjectionRunner
         _status.Phase = hasCaughtUp ? ProjectionState.Running : ProjectionState.CatchingUp;
         while (await _reader.ReadAsync(_next, HasCaughtUp, _effect.Loss).ConfigureAwait(false) is { } read)
         {
+            _status.Publish();
             if (await TakeAsync(read).ConfigureAwait(false) is { } poison)
                 throw poison;
             _run.Obstacles.Clear(_run.Feed);
@@ -168,7 +183,7 @@ internal sealed class SideEffectRunner : IProjectionRunner
             try
             {
                 var batch = new ProjectionBatch(_run.Feed.Partition, _run.Feed.Epoch, _next, end, BatchDecoder.Before(read.Events, end));
-                await _effect.TakeAsync(batch, _run.Ending).ConfigureAwait(false);
+                await ConsumerThreads.CallAsync(_run.Context.Scheduler, () => _effect.TakeAsync(batch, _run.Ending)).ConfigureAwait(false);
                 _next = end;
             }
             catch (PoisonEventException earlier) when (earlier.Recorded.Position.Offset < end)

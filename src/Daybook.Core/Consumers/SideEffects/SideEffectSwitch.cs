@@ -1,12 +1,13 @@
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Reactions;
 
 /// <summary>Holds back the reactions, outlets and timers of a separated or restored book until an operator turns them on.</summary>
-internal sealed partial class SideEffectSwitch(Opening<StoredBook> storage, Scheduler scheduler, TimeProvider time, ILogger logger)
+internal sealed partial class SideEffectSwitch(Opening<StoredBook> storage, JobSupervisor jobs, ILogger logger)
 {
     /// <summary>Continues a sentence about side effects.</summary>
     public const string AreOff =
@@ -16,7 +17,8 @@ internal sealed partial class SideEffectSwitch(Opening<StoredBook> storage, Sche
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
-    private readonly Signal _turnedOn = new(scheduler);
+    private readonly Signal _turnedOn = new(jobs.Scheduler);
+    private readonly ConditionLog _reminders = new(jobs.Time, TimeSpan.FromHours(1));
     private volatile bool _isTurnedOn;
 
     public bool IsOff => !_isTurnedOn && storage.Value is { HadSideEffectsOff: true };
@@ -34,33 +36,24 @@ internal sealed partial class SideEffectSwitch(Opening<StoredBook> storage, Sche
         _turnedOn.Raise();
     }
 
-    /// <summary>Runs until the side effects are on.</summary>
-    public async Task WatchAsync(CancellationToken stopping)
-    {
-        var book = await storage.OpenedAsync(stopping).ConfigureAwait(false);
-        var reminders = new ConditionLog(time, TimeSpan.FromHours(1));
-        while (IsOff)
-        {
-            if (reminders.Observe(out _))
-                LogOff(logger);
-            await scheduler.DelayAsync(s_interval, time, stopping).ConfigureAwait(false);
-            await LookAsync(book, stopping).ConfigureAwait(false);
-        }
-        if (reminders.End(out _))
-            LogOn(logger);
-    }
+    /// <summary>Polls the book until the side effects are on.</summary>
+    public void Watch(CancellationToken closing) =>
+        jobs.Start(new("side-effect-switch") { Backoff = new(s_interval, s_interval) }, StepAsync, closing);
 
-    private async ValueTask LookAsync(StoredBook book, CancellationToken stopping)
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stop)
     {
-        try
-        {
-            if (!await book.AreSideEffectsOffAsync(stopping).ConfigureAwait(false))
-                NoteTurnedOn();
-        }
-        catch (DaybookException)
-        {
-            // They stay off while the store is away, which its other users report.
-        }
+        if (storage.Value is null)
+            job.Progress.Idle();
+        var book = await storage.OpenedAsync(stop).ConfigureAwait(false);
+        job.Progress.Begin();
+        if (IsOff && _reminders.Observe(out _))
+            LogOff(logger);
+        if (IsOff && await book.AreSideEffectsOffAsync(stop).ConfigureAwait(false))
+            return NextRun.After(s_interval);
+        NoteTurnedOn();
+        if (_reminders.End(out _))
+            LogOn(logger);
+        return NextRun.Done;
     }
 
     [LoggerMessage(5006, LogLevel.Warning,

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Consumers;
 
@@ -15,11 +16,11 @@ internal sealed class HeldPartition : IAsyncDisposable
     private readonly BookPosition _start;
     private readonly EventFilter _filter;
     private readonly bool _isSuspect;
-    private readonly CancellationTokenSource _lost = new();
-    private readonly Dictionary<ParkedRecord, Task> _replays = [];
+    private readonly CancellationTokenSource _lost;
+    private readonly HashSet<ParkedRecord> _replays = [];
     private readonly Lock _lock = new();
-    private readonly Task _following;
-    private readonly Task _measuring;
+    private readonly JobSupervisor _jobs;
+    private volatile JobProgress? _progress;
     private ReadPlace _place;
 
     /// <summary>Goes on after what is done.</summary>
@@ -29,8 +30,11 @@ internal sealed class HeldPartition : IAsyncDisposable
         _isSuspect = state.IsSuspect(partition);
         (_context, Partition, _start, _place) = (context, partition, start, start.Places[partition.Value]);
         _filter = context.Filter with { Partition = partition };
+        (_lost, _jobs) = (CancellationTokenSource.CreateLinkedTokenSource(context.Closing), context.Jobs.NewScope());
         Lost = _lost.Token;
-        (_following, _measuring) = (InsistAsync(FollowAsync), InsistAsync(MeasureAsync));
+        Start("subscription-events", FollowAsync, NextRun.Done);
+        if (context.IsObserved)
+            Start("subscription-lag", _ => MeasureAsync(), NextRun.After(s_measuring));
     }
 
     public PartitionId Partition { get; }
@@ -64,16 +68,16 @@ internal sealed class HeldPartition : IAsyncDisposable
     {
         lock (_lock)
             _place = place;
+        _progress?.Heartbeat();
     }
 
     /// <summary>Offers the parked events again that the record marks, each once.</summary>
     public void Follow(SubscriptionState state)
     {
         var wanted = state.Parked.Where(parked => parked.IsReplaying && parked.Partition == Partition.Value).ToArray();
-        foreach (var over in _replays.Keys.Except(wanted).ToArray())
-            _replays.Remove(over);
-        foreach (var parked in wanted.Where(parked => !_replays.ContainsKey(parked)))
-            _replays.Add(parked, InsistAsync(() => ReplayAsync(parked, state.HasLetters)));
+        _replays.IntersectWith(wanted);
+        foreach (var parked in wanted.Where(_replays.Add))
+            Start("subscription-replay", _ => ReplayAsync(parked, state.HasLetters), NextRun.Done);
     }
 
     /// <summary>Counts an event that the loop had when it ended as a failed attempt, and parks it after the last.</summary>
@@ -85,57 +89,54 @@ internal sealed class HeldPartition : IAsyncDisposable
     {
         await _context.Scheduler.CancelAsync(_lost).ConfigureAwait(false);
         _context.Handover.Withdraw(this);
-        await Task.WhenAll([_following, _measuring, .. _replays.Values]).ConfigureAwait(false);
+        await _jobs.DisposeAsync().ConfigureAwait(false);
         SubscriptionTelemetry.Lag(Subscription, Partition, 0); // its next holder measures it
         _lost.Dispose();
     }
 
-    /// <summary>Begins again after failures that pass. Others end the subscription, so that its subscriber hears of them.</summary>
-    private async Task InsistAsync(Func<Task> work)
-    {
-        await _context.Scheduler.YieldAsync().ConfigureAwait(false);
-        for (var isOver = false; !isOver && !Lost.IsCancellationRequested;)
+    /// <summary>The job is retried after transient failures. Others end the subscription, so that its loop gets them.</summary>
+    private void Start(string name, Func<JobProgress, Task> work, NextRun then) =>
+        _jobs.Start(_context.OptionsOf(name) with { Partition = Partition }, async (job, _) =>
         {
             try
             {
-                await work().ConfigureAwait(false);
-                isOver = true;
+                await work(job.Progress).ConfigureAwait(false);
+                return then;
             }
-            catch (Exception e) when (e is DaybookException known ? known.IsTransient : TransientErrors.IsOutage(e))
+            catch (Exception e) when (Lost.IsCancellationRequested
+                || !(e is DaybookException known ? known.IsTransient : TransientErrors.IsOutage(e)))
             {
-                await PauseAsync(s_retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-            catch (Exception e)
-            {
-                isOver = true;
                 if (!Lost.IsCancellationRequested)
                     _context.Handover.Fail(e);
+                return NextRun.Done;
             }
-        }
-    }
+        }, Lost);
 
-    private async Task FollowAsync()
+    private async Task FollowAsync(JobProgress progress)
     {
+        var isRetry = _progress is not null;
+        _progress = progress;
+        if (isRetry) // a journal without new events does not respond, so only this shows that it is back
+            await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false);
         if (_isSuspect)
             Suspects ??= new SuspectEvents(await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false), _context.Time);
+        progress.Idle();
         await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(Partition, Place), _filter, isEndless: true,
             Lost).ConfigureAwait(false))
         {
+            progress.Begin("waiting for the subscriber's loop to accept an event");
             await HandleAsync([.. batch.Events], isReplay: false).ConfigureAwait(false);
             Pass(batch.After);
+            progress.Idle();
         }
     }
 
     private async Task MeasureAsync()
     {
-        for (; ; await _context.Scheduler.DelayAsync(s_measuring, _context.Time, Lost).ConfigureAwait(false))
-        {
-            if (_context.IsObserved && SubscriptionTelemetry.IsLagWanted)
-            {
-                var end = await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false);
-                SubscriptionTelemetry.Lag(Subscription, Partition, Math.Max(0, end.Value - Place.Next.Value));
-            }
-        }
+        if (!SubscriptionTelemetry.IsLagWanted)
+            return;
+        var end = await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false);
+        SubscriptionTelemetry.Lag(Subscription, Partition, Math.Max(0, end.Value - Place.Next.Value));
     }
 
     private async Task ReplayAsync(ParkedRecord parked, bool mayHaveLetter)
@@ -171,7 +172,7 @@ internal sealed class HeldPartition : IAsyncDisposable
         {
             var run = new Run(this, events, next, attempt, isReplay, _context.Scheduler);
             _context.Handover.Offer(run);
-            if (await run.Task.ConfigureAwait(false) is not { } refused)
+            if (await run.Task.WaitAsync(_context.Closing).ConfigureAwait(false) is not { } refused)
                 return;
             attempt = refused.Attempt;
             if (await FailAsync(refused, isReplay).ConfigureAwait(false))

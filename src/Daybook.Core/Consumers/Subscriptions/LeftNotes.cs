@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Consumers;
 
@@ -6,22 +7,24 @@ namespace Daybook.Core.Consumers;
 /// Has the notes applied that their writer has left in the record: because that failed, the book's level was too low, or its process is a
 /// standby, which cannot reach an owner. So every subscriber does it for all partitions. One caller at a time.
 /// </summary>
-internal sealed class LeftNotes(SubscriptionContext context, IReadOnlyList<PartitionId> partitions)
+internal sealed class LeftNotes(SubscriptionContext context, IReadOnlyList<PartitionId> partitions) : IAsyncDisposable
 {
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<PartitionId, (List<(ParkedRecord, bool)> Notes, long At)> _tried = [];
-
-    /// <summary>The requests in flight. It never fails.</summary>
-    public Task Applying { get; private set; } = Task.CompletedTask;
+    private volatile bool _isApplying;
+    private Job? _job;
 
     public void Follow(SubscriptionState state)
     {
-        if (!Applying.IsCompleted || state is { Parked: [], Replayed: null })
+        if (_isApplying || state is { Parked: [], Replayed: null }
+            || partitions.Where(partition => TakeIfDue(partition, state.NotesIn(partition))).ToList() is not [_, ..] due)
             return;
-        if (partitions.Where(partition => TakeIfDue(partition, state.NotesIn(partition))).ToList() is [_, ..] due)
-            Applying = ApplyAsync(due);
+        _isApplying = true;
+        _job = context.Jobs.StartOnce(context.OptionsOf("subscription-notes"), (_, _) => ApplyAsync(due), context.Closing);
     }
+
+    public ValueTask DisposeAsync() => _job?.DisposeAsync() ?? default;
 
     private bool TakeIfDue(PartitionId partition, List<(ParkedRecord, bool)> notes)
     {
@@ -34,7 +37,7 @@ internal sealed class LeftNotes(SubscriptionContext context, IReadOnlyList<Parti
 
     private async Task ApplyAsync(List<PartitionId> due)
     {
-        await context.Scheduler.YieldAsync().ConfigureAwait(false);
-        await Task.WhenAll(due.Select(context.TryApplyNotesAsync)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(due.Select(context.TryApplyNotesAsync)).ConfigureAwait(false);
+        _isApplying = false;
     }
 }

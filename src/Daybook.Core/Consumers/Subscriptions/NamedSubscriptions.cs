@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Consumers;
@@ -11,6 +12,9 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
 {
     /// <inheritdoc cref="SubscriptionContext.IsObserved"/>
     public bool IsObserved { get; init; }
+
+    /// <summary>The book's supervisor; null in a client of silos.</summary>
+    public JobSupervisor? Jobs { get; init; }
 
     /// <summary>Shares a subscription with all others of its name for as long as it is enumerated.</summary>
     public async IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
@@ -24,7 +28,11 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
             : (await reader.StartOfAsync(from, selection, cancellationToken).ConfigureAwait(false)).ToString();
         var handover = new Handover(scheduler, time);
         var context = new SubscriptionContext(scheduler.NewId().ToString("N"), record, reader, filter ?? new EventFilter(), handover,
-            scheduler, time) { IsObserved = IsObserved, Parked = new ParkedEvents(record, partitions) };
+            scheduler, time)
+        {
+            IsObserved = IsObserved, Parked = new ParkedEvents(record, partitions), Jobs = Jobs ?? new(scheduler, time),
+            Closing = feeds.Closing.Token,
+        };
         var first = new SubscriptionState
         {
             Filter = selection.ToString(), Position = position, GroupPartition = selection.GroupIn(feeds.Map)?.Value,

@@ -1,4 +1,6 @@
 using Daybook.Core.Log;
+using Daybook.Jobs;
+using Daybook.Reactions;
 
 namespace Daybook.Core.Consumers;
 
@@ -19,8 +21,7 @@ internal sealed class Subscriber : IAsyncDisposable
     private readonly CancellationToken _stopping;
     private readonly Dictionary<PartitionId, HeldPartition> _held = [];
     private readonly Dictionary<string, (long Beat, long Since)> _seen = [];
-    private readonly CancellationTokenSource _stop = new();
-    private Task _running = Task.CompletedTask;
+    private Job _job = null!;
 
     private Subscriber(SubscriptionContext context, EventSelection selection, CancellationToken stopping) =>
         (_context, _selection, _notes, _stopping) = (context, selection, new(context, selection.Partitions), stopping);
@@ -40,19 +41,18 @@ internal sealed class Subscriber : IAsyncDisposable
                 : subscriber.Checked(found) with { Filter = first.Filter, GroupPartition = first.GroupPartition }),
             cancellationToken).ConfigureAwait(false);
         subscriber.Keep(joined!);
-        subscriber._running = subscriber.RunAsync();
+        subscriber._job = context.Jobs.Start(
+            context.OptionsOf("subscription") with { First = NextRun.After(s_look) }, subscriber.StepAsync, context.Closing);
         return subscriber;
     }
 
     /// <summary>Lets go of all partitions; what is done is noted, and so is an attempt that the loop did not finish.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _context.Scheduler.CancelAsync(_stop).ConfigureAwait(false);
-        await _running.ConfigureAwait(false);
+        await _job.DisposeAsync().ConfigureAwait(false);
         foreach (var held in _held.Values)
             await held.DisposeAsync().ConfigureAwait(false);
-        await _notes.Applying.ConfigureAwait(false);
-        _stop.Dispose();
+        await _notes.DisposeAsync().ConfigureAwait(false);
         try
         {
             if (_context.Handover.InHand is { } run)
@@ -66,23 +66,24 @@ internal sealed class Subscriber : IAsyncDisposable
         }
     }
 
-    private async Task RunAsync()
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            await _context.Scheduler.DelayAsync(s_look, _context.Time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (_stop.IsCancellationRequested)
-                return;
-            try
-            {
-                if (_context.Handover.Busy < s_hanging && await _context.TryChangeAsync(Look).ConfigureAwait(false) is { } state)
-                    Keep(state);
-            }
-            catch (DaybookException e)
-            {
-                _context.Handover.Fail(e);
-                return;
-            }
+            if (_context.Handover.Busy >= s_hanging)
+                return NextRun.Blocked("Its loop hangs at one event, so other subscribers may take its partitions.", s_look);
+            if (await _context.TryChangeAsync(Look).ConfigureAwait(false) is not { } state)
+                return NextRun.Blocked("Its record cannot be read or written, so it gets no events. Check the coordinator.", s_look);
+            Keep(state);
+            // The owners of the partitions report those that have become dead letters.
+            return state.Parked.Count(parked => !parked.IsReplaying) is > 0 and var count
+                ? NextRun.Blocked(ParkedEventsWatch.Describe([(_context.Record.Name, count)]), s_look)
+                : NextRun.After(s_look);
+        }
+        catch (DaybookException e)
+        {
+            _context.Handover.Fail(e);
+            return NextRun.Done;
         }
     }
 
@@ -105,7 +106,7 @@ internal sealed class Subscriber : IAsyncDisposable
         foreach (var lost in _held.Keys.Except(mine).ToArray())
         {
             _held.Remove(lost, out var held);
-            _ = held!.DisposeAsync().AsTask();
+            _job.Attach(held!.DisposeAsync().AsTask());
         }
         var position = BookPosition.Parse(state.Position);
         foreach (var taken in mine.Except(_held.Keys).ToArray())

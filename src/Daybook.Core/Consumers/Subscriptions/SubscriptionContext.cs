@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Consumers;
@@ -24,6 +25,18 @@ internal sealed record SubscriptionContext(
     public TenantScope Scope => Filter.Tenant is { } tenant ? TenantScope.Named(tenant) : default;
 
     public required ParkedEvents Parked { get; init; }
+
+    public required JobSupervisor Jobs { get; init; }
+
+    /// <summary>Stops the jobs of a subscriber that is still enumerated when the book closes.</summary>
+    public required CancellationToken Closing { get; init; }
+
+    /// <summary>The options of one of its jobs. The application's loop decides how long an event may take.</summary>
+    public JobOptions OptionsOf(string job) => new(job)
+    {
+        Instance = Record.Name, StuckAfter = TimeSpan.FromMinutes(1), CancelsHungSteps = false,
+        Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1)),
+    };
 
     /// <summary>Asks the owner of a partition to apply the record's notes to the dead letters. After a failure they stay valid.</summary>
     public async Task TryApplyNotesAsync(PartitionId partition)

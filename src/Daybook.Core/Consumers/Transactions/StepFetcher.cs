@@ -45,6 +45,7 @@ internal sealed class StepFetcher(
     }
 
     /// <summary>Starts the reads that a merge wants.</summary>
+    [Unsupervised("The reader gets the results with its next run.")]
     public void Request(TransactionMerge merge)
     {
         for (var i = 0; i < partitions; i++)

@@ -1,3 +1,5 @@
+using Daybook.Jobs;
+
 namespace Daybook.Core.Features;
 
 /// <summary>Reads the timers of a partition whose time has come, and has their commands sent.</summary>
@@ -16,7 +18,7 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
     public void RolledBack() => _hasRolledBack = true;
 
     /// <returns>When to come again.</returns>
-    public async ValueTask<DateTimeOffset> SendAsync(CancellationToken cancellationToken)
+    public async ValueTask<DateTimeOffset> SendAsync(JobProgress progress, CancellationToken cancellationToken)
     {
         // What was cancelled by now must not be sent, and what was recorded as ended must be gone. So the table is waited for last.
         var now = context.Time.GetUtcNow();
@@ -36,6 +38,7 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
                 sends.EndRound();
                 return Earlier(again, next);
             }
+            progress.Advance();
             from = last + '/';
         }
     }
@@ -76,7 +79,7 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
             return now;
         var (started, before, again) = sends.Take(Held.Without(due), row => !context.Book.Tenants.IsDeleted(row.Command?.Scope())
             && named.GetValueOrDefault(TimerTable.KeyOf(row.Timer))?.Version == row.Version, now);
-        sender.Send(started, cancellationToken);
+        sender.Send(started);
         if (due.Count == TimerSends.Page)
             await sends.DrainAsync(before, cancellationToken).ConfigureAwait(false);
         return again;

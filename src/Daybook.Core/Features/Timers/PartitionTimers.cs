@@ -1,5 +1,6 @@
 using Daybook.Core.Model;
-using Daybook.Scheduling;
+using Daybook.Jobs;
+using Daybook.Projections;
 
 namespace Daybook.Core.Features;
 
@@ -16,26 +17,36 @@ internal sealed class PartitionTimers : IAsyncDisposable
     private readonly ClosedTenants _tenants;
     private readonly TimerTrouble _trouble;
     private readonly TimeProvider _time;
-    private readonly Scheduler _scheduler;
-    private readonly Signal _changed;
+    private readonly JobSupervisor _jobs;
     private readonly ITimer _timer;
-    private readonly CancellationTokenSource _stop = new();
-    private readonly Task _sending;
-    private readonly Task _ending;
+    private readonly CancellationToken _stop;
+    private readonly Job _sending;
+    private readonly Job _ending;
+    private int _readFailures;
+    private int _recordFailures;
     private DateTimeOffset _next = DateTimeOffset.MinValue;
     private volatile string? _readError;
     private volatile string? _recordError;
 
     public PartitionTimers(TimerContext context)
     {
-        (_time, _scheduler, _changed) = (context.Time, context.Scheduler, new Signal(context.Scheduler));
-        (_sends, _trouble) = (new TimerSends(_time, _scheduler), new TimerTrouble(context));
+        (_time, _jobs, _stop) = (context.Time, context.Run.Context.Jobs, context.Run.Ending);
+        (_sends, _trouble) = (new TimerSends(_time, context.Scheduler, () => _ending!.Wake()), new TimerTrouble(context));
         _timer = _time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        var sender = new TimerSender(_sends, context, Expect);
+        var (sender, ends) = (new TimerSender(_sends, context, Expect), new TimerEnds(_sends, context));
         _due = new DueTimers(_sends, sender, context);
+        // Cancelling a step cancels no command. TimerTrouble logs the failures.
+        var options = RunnerJob.OptionsOf("timers", context.Feed.Partition) with
+        {
+            First = NextRun.WhenWoken, CancelsHungSteps = true, LogFailure = static _ => { },
+        };
+        _ending = _jobs.Start(
+            options with { Backoff = new(TimerSends.Pauses.After(1), TimerSends.Pauses.After(4)) },
+            (job, stop) => EndAsync(sender, ends, job, stop), _stop);
+        _sending = _jobs.Start(
+            options with { Name = "timer-queue", Backoff = TimerSends.Pauses, HasWork = () => Left() <= TimeSpan.Zero }, SendAsync, _stop);
         (_tenants = context.Book.Tenants).Changed += TenantsChanged;
-        _sending = SendAsync(_stop.Token);
-        _ending = EndAsync(sender, new TimerEnds(_sends, context), _stop.Token);
+        Look();
     }
 
     /// <summary>Why timers are late; null when none is known to be.</summary>
@@ -76,61 +87,59 @@ internal sealed class PartitionTimers : IAsyncDisposable
         Scheduled(DateTimeOffset.MinValue);
     }
 
+    /// <summary>Waits until the timers that are known to be due were sent, and their ends are recorded.</summary>
+    public ValueTask IdleAsync(CancellationToken cancellationToken) =>
+        _jobs.IdleAsync(job => job == _sending || job == _ending, cancellationToken);
+
     public async ValueTask DisposeAsync()
     {
         _tenants.Changed -= TenantsChanged;
-        await _scheduler.CancelAsync(_stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _sending.ConfigureAwait(false);
-        await _ending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _sending.DisposeAsync().ConfigureAwait(false);
+        await _ending.DisposeAsync().ConfigureAwait(false);
         await _timer.DisposeAsync().ConfigureAwait(false);
-        _stop.Dispose();
     }
 
-    /// <summary>Never throws. What fails here is tried again; <see cref="TimerSender"/> deals with the errors of single commands.</summary>
-    private async Task SendAsync(CancellationToken stop)
+    /// <summary>Reads the queue. <see cref="TimerSender"/> deals with the errors of single commands.</summary>
+    private async ValueTask<NextRun> SendAsync(Job job, CancellationToken stop)
     {
-        await _scheduler.YieldAsync().ConfigureAwait(false);
-        for (var failures = 0; !stop.IsCancellationRequested;)
+        if (_readFailures == 0 && Left() > TimeSpan.Zero)
+            return NextRun.WhenWoken;
+        job.Progress.Begin("reading the pending timers");
+        lock (_lock)
+            _next = DateTimeOffset.MaxValue;
+        try
         {
-            try
-            {
-                await _changed.WaitForAsync(() => Left() <= TimeSpan.Zero, stop).ConfigureAwait(false);
-                lock (_lock)
-                    _next = DateTimeOffset.MaxValue;
-                Expect(await _due.SendAsync(stop).ConfigureAwait(false));
-                (failures, _readError) = (0, null);
-            }
-            catch (Exception) when (stop.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception e)
-            {
-                _readError = TimerTrouble.Of(e, ++failures) is { } why ? $"The pending timers cannot be read: {why}" : null;
-                Expect(_time.GetUtcNow() + TimerSends.PauseAfter(failures));
-            }
+            Expect(await _due.SendAsync(job.Progress, stop).ConfigureAwait(false));
+            (_readFailures, _readError) = (0, null);
+            return NextRun.WhenWoken;
+        }
+        catch (Exception e) when (!_stop.IsCancellationRequested)
+        {
+            _readError = TimerTrouble.Of(e, ++_readFailures) is { } why ? $"The pending timers cannot be read: {why}" : null;
+            throw;
+        }
+        finally
+        {
             _trouble.Report(() => Trouble);
+            _ending.Wake(); // a failing timer may have ended elsewhere
         }
     }
 
-    /// <summary>Records the ends of timers and watches the commands in flight, until it is cancelled.</summary>
-    private async Task EndAsync(TimerSender sender, TimerEnds ends, CancellationToken stop)
+    /// <summary>Records the ends of timers. One command that hangs or fails blocks the job, however many others succeed.</summary>
+    private async ValueTask<NextRun> EndAsync(TimerSender sender, TimerEnds ends, Job job, CancellationToken stop)
     {
-        await _scheduler.YieldAsync().ConfigureAwait(false);
-        for (var failures = 0; ;)
-        {
-            var finished = await _sends.NextFinishedAsync(stop).ConfigureAwait(false);
-            sender.KeepGoing(stop);
-            Look(); // the clock may have been set while the commands ran
-            var error = await ends.RecordAsync(finished, stop).ConfigureAwait(false);
-            stop.ThrowIfCancellationRequested();
-            failures = error is null ? 0 : failures + 1;
-            _recordError = error is not null && TimerTrouble.Of(error, failures) is { } why
-                ? $"Completed timers cannot be recorded: {why}" : null;
-            _trouble.Report(() => Trouble);
-            if (failures > 0)
-                await _scheduler.DelayAsync(TimerSends.PauseAfter(Math.Min(failures, 4)), _time, stop).ConfigureAwait(false);
-        }
+        job.Progress.Begin("sending the commands of timers");
+        var finished = await _sends.NextFinishedAsync(stop).ConfigureAwait(false);
+        sender.KeepGoing();
+        Look(); // the clock may have been set while the commands ran
+        var error = await ends.RecordAsync(finished, stop).ConfigureAwait(false);
+        stop.ThrowIfCancellationRequested();
+        _recordFailures = error is null ? 0 : _recordFailures + 1;
+        _recordError = error is not null && TimerTrouble.Of(error, _recordFailures) is { } why
+            ? $"Completed timers cannot be recorded: {why}" : null;
+        var next = _sends.IsBusy ? NextRun.Now : NextRun.WhenWoken; // first, so that the last command's failure is seen below
+        _trouble.Report(() => Trouble);
+        return error is not null ? throw error : _sends.Trouble is { } reason ? NextRun.Blocked(reason, next.Delay) : next;
     }
 
     private void TenantsChanged() => Scheduled(DateTimeOffset.MinValue);
@@ -151,6 +160,6 @@ internal sealed class PartitionTimers : IAsyncDisposable
             isDue = Left() <= TimeSpan.Zero; // also when the clock was moved before the timer was set
         }
         if (isDue)
-            _changed.Raise();
+            _sending.RunNow();
     }
 }

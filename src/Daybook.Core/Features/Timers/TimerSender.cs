@@ -1,5 +1,5 @@
 using Daybook.Core.Partition;
-using Daybook.Scheduling;
+using Daybook.Projections;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
@@ -17,15 +17,15 @@ internal sealed class TimerSender(TimerSends sends, TimerContext context, Action
     private object? _starter;
     private long _movedAt;
 
-    public void Send(List<TimerSend> started, CancellationToken stop)
+    public void Send(List<TimerSend> started)
     {
         lock (_lock)
             started.ForEach(_queue.Enqueue);
-        KeepGoing(stop);
+        KeepGoing();
     }
 
     /// <summary>Has the queued commands started. If a behavior or preparation blocks the thread that does so, another takes over.</summary>
-    public void KeepGoing(CancellationToken stop)
+    public void KeepGoing()
     {
         object starter;
         lock (_lock)
@@ -34,14 +34,18 @@ internal sealed class TimerSender(TimerSends sends, TimerContext context, Action
                 return;
             (_starter, _movedAt) = (starter = new object(), context.Time.GetTimestamp());
         }
-        _ = StartAllAsync(starter, context.Scheduler, stop);
+        context.Run.Job.Attach(StartAllAsync(starter, context.Run.Ending));
     }
 
-    private async Task StartAllAsync(object starter, Scheduler scheduler, CancellationToken stop)
+    private async Task StartAllAsync(object starter, CancellationToken stop)
     {
-        await scheduler.YieldAsync().ConfigureAwait(false);
-        while (!stop.IsCancellationRequested && Next(starter) is { } send)
-            _ = AttemptAsync(send, stop);
+        await context.Scheduler.YieldAsync().ConfigureAwait(false);
+        await ConsumerThreads.CallAsync(context.Scheduler, () =>
+        {
+            while (!stop.IsCancellationRequested && Next(starter) is { } send)
+                context.Run.Job.Attach(AttemptAsync(send, stop));
+            return default;
+        }).ConfigureAwait(false);
     }
 
     private TimerSend? Next(object starter)

@@ -4,7 +4,10 @@ namespace Daybook.Core.Features;
 
 /// <summary>The due timers of a partition whose ends the table does not show yet: in flight, waiting for a retry, or finished. Each
 /// makes progress by itself. Safe for many threads.</summary>
-internal sealed class TimerSends(TimeProvider time, Scheduler scheduler)
+/// <param name="time">The clock.</param>
+/// <param name="scheduler">Runs those who wait.</param>
+/// <param name="taken">Is called when timers were taken.</param>
+internal sealed class TimerSends(TimeProvider time, Scheduler scheduler, Action taken)
 {
     /// <summary>How many timers are read, and how many ends are recorded, at a time.</summary>
     public const int Page = 1000;
@@ -24,7 +27,9 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler)
     private readonly Queue<TimerSend> _finished = [];
     private readonly List<TimerSend> _recorded = [];
     private long _round;
-    private bool _hasNewFailure;
+
+    /// <summary>Whether commands are in flight, or ends are not recorded yet.</summary>
+    public bool IsBusy => Locked(() => _running.Count > 0 || _finished.Count > 0)();
 
     /// <summary>Which commands fail or take long, in words; null when none does.</summary>
     public string? Trouble
@@ -51,8 +56,7 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler)
     }
 
     /// <summary>The pause after a number of failures in a row: 100 ms, doubling up to 30 s.</summary>
-    public static TimeSpan PauseAfter(int failures) =>
-        new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(30)).After(failures);
+    public static Backoff Pauses => new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(30));
 
     /// <summary>Takes timers that are due. A timer that was cancelled or replaced is finished at once.</summary>
     /// <returns>The timers to be sent now, how many were in flight before, and when to look at the others again.</returns>
@@ -71,6 +75,7 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler)
             }
         }
         _changed.Raise();
+        taken();
         return (started, before, next);
     }
 
@@ -118,9 +123,9 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler)
         lock (_lock)
         {
             Land(send);
-            var pause = PauseAfter(++send.Failures).Ticks;
+            var pause = Pauses.After(++send.Failures).Ticks;
             retryAt = new DateTimeOffset((((time.GetUtcNow().UtcTicks + (pause / 2)) / pause) + 1) * pause, TimeSpan.Zero);
-            (send.Command, send.RetryAt, send.Error, _hasNewFailure) = (null, retryAt, TimerTrouble.Of(error, send.Failures), true);
+            (send.Command, send.RetryAt, send.Error) = (null, retryAt, TimerTrouble.Of(error, send.Failures));
             _failing.Add(send);
         }
         _changed.Raise();
@@ -133,20 +138,16 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler)
     public ValueTask DrainAsync(int before, CancellationToken cancellationToken) =>
         BrieflyAsync(() => _running.Count <= before, cancellationToken);
 
-    /// <summary>Waits until anything is in flight or has happened, and then a moment for what is in flight, so that timers that are due
-    /// together end together.</summary>
+    /// <summary>Waits a moment for what is in flight, so that timers that are due together end together.</summary>
     /// <returns>Finished timers, perhaps none. Hand each back with <see cref="Return"/>.</returns>
     public async ValueTask<List<TimerSend>> NextFinishedAsync(CancellationToken cancellationToken)
     {
-        await _changed.WaitForAsync(Locked(() => _running.Count > 0 || _finished.Count > 0 || _hasNewFailure), cancellationToken)
-            .ConfigureAwait(false);
         await BrieflyAsync(() => _running.Count == 0 || _finished.Count >= Page, cancellationToken).ConfigureAwait(false);
         var finished = new List<TimerSend>();
         lock (_lock)
         {
             while (finished.Count < Page && _finished.TryDequeue(out var send))
                 finished.Add(send);
-            _hasNewFailure = false;
         }
         return finished;
     }

@@ -19,6 +19,8 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
 
     public static ProjectionId Identity { get; } = ProjectionId.OfReaction("timers");
 
+    public override string JobName => "timer-events";
+
     public override EventAudience Audience => EventAudience.Timers;
 
     public override PartitionEffect On(EffectRun run) => new Watching(this, run);
@@ -27,6 +29,10 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
 
     /// <inheritdoc cref="TimerSends.IsSending"/>
     public bool IsSending(PartitionId partition, string tenant) => _partitions.GetValueOrDefault(partition)?.IsSending(tenant) == true;
+
+    /// <inheritdoc cref="PartitionTimers.IdleAsync"/>
+    public ValueTask IdleAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        _partitions.TryGetValue(partition, out var timers) ? timers.IdleAsync(cancellationToken) : default;
 
     public void RolledBack(ProjectionId projection, PartitionId partition)
     {
@@ -60,10 +66,10 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
                 .AsTask().WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async ValueTask<PartitionTimers> StartAsync(IEventFeed feed, CancellationToken cancellationToken)
+    private async ValueTask<PartitionTimers> StartAsync(EffectRun run, CancellationToken cancellationToken)
     {
         var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        return _partitions[feed.Partition] = new PartitionTimers(new TimerContext(feed, table, book, time, _scheduler, Logger));
+        return _partitions[run.Feed.Partition] = new PartitionTimers(new TimerContext(run, table, book, time, _scheduler, Logger));
     }
 
     private sealed class Watching(TimerWriter writer, EffectRun run) : PartitionEffect
@@ -77,7 +83,7 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
 
         public override async ValueTask<JournalOffset> ResumeAsync(CancellationToken cancellationToken)
         {
-            _timers ??= await writer.StartAsync(run.Feed, cancellationToken).ConfigureAwait(false);
+            _timers ??= await writer.StartAsync(run, cancellationToken).ConfigureAwait(false);
             run.Progress.Finish(run.Progress.Furthest);
             return run.Progress.Furthest;
         }

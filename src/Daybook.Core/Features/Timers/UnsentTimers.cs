@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Microsoft.Extensions.Logging;
 
@@ -28,13 +29,21 @@ internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionService
 
     public void Watch(PartitionOwner owner)
     {
-        if (owner.OwnStreamAtTakeover is not null || owner.Journal.Manifest.Timers?.Ledger is not null)
-            _ = WatchAsync(owner, services.Closing.Token);
+        if (owner.OwnStreamAtTakeover is null && owner.Journal.Manifest.Timers?.Ledger is null)
+            return;
+        // A search reports only when it meets a timer, and a retry reads the journal again.
+        var options = new JobOptions("unsent-timers")
+        {
+            Partition = owner.Id, StuckAfter = TimeSpan.FromMinutes(10), CancelsHungSteps = false,
+            Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)),
+            LogFailure = failure => logger.TimersUnknown(owner.Id, ExceptionText.Of(failure)),
+        };
+        services.Jobs.StartOnce(options, (job, token) => WatchAsync(owner, job.Progress, token), owner.Ended);
     }
 
-    private async Task WatchAsync(PartitionOwner owner, CancellationToken closing)
+    private async Task WatchAsync(PartitionOwner owner, JobProgress progress, CancellationToken closing)
     {
-        await services.Scheduler.YieldAsync().ConfigureAwait(false);
+        progress.Begin("searching the journal for pending timers");
         try
         {
             var searched = await TimerSearchRecord.ReadAsync(storage.Value!.Coordinator, owner.Id, closing).ConfigureAwait(false);
@@ -44,12 +53,11 @@ internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionService
             // The only other events of that stream are erasures of personal data.
             if (!owner.Journal.Manifest.HasAllTimers && (isMarked ?? !Codec.Transforms))
                 logger.TimersUnknown(owner.Id, "an earlier release truncated the records that may have set them");
-            await FollowAsync(owner, searched, closing).ConfigureAwait(false);
+            await FollowAsync(owner, searched, progress, closing).ConfigureAwait(false);
         }
-        catch (Exception e)
+        catch (Exception) when (owner.Feed.IsStopped || services.Closing.HasBegun)
         {
-            if (!closing.IsCancellationRequested && e is not DaybookException { Code: ErrorCode.NotOwner or ErrorCode.Closed })
-                logger.TimersUnknown(owner.Id, ExceptionText.Of(e));
+            // The next owner searches again.
         }
         finally
         {
@@ -72,14 +80,15 @@ internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionService
     }
 
     /// <summary>Reads the journal, and follows it until no timer is pending: handlers may still cancel them.</summary>
-    private async Task FollowAsync(PartitionOwner owner, TimerSearchRecord searched, CancellationToken closing)
+    private async Task FollowAsync(PartitionOwner owner, TimerSearchRecord searched, JobProgress progress, CancellationToken closing)
     {
         var (pending, end) = (new PendingTimers(), owner.Feed.TakenOverAt);
-        var next = await ResumeAsync(owner, new JournalOffset(searched.NonePending), pending, closing).ConfigureAwait(false);
+        var next = await ResumeAsync(owner, new JournalOffset(searched.NonePending), pending, progress, closing).ConfigureAwait(false);
         for (var hasChanged = true; next < end || pending.All.Count > 0;)
         {
             if (hasChanged && next >= end)
-                Report(owner, pending, next);
+                progress.Block(Report(owner, pending, next));
+            progress.Heartbeat();
             var batch = EventAudience.Timers.Narrow(await owner.Feed.ReadAsync(next, Records, closing).ConfigureAwait(false));
             foreach (var recorded in batch.Events)
                 Apply(pending, recorded);
@@ -94,13 +103,16 @@ internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionService
     /// <summary>Skips what an earlier owner has searched, or else reads the timers up to the takeover.</summary>
     /// <returns>The offset from which to read the feed.</returns>
     private async Task<JournalOffset> ResumeAsync(
-        PartitionOwner owner, JournalOffset nonePending, PendingTimers pending, CancellationToken closing)
+        PartitionOwner owner, JournalOffset nonePending, PendingTimers pending, JobProgress progress, CancellationToken closing)
     {
         var (manifest, end) = (owner.Journal.Manifest, owner.Feed.TakenOverAt);
         if (nonePending > (manifest.Timers?.Next ?? default) && nonePending >= manifest.Start && nonePending <= end)
             return nonePending;
         await foreach (var recorded in new TimerHistory(owner.Id, owner.Journal.Reader).ReadAsync(end, closing).ConfigureAwait(false))
+        {
             Apply(pending, recorded);
+            progress.Heartbeat();
+        }
         return end;
     }
 
@@ -110,7 +122,8 @@ internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionService
         pending.Apply(recorded, body is CommandScheduled timer ? timer with { Body = [] } : body); // there may be millions
     }
 
-    private void Report(PartitionOwner owner, PendingTimers pending, JournalOffset next)
+    /// <returns>Why the timers are not sent.</returns>
+    private string Report(PartitionOwner owner, PendingTimers pending, JournalOffset next)
     {
         var (setBy, first) = pending.All.MinBy(each => each.Timer.At);
         var reason = $"AddTimers() was not called on the builder of the book. Pending timers: {pending.All.Count}; the first is " +
@@ -129,5 +142,6 @@ internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionService
             Code = ErrorCode.InvalidArgument,
             ParkedAt = setBy,
         };
+        return reason;
     }
 }

@@ -45,6 +45,10 @@ internal sealed record LetterRecord
 
     public required string Error { get; init => field = value is { Length: > MostErrorChars } ? value[..MostErrorChars] : value; }
 
+    /// <summary>Null unless a replay is running, or has ended its process. Written from level 0.4.0 on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UnfinishedReplays? Unfinished { get; init; }
+
     /// <summary>How many parts the <see cref="LetterContent"/> has.</summary>
     public required int Parts { get; init; }
 
@@ -98,6 +102,11 @@ internal sealed record LetterRecord
         Error = Error,
     };
 }
+
+/// <summary>The replays of a letter that began, one after the other, and recorded no result.</summary>
+/// <param name="Count">How many there were.</param>
+/// <param name="At">When the last one began.</param>
+internal sealed record UnfinishedReplays(int Count, DateTimeOffset At);
 
 /// <summary>The failed attempts at an event.</summary>
 /// <param name="Attempts">How many there were.</param>

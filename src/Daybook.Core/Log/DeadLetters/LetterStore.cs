@@ -62,12 +62,15 @@ internal sealed class LetterStore(ICoordinator coordinator)
     }
 
     /// <summary>Records a failed replay, unless the letter is gone.</summary>
-    public async ValueTask RecordFailureAsync(LetterKey key, LetterFailure failure, CancellationToken cancellationToken)
+    public ValueTask RecordFailureAsync(LetterKey key, LetterFailure failure, CancellationToken cancellationToken) => ChangeAsync(
+        key, letter => letter with { Attempts = failure.Attempts, FailedAt = failure.At, Error = failure.Error, Unfinished = null },
+        cancellationToken);
+
+    /// <summary>Changes a letter's own record, unless it is gone.</summary>
+    public async ValueTask ChangeAsync(LetterKey key, Func<LetterRecord, LetterRecord> change, CancellationToken cancellationToken)
     {
-        if (await coordinator.ReadAsync(key.Head, cancellationToken).ConfigureAwait(false) is not { } record)
-            return;
-        var letter = LetterRecord.Parse(record) with { Attempts = failure.Attempts, FailedAt = failure.At, Error = failure.Error };
-        await SettledWrite.WriteAsync(coordinator, key.Head, letter.ToBytes(), record.Version, cancellationToken).ConfigureAwait(false);
+        if (await coordinator.ReadAsync(key.Head, cancellationToken).ConfigureAwait(false) is { } record)
+            await ReplaceAsync(key.Head, record, change(LetterRecord.Parse(record)).ToBytes(), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Replaces the copy of the event and the error of a letter, unless it is gone. Only records that differ are written.

@@ -14,6 +14,7 @@ public interface IDeadLetters
     /// <summary>
     /// Delivers the event of a dead letter once more, with the same <see cref="ReactionContext.Id"/>, in the process that owns its
     /// partition. A success removes the letter, and a failure updates it. After an exception it is safe to call this again.
+    /// If the process ended during a replay, further ones fail for a minute or longer, without delivering the event.
     /// </summary>
     /// <param name="reaction">The name of the reaction.</param>
     /// <param name="stream">The stream of the event.</param>

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Common;
 using Daybook.Core.Partition;
+using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
@@ -44,6 +45,8 @@ internal sealed class AtomicBatches : BatchSource
 
     public override long Behind => _heads.Behind(_batch?.Next ?? _status.Checkpoint);
 
+    public override long Unapplied => _heads.Behind(Status.Passed as AtomicCheckpoint ?? _status.Checkpoint);
+
     public override IReadOnlyList<ProjectedEvent>? Passable =>
         _batch is { LacksEvents: false, Decoded: { Skipped.Count: 0 } decoded } ? decoded.Events : null;
 
@@ -59,6 +62,7 @@ internal sealed class AtomicBatches : BatchSource
 
     public override Exception CauseOf(Exception error) => _lead.Stopped ?? error;
 
+    [Unsupervised("It only cancels the runner, which awaits it at its end.")]
     public override CancellationToken Begin(CancellationToken stop)
     {
         _owning = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -104,7 +108,7 @@ internal sealed class AtomicBatches : BatchSource
             await AllowPartsAsync(merged, stop).ConfigureAwait(false);
         var batch = _status.Checkpoint.To(merged.Next, _lead.Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
         using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
-        await _writer.ApplyAsync(batch, stop).ConfigureAwait(false);
+        await ConsumerThreads.CallAsync(_context.Scheduler, () => _writer.ApplyAsync(batch, stop)).ConfigureAwait(false);
         (_status.Checkpoint, _batch) = (merged.Next, null);
         return new RunnerInput.Applied();
     }

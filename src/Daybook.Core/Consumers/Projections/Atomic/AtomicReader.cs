@@ -1,4 +1,5 @@
 using Daybook.Core.Consumers;
+using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
@@ -23,6 +24,7 @@ internal sealed class AtomicReader(
     public MergeStall? Stall => merge.Stall;
 
     /// <summary>Waits for the next batch. A call that is cancelled loses nothing.</summary>
+    [Unsupervised("The runner's next read gets the result.")]
     public async Task<MergedBatch> ReadAsync(CancellationToken cancellationToken)
     {
         var batch = await (_reading ??= FetchAsync(_end.Token)).WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -11,11 +11,11 @@ internal static class BuildWaits
     internal static Task ShownAsync(AttachedBuild[] builds, Position position, CancellationToken cancellationToken)
     {
         var waits = builds.Where(b => b.IsCurrent || (b.IsWhole && b.Runner.HasCaughtUp))
-            .Select(b => b.IsCurrent ? b.Runner.WaitForAsync(position, cancellationToken)
-                : UnlessHaltedAsync(b.Runner, position, cancellationToken)).ToArray();
+            .Select(b => b.IsCurrent ? b.Job.WaitForAsync(position, cancellationToken)
+                : UnlessHaltedAsync(b.Job, position, cancellationToken)).ToArray();
         return waits.Length switch
         {
-            0 => builds[0].Runner.WaitForAsync(position, cancellationToken),
+            0 => builds[0].Job.WaitForAsync(position, cancellationToken),
             1 => waits[0],
             _ => Task.WhenAll(waits),
         };
@@ -40,7 +40,7 @@ internal static class BuildWaits
         Task AppliedAsync() => runner?.WaitUntilReleasedAsync(position, cancellationToken) ?? Task.CompletedTask;
     }
 
-    private static async Task UnlessHaltedAsync(IProjectionRunner runner, Position position, CancellationToken cancellationToken)
+    private static async Task UnlessHaltedAsync(RunnerJob runner, Position position, CancellationToken cancellationToken)
     {
         try
         {

@@ -16,12 +16,16 @@ public sealed partial class ProjectionPace(double share, TimeProvider time, Sche
         ? (1 - share) / share
         : throw new DaybookException(ErrorCode.InvalidArgument, $"The pace share is {share}; it must be greater than 0 and at most 1.");
 
+    /// <summary>Is raised after each piece of work.</summary>
+    internal event Action? TurnEnded;
+
     /// <summary>Does a piece of work when its turn has come, and then pauses.</summary>
     internal async ValueTask<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
         using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         var began = time.GetTimestamp();
         var result = await work().ConfigureAwait(false);
+        TurnEnded?.Invoke();
         var pause = time.GetElapsedTime(began) * _pauses;
         if (pause > TimeSpan.Zero)
             await (scheduler ?? Scheduler.ThreadPool).DelayAsync(pause, time, cancellationToken).ConfigureAwait(false);

@@ -31,6 +31,9 @@ internal sealed class CheckpointGuard(
     /// <summary>How often the runner has gone back.</summary>
     public int Rollbacks => Volatile.Read(ref _rollbacks);
 
+    /// <summary>Whether a recheck was requested that the runner has not begun.</summary>
+    public bool IsRecheckDue => Volatile.Read(ref _requested) is not null;
+
     /// <summary>The runner's checkpoint, or the sink's if that was found to be lower.</summary>
     public JournalOffset Checkpoint
     {
@@ -81,9 +84,13 @@ internal sealed class CheckpointGuard(
             (_found, idle, _idle) = (found ?? _found, _idle, null);
         }
         if (idle is not null)
-            _ = scheduler.InterruptAsync(idle);
+            scheduler.Interrupt(idle);
         return answer;
     }
+
+    /// <summary>The same, without waiting for the result.</summary>
+    [Unsupervised("The runner's job does the work.")]
+    public void Recheck(JournalOffset? found) => _ = RecheckAsync(found);
 
     /// <summary>Runs a wait of the runner until it ends or a recheck is requested.</summary>
     /// <returns>False if the runner must start again.</returns>

@@ -6,7 +6,10 @@ namespace Daybook.Projections;
 internal static class Interruptions
 {
     /// <summary>Never fails. The wait may just have ended and disposed its source.</summary>
-    public static async Task InterruptAsync(this Scheduler scheduler, CancellationTokenSource wait)
+    [Unsupervised("It only cancels a wait of a runner, whose job shows if it does not continue.")]
+    public static void Interrupt(this Scheduler scheduler, CancellationTokenSource wait) => _ = CancelAsync(scheduler, wait);
+
+    private static async Task CancelAsync(Scheduler scheduler, CancellationTokenSource wait)
     {
         try
         {

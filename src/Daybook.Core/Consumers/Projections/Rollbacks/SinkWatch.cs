@@ -1,69 +1,58 @@
-using Daybook.Scheduling;
+using Daybook.Jobs;
 
 namespace Daybook.Projections;
 
 /// <summary>Polls the checkpoints of a sink, so that lost commits are noticed on partitions that get no events.</summary>
 /// <param name="sink">The sink; null if it can be checked only by starting again.</param>
-/// <param name="scheduler">Runs the polling.</param>
-/// <param name="time">The clock.</param>
-internal sealed class SinkWatch(IRollbackAwareSink? sink, Scheduler scheduler, TimeProvider time) : IAsyncDisposable
+internal sealed class SinkWatch(IRollbackAwareSink? sink)
 {
     /// <summary>A sink that cannot read its checkpoints pays with a write for each, so it is checked less often.</summary>
     private const int RoundsPerClaim = 5;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource _stop = new();
-    private Task? _running;
+    private long _round;
+    private bool _isFailing;
     private long _applied;
     private long _changedIn;
 
     public IRollbackAwareSink? Sink => sink;
 
+    /// <summary>Null until it is started.</summary>
+    public Job? Job { get; private set; }
+
     /// <returns>Null for a sink that cannot lose commits.</returns>
-    public static SinkWatch? Of(IProjectionSink sink, Scheduler scheduler, TimeProvider time) =>
-        sink is IRollbackAwareSink { CanRollBack: false } ? null : new(sink as IRollbackAwareSink, scheduler, time);
+    public static SinkWatch? Of(IProjectionSink sink) =>
+        sink is IRollbackAwareSink { CanRollBack: false } ? null : new(sink as IRollbackAwareSink);
 
     /// <summary>Starts polling, unless it has started. One caller at a time.</summary>
+    /// <param name="jobs">Runs the polling.</param>
     /// <param name="runners">Lists the guarded runners, each with its state.</param>
-    public void Start(Func<IEnumerable<(CheckpointGuard Guard, ProjectionState State)>> runners) =>
-        _running ??= RunAsync(runners, _stop.Token);
+    public void Start(JobSupervisor jobs, Func<IEnumerable<(CheckpointGuard Guard, ProjectionState State)>> runners) => Job ??= jobs.Start(
+        new("sink-watch") { First = NextRun.After(s_interval), Backoff = new(s_interval, s_interval) },
+        (_, stop) => StepAsync(runners, stop));
 
-    /// <summary>A query that ignores its token is left behind; it changes nothing.</summary>
-    public async ValueTask DisposeAsync()
+    private async ValueTask<NextRun> StepAsync(
+        Func<IEnumerable<(CheckpointGuard Guard, ProjectionState State)>> runners, CancellationToken stop)
     {
-        if (_stop.IsCancellationRequested)
-            return;
-        await EndAsync().WaitAsync(AttachedBuild.Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    private async Task EndAsync()
-    {
-        await scheduler.CancelAsync(_stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await (_running ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _stop.Dispose();
-    }
-
-    private async Task RunAsync(Func<IEnumerable<(CheckpointGuard Guard, ProjectionState State)>> runners, CancellationToken stop)
-    {
-        for (var round = 1L; ; round++)
+        var (mayClaim, restarts) = (++_round % RoundsPerClaim == 0, false);
+        CheckpointGuard[] guards = [.. runners().Where(each => each.State != ProjectionState.Stopped).Select(each => each.Guard)];
+        try
         {
-            await scheduler.DelayAsync(s_interval, time, stop).ConfigureAwait(false);
-            CheckpointGuard[] guards = [.. runners().Where(each => each.State != ProjectionState.Stopped).Select(each => each.Guard)];
-            if (IsIdle(guards, round) && round % RoundsPerClaim != 0)
-                continue;
-            bool restarts;
-            try
-            {
-                restarts = !await TryCompareAsync(guards, stop).ConfigureAwait(false) && round % RoundsPerClaim == 0;
-            }
-            catch (Exception error) when (!stop.IsCancellationRequested)
-            {
-                // An outage passes. Anything else, such as a missing table, must show in the status of the projections.
-                restarts = ProjectionFailures.Of(error) != FailureKind.Retry;
-            }
+            if (!IsIdle(guards, _round) || mayClaim || _isFailing)
+                (restarts, _isFailing) = (!await TryCompareAsync(guards, stop).ConfigureAwait(false) && mayClaim, false);
+            return NextRun.After(s_interval);
+        }
+        catch (Exception error) when (!stop.IsCancellationRequested)
+        {
+            // An outage passes. Anything else, such as a missing table, must show in the status of the projections.
+            (restarts, _isFailing) = (ProjectionFailures.Of(error) != FailureKind.Retry, true);
+            throw;
+        }
+        finally
+        {
             foreach (var (guard, _) in restarts ? runners().Where(each => each.State == ProjectionState.Running) : [])
-                _ = guard.RecheckAsync(null);
+                guard.Recheck(null);
         }
     }
 
@@ -93,7 +82,7 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink, Scheduler scheduler, T
         {
             var found = new JournalOffset(guard.Keys.Sum(_ => stored[next++].Value));
             if (found < checkpoint || checkpoint.Value == 0)
-                _ = guard.RecheckAsync(found);
+                guard.Recheck(found);
         }
         return true;
     }

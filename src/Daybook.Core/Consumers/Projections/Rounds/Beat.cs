@@ -21,6 +21,7 @@ internal sealed class Beat(TimeSpan period, Scheduler scheduler, TimeProvider ti
     public long Periods => time.GetElapsedTime(_began).Ticks / period.Ticks;
 
     /// <returns>The number of the next tick, from 1.</returns>
+    [Unsupervised("It is only a delay, which runners wait for.")]
     public long Request()
     {
         long tick;

@@ -58,12 +58,13 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
                 return input;
             foreach (var partition in source.Partitions)
                 rounds.Load.Count(partition, (passed?.Next ?? source.Setup.Machine.Checkpoint)[partition], read.Next[partition]);
-            if (ReferenceEquals(read, passed) || MustStore || read.Poison is not null || !ChangesNothing())
+            if (ReferenceEquals(read, passed) || MustStore || read.Poison is not null || !await ChangesNothingAsync().ConfigureAwait(false))
                 return read;
             if (passed is null)
                 Volatile.Write(ref _flush, rounds.Flushes.Request());
-            source.PassOver();
             (passed, source.Status.Passed) = (read, read.Next);
+            source.PassOver();
+            source.Status.Report?.Passed(read.Next.Sum);
             rounds.Changed();
         }
     }
@@ -137,14 +138,20 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
     private void InterruptIfDue()
     {
         if (Volatile.Read(ref _waiting) is { } waiting && MustStore && !source.HasBatch)
-            _ = _scheduler.InterruptAsync(waiting);
+            _scheduler.Interrupt(waiting);
     }
 
-    private bool ChangesNothing()
+    private async ValueTask<bool> ChangesNothingAsync()
     {
         try
         {
-            return source.Passable?.All(writer.Ignores) == true;
+            var ignoresAll = false;
+            await ConsumerThreads.CallAsync(_scheduler, () =>
+            {
+                ignoresAll = source.Passable?.All(writer.Ignores) == true;
+                return default;
+            }).ConfigureAwait(false);
+            return ignoresAll;
         }
         catch (Exception)
         {

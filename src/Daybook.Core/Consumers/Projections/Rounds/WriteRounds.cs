@@ -57,6 +57,7 @@ internal sealed class WriteRounds
 
     /// <summary>Adds a batch to the open round, or opens one.</summary>
     /// <returns>Completes when the round has closed.</returns>
+    [Unsupervised("The runners of the round wait for it to close.")]
     public Task EnterAsync(RoundMember member, ProjectionBatch batch, CancellationToken cancellationToken)
     {
         long round;

@@ -1,6 +1,6 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
-using Daybook.Diagnostics;
+using Daybook.Jobs;
 
 namespace Daybook.Projections;
 
@@ -23,22 +23,26 @@ internal sealed class StandIn(ProjectionId projection, VersionSampler sampler, S
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(1);
 
     private readonly ProjectionRunnerContext _host = context.Host.Context;
-    private readonly ConditionLog _failures = new(context.Host.Context.Time);
 
-    /// <summary>Runs until it is cancelled.</summary>
-    public async Task RunAsync(CancellationToken stop)
+    private JobOptions Options => new("stand-in-lease")
     {
-        while (true)
-        {
-            await context.Vacancies.WaitAsync(() => context.Vacancies.Has(projection.Name), stop).ConfigureAwait(false);
-            using var needed = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            var leading = RepeatAsync(LeadAsync, needed.Token);
-            await context.Vacancies.WaitAsync(() => !context.Vacancies.Has(projection.Name), stop)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await _host.Scheduler.CancelAsync(needed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await leading.ConfigureAwait(false);
-            stop.ThrowIfCancellationRequested();
-        }
+        Instance = projection.Name, Backoff = new(s_retry, s_retry), LogFailure = LogFailure,
+    };
+
+    public void Start(JobSupervisor jobs) => jobs.Start(Options, StepAsync);
+
+    /// <summary>Leads while there are vacancies. Waiting for the lease is no work: its holder stands in.</summary>
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stop)
+    {
+        job.Progress.Idle();
+        await context.Vacancies.WaitAsync(() => context.Vacancies.Has(projection.Name), stop).ConfigureAwait(false);
+        using var needed = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var leading = LeadAsync(needed.Token);
+        var filled = context.Vacancies.WaitAsync(() => !context.Vacancies.Has(projection.Name), needed.Token);
+        var isFilled = await Task.WhenAny(leading, filled).ConfigureAwait(false) == filled;
+        await _host.Scheduler.CancelAsync(needed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await leading.ConfigureAwait(isFilled ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
+        return isFilled ? NextRun.Now : NextRun.After(s_retry);
     }
 
     private async Task LeadAsync(CancellationToken stop)
@@ -48,22 +52,31 @@ internal sealed class StandIn(ProjectionId projection, VersionSampler sampler, S
             .ConfigureAwait(false);
         await using var releasing = lease.ConfigureAwait(false);
         using var held = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Lost);
-        await Task.WhenAll(context.Source.Partitions.Select(partition => RepeatAsync(token => FillAsync(partition, token), held.Token)))
-            .ConfigureAwait(false);
+        var jobs = _host.Jobs.NewScope();
+        await using var stopping = jobs.ConfigureAwait(false);
+        foreach (var each in context.Source.Partitions)
+            jobs.Start(Options with { Name = "stand-in-feed", Partition = each }, (job, token) => FillAsync(each, job, token), held.Token);
+        await context.Vacancies.WaitAsync(static () => false, held.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task FillAsync(PartitionId partition, CancellationToken stop)
+    private async ValueTask<NextRun> FillAsync(PartitionId partition, Job job, CancellationToken stop)
     {
-        await context.Vacancies.WaitAsync(() => context.Vacancies.Has(projection.Name, partition), stop).ConfigureAwait(false);
+        if (!context.Vacancies.Has(projection.Name, partition))
+        {
+            job.Progress.Idle();
+            await context.Vacancies.WaitAsync(() => context.Vacancies.Has(projection.Name, partition), stop).ConfigureAwait(false);
+        }
+        job.Progress.Begin("opening the journal");
         var ledgers = await context.Feeds.OpenLedgersAsync(partition, stop).ConfigureAwait(false);
         var incomplete = new IncompleteRecord(context.Book.Coordinator, partition);
         if (await StandInFeed.OpenAsync(projection.Name, ledgers, sampler, _host.Scheduler, stop).ConfigureAwait(false) is not { } feed
             || !await context.Host.StandInAsync(projection.Name, feed.Feed, incomplete, context.Source, stop).ConfigureAwait(false))
-            return;
+            return NextRun.After(s_retry);
         _host.Logger.StandsIn(projection.Label, partition);
         try
         {
-            await feed.FollowAsync(_host.Scheduler, _host.Time, stop).ConfigureAwait(false);
+            await feed.FollowAsync(job.Progress, _host.Scheduler, _host.Time, stop).ConfigureAwait(false);
+            return NextRun.After(s_retry);
         }
         finally
         {
@@ -71,21 +84,9 @@ internal sealed class StandIn(ProjectionId projection, VersionSampler sampler, S
         }
     }
 
-    /// <summary>Does work again after it has ended or failed, until it is cancelled. Never throws.</summary>
-    private async Task RepeatAsync(Func<CancellationToken, Task> work, CancellationToken stop)
+    private void LogFailure(Exception failure)
     {
-        while (!stop.IsCancellationRequested)
-        {
-            try
-            {
-                await work(stop).ConfigureAwait(false);
-            }
-            catch (Exception e)
-            {
-                if (!stop.IsCancellationRequested && e is not DaybookException { Code: ErrorCode.Closed } && _failures.Observe(out _))
-                    _host.Logger.CannotStandIn(e.Message);
-            }
-            await _host.Scheduler.DelayAsync(s_retry, _host.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        if (failure is not DaybookException { Code: ErrorCode.Closed })
+            _host.Logger.CannotStandIn(failure.Message);
     }
 }

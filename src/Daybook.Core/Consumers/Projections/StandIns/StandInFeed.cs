@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
@@ -41,11 +42,13 @@ internal sealed class StandInFeed
 
     /// <summary>Advances the head for as long as the partition is vacant under the same owner.</summary>
     /// <exception cref="DaybookException">The journal or the sink cannot be read.</exception>
-    public async Task FollowAsync(Scheduler scheduler, TimeProvider time, CancellationToken stop)
+    public async Task FollowAsync(JobProgress progress, Scheduler scheduler, TimeProvider time, CancellationToken stop)
     {
         while (true)
         {
+            progress.Idle();
             var head = await NextHeadAsync(time, stop).ConfigureAwait(false);
+            progress.Begin("checking the partition's owner");
             if (!await IsVacantAsync(stop).ConfigureAwait(false))
                 return;
             Feed.Advance(head);

@@ -1,12 +1,13 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook.Reactions;
 
 /// <summary>
 /// The <see cref="AttemptsState"/> of a run in memory, and its writes. Deliveries matter more than their counts, so a failure of the
-/// coordinator is only logged. Safe for many threads.
+/// coordinator does not stop them. Safe for many threads.
 /// </summary>
 internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
 {
@@ -108,18 +109,21 @@ internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
     /// <summary>Writes in the background, at most once a second.</summary>
     public void SaveSoon()
     {
-        if (IsAllowed && !Interlocked.Exchange(ref _isSaveDue, true))
-            _ = SaveInBackgroundAsync();
+        if (!IsAllowed || Interlocked.Exchange(ref _isSaveDue, true))
+            return;
+        var options = new JobOptions("attempts") { Instance = run.Key, Backoff = new(s_pause, s_pause), LogFailure = book!.LogFailure };
+        run.Context.Jobs.Start(options, SaveStepAsync, run.Ending());
     }
 
-    private async Task SaveInBackgroundAsync()
+    private async ValueTask<NextRun> SaveStepAsync(Job job, CancellationToken cancellationToken)
     {
-        await SaveAsync(run.Ending()).ConfigureAwait(false);
-        await run.Context.Scheduler.DelayAsync(s_pause, run.Context.Time, run.Ending())
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Volatile.Write(ref _isSaveDue, false);
-        if (!IsSaved && !run.Ending().IsCancellationRequested)
-            SaveSoon();
+        lock (_lock)
+        {
+            if (!(_isSaveDue = _saved != _changes))
+                return NextRun.Done;
+        }
+        await WriteAsync(cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return NextRun.After(s_pause);
     }
 
     private async Task LoadAsync(CancellationToken cancellationToken)

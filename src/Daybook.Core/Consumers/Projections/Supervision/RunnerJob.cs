@@ -1,0 +1,107 @@
+using Daybook.Jobs;
+using Daybook.Reactions;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// Runs one consumer on one partition as a job. A runner handles the failures of its consumer itself. After any other exception, a new
+/// runner continues from what is stored.
+/// </summary>
+internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IProjectionRunner> create, ProjectionRunnerContext context)
+    : IAsyncDisposable
+{
+    private readonly Lock _lock = new();
+    private ProjectionBuild _build = build;
+    private volatile IProjectionRunner _runner = create(build);
+    private CancellationTokenRegistration _ownership;
+    private Job? _job;
+    private volatile bool _mayRestart = true;
+    private bool _isOver;
+
+    public IProjectionRunner Runner => _runner;
+
+    /// <summary>The options of a job that calls the application's code.</summary>
+    public static JobOptions OptionsOf(string name, PartitionId partition) =>
+        new(name) { Partition = partition, IsCritical = true, StuckAfter = TimeSpan.FromMinutes(1), CancelsHungSteps = false };
+
+    /// <param name="partition">Where it runs.</param>
+    /// <param name="ownership">Takes the job off the list. A former owner's runner has no work, even if it is parked.</param>
+    public void Start(PartitionId partition, CancellationToken ownership)
+    {
+        var (name, instance) = _build.Writer switch
+        {
+            SideEffect effect => (effect.JobName, effect.Name),
+            StandInWriter standIn => ("stand-in", standIn.Projection.Name),
+            var writer => ("projection", _build.IsCurrent ? writer.Projection.Name : $"{writer.Projection.Name} (build {writer.Build})"),
+        };
+        _job = context.Jobs.Start(
+            OptionsOf(name, partition) with { Instance = instance, HasWork = () => _runner.HasWork }, StepAsync, CancellationToken.None);
+        _ownership = ownership.UnsafeRegister(_ => Disown(), null);
+    }
+
+    /// <inheritdoc cref="IProjectionRunner.Follow"/>
+    public void Follow(ProjectionBuild changed)
+    {
+        lock (_lock)
+            _runner.Follow(_build = changed);
+    }
+
+    /// <summary>Like <see cref="IProjectionRunner.WaitForAsync"/>, but the wait outlasts a restart.</summary>
+    public async Task WaitForAsync(Position position, CancellationToken cancellationToken)
+    {
+        for (var runner = _runner; ; runner = _runner)
+        {
+            try
+            {
+                await runner.WaitForAsync(position, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (DaybookException) when (runner != _runner)
+            {
+            }
+        }
+    }
+
+    /// <summary>Ends the runner, or abandons it if its code does not return. It cannot write once a later owner has claimed the
+    /// partition.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _mayRestart = false;
+        _ownership.Unregister();
+        if (_job is null || await context.TryStopAsync(_job).ConfigureAwait(false))
+            _runner.End(); // it may never have run
+        else
+            context.LeaveBehind(_build.Writer.Projection, _runner.Status.Partition);
+    }
+
+    private void Disown()
+    {
+        _mayRestart = false;
+        context.Jobs.Remove(_job!);
+    }
+
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
+    {
+        if (_isOver)
+            return NextRun.Done;
+        var runner = _runner;
+        try
+        {
+            await runner.RunAsync(job, cancellationToken).ConfigureAwait(false);
+            if (_mayRestart)
+                cancellationToken.ThrowIfCancellationRequested(); // one of its concurrent parts has failed
+            return NextRun.Done;
+        }
+        catch (Exception) when (_mayRestart)
+        {
+            lock (_lock)
+                _runner = create(_build);
+            throw;
+        }
+        finally
+        {
+            _isOver = runner == _runner;
+            runner.End();
+        }
+    }
+}
