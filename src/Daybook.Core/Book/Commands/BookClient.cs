@@ -3,6 +3,7 @@ using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook;
@@ -59,16 +60,20 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <param name="scheduler">Runs what goes on beside the callers.</param>
     /// <param name="time">The clock.</param>
     /// <param name="observedAs">As <see cref="BookSeams.ObservedAs"/>.</param>
+    /// <param name="jobs">Supervises subscriptions; null in a client of silos.</param>
     public static BookClient For(
         CurrentModel models, IPartitionClient partitions, IFeedSource feeds, DaybookOptions options, Scheduler scheduler, TimeProvider time,
-        string? observedAs)
+        string? observedAs, JobSupervisor? jobs = null)
     {
         var retries = new Retries(options.RequestTimeout, scheduler, time);
         var reader = new BookReader(feeds, models, retries, scheduler);
         var transactions = new TransactionReaders(
             feeds, () => new JournalSteps(partitions, partitions is LocalPartitionClient ? feeds as BookFeeds : null), retries, scheduler,
             time);
-        var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time) { IsObserved = observedAs is not null };
+        var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time)
+        {
+            IsObserved = observedAs is not null, Jobs = jobs,
+        };
         var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
         var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry);
         return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry)

@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -22,6 +23,9 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
 
     /// <summary>Whether a published event may be missing from its batch because its tenant was deleted.</summary>
     protected bool HasDeletedTenants => _context?.Decoder.HasDeletedTenants == true;
+
+    /// <summary>The book's supervisor; known before the first partition is claimed.</summary>
+    protected JobSupervisor Jobs => _context!.Jobs;
 
     /// <summary>Registers an outlet.</summary>
     /// <param name="builder">The book.</param>
@@ -83,6 +87,8 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
     private sealed class Publishing(Outlet outlet, ProjectionId id, ReactionStart start, ICheckpoints checkpoints, Scheduler scheduler)
         : SideEffect(id, start, checkpoints, scheduler)
     {
+        public override string JobName => "outlet";
+
         public override EventAudience Audience => outlet._published with { GetsEngineEvents = true, GetsForeignEvents = true };
 
         public override void Identify(Guid book) => outlet.BookId = book;

@@ -33,7 +33,7 @@ internal sealed class BookEngine
         Level = new CurrentLevel(Storage, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);
         Progress = Parts.Own(
-            new BookProgress(Storage, scheduler, time, plan.Logger) { Import = Upgrade.ReactionStartingAsync, Level = Level });
+            new BookProgress(Storage, plan.Jobs, plan.Logger) { Import = Upgrade.ReactionStartingAsync, Level = Level });
         var readModels = Parts.Own(new ReadModels(
             plan.ReadModels with { Site = Site with { Vacancies = new(scheduler) }, Jobs = plan.Jobs }, _readiness, _closing, time,
             plan.Logging));
@@ -58,7 +58,7 @@ internal sealed class BookEngine
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         _closing.Token.Register(() => Network?.Close());
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
-        Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs);
+        Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs);
         Projections.Owners = partitions;
         _atomic.Connect(AtomicReaders(), partitions, Router.HeadOf);
         Node = NewNode(remote);
@@ -165,7 +165,7 @@ internal sealed class BookEngine
 
     private LocalDeadLetters NewDeadLetters() => new(
         new LetterContext(
-            Storage, Level, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Scheduler, Plan.Time,
+            Storage, Level, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Jobs, Plan.Time,
             Plan.Logging.CreateLogger<ProjectionHost>()),
         Projections.ReplayTargetOf);
 

@@ -30,8 +30,8 @@ internal static partial class BookFactory
         new EndedBook(engine.Storage, engine.Router, engine.Services.Ownership).Start(jobs);
         engine.Leaks.Start(jobs, engine.Router);
         engine.Upgrade.Start(jobs);
-        engine.Parts.Own(new BackgroundWork(engine.Deploys.RunAsync, plan.Scheduler)).Start();
-        engine.Parts.Own(new BackgroundWork(engine.Progress.Switch.WatchAsync, plan.Scheduler)).Start();
+        engine.Parts.Own(engine.Deploys).Start();
+        engine.Progress.Start();
         return book;
     }
 
