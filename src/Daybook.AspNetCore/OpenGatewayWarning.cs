@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -20,7 +21,7 @@ internal static partial class OpenGatewayWarning
         {
             if (services.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy is null
                 && services.GetRequiredService<EndpointDataSource>().Endpoints.Any(endpoint => IsOpen(endpoint, options)))
-                LogOpen(services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(DaybookEndpoints)), prefix);
+                LogOpen(services.GetRequiredService<ILoggerFactory>().CreateSafeLogger(typeof(DaybookEndpoints).FullName!), prefix);
         });
     }
 

@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Terminals;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Diagnostics;
@@ -52,7 +53,7 @@ internal static partial class ProblemFilter
         && context.RequestServices.GetService<IExceptionHandler>() is null;
 
     private static ILogger LoggerOf(IServiceProvider services) =>
-        TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(DaybookEndpoints)));
+        TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateSafeLogger(typeof(DaybookEndpoints).FullName!));
 
     [LoggerMessage(1601, LogLevel.Warning, "The request to {Path} failed, because a service that it depends on is unavailable")]
     private static partial void LogOutage(ILogger logger, Exception exception, string path);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Daybook.Diagnostics;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -14,6 +15,8 @@ namespace Daybook.Hosting;
 /// </summary>
 internal sealed partial class DurationWarning(ILogger<DurationWarning> logger, IConfiguration? configuration = null) : IHostedService
 {
+    private readonly ILogger _logger = SafeLogger.Of(logger);
+
     /// <summary>Registers it once, however many books the host has.</summary>
     public static void AddTo(IServiceCollection services) =>
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, DurationWarning>());
@@ -24,7 +27,7 @@ internal sealed partial class DurationWarning(ILogger<DurationWarning> logger, I
         {
             if (value is not null && Form().Match(value) is { Success: true, Groups: var parts }
                 && TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var bound) && bound.Days > 0)
-                LogDays(logger, key, value, bound.Days, new TimeSpan(Number(parts[1]), Number(parts[2]), Number(parts[3])), bound);
+                LogDays(_logger, key, value, bound.Days, new TimeSpan(Number(parts[1]), Number(parts[2]), Number(parts[3])), bound);
         }
         return Task.CompletedTask;
     }

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Microsoft.Extensions.Logging;
+using Daybook.Diagnostics;
 
 namespace Daybook.Plugins;
 
@@ -11,7 +11,7 @@ internal sealed class LoadedPlugin : BookModule
 
     /// <exception cref="DaybookException">It is refused; the message names the folder and the reason.</exception>
     public LoadedPlugin(PluginPackage package, PluginHost host)
-        : base(package.Name, host.Options.FailuresBeforeQuarantine, host.Logging.CreateLogger<Book>(), host.Time)
+        : base(package.Name, host.Options.FailuresBeforeQuarantine, host.Logging.CreateSafeLogger<Book>(), host.Time)
     {
         (Package, _context) = (package, new PluginContext(package, host.Options.SharedAssemblies));
         _services = new PluginServices(Builder.Services, host);

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -14,8 +15,8 @@ namespace Daybook.Plugins;
 internal sealed partial class PluginAgreement(string folder, PluginHost host)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(5);
-    private readonly ILogger _log = host.Logging.CreateLogger<PluginAgreement>();
-    private readonly PluginRecordWarning _size = new(host.Logging.CreateLogger<PluginAgreement>());
+    private readonly ILogger _log = host.Logging.CreateSafeLogger<PluginAgreement>();
+    private readonly PluginRecordWarning _size = new(host.Logging.CreateSafeLogger<PluginAgreement>());
     private readonly AsyncLock _agreeing = new(host.Scheduler);
     private readonly bool _hasFolder = Directory.Exists(folder);
     private volatile StoredBook? _storage;

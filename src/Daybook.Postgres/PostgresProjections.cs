@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Diagnostics;
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Events;
@@ -171,8 +172,8 @@ public sealed class PostgresProjections
         ArgumentNullException.ThrowIfNull(time);
         ArgumentNullException.ThrowIfNull(logging);
         if (Database.Options.Pool is null)
-            Database.Pool.Watch.Logger = logging.CreateLogger<PostgresProjections>();
-        var supervisor = new BuildSupervisor(this, host, time, logging.CreateLogger<PostgresProjections>());
+            Database.Pool.Watch.Logger = logging.CreateSafeLogger<PostgresProjections>();
+        var supervisor = new BuildSupervisor(this, host, time, logging.CreateSafeLogger<PostgresProjections>());
         using var guard = new GuardedToken(cancellationToken);
         await supervisor.StartAsync(guard.Token).ConfigureAwait(false);
         return supervisor;

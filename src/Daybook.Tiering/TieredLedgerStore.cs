@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
+using Daybook.Diagnostics;
 using Daybook.Files;
 using Daybook.Ledgers;
 using Daybook.Tiering.Copies;
@@ -35,6 +36,7 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IAsyncDispo
         ArgumentNullException.ThrowIfNull(coordinator);
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
+        options = options with { Logger = SafeLogger.Of(options.Logger) };
         _ledgers = ledgers;
         _copies = new LedgerCopies(coordinator);
         var disk = options.DiskFolder is null ? null : new DiskTier(

@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Logging;
+using Daybook.Diagnostics;
 
 namespace Daybook.Tiering;
 
@@ -23,7 +23,7 @@ public static class TieringBuilderExtensions
         var options = tiers.ToOptions();
         builder.Setup.UseTiers((ledgers, coordinator, peers, scheduler, time, logging) => new TieredLedgerStore(
             ledgers, coordinator,
-            options with { Peers = peers, Scheduler = scheduler, Time = time, Logger = logging.CreateLogger<TieredLedgerStore>() }));
+            options with { Peers = peers, Scheduler = scheduler, Time = time, Logger = logging.CreateSafeLogger<TieredLedgerStore>() }));
         return builder;
     }
 }

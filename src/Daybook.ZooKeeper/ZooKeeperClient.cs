@@ -117,7 +117,7 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
     internal async Task<T> SendAsync<T>(Func<Request<T>> make, CancellationToken cancellationToken)
     {
         using var slot = await _slots.EnterAsync(cancellationToken).ConfigureAwait(false);
-        ZooKeeperTelemetry.Outstanding.Add(1);
+        ZooKeeperTelemetry.Outstanding.Record(1);
         var started = _options.Time.GetTimestamp();
         try
         {
@@ -137,7 +137,7 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
         }
         finally
         {
-            ZooKeeperTelemetry.Outstanding.Add(-1);
+            ZooKeeperTelemetry.Outstanding.Record(-1);
             ZooKeeperTelemetry.RequestDuration.Record(_options.Time.GetElapsedTime(started).TotalSeconds);
         }
     }
@@ -161,7 +161,7 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
         }
         catch (ZooKeeperException e)
         {
-            activity?.SetStatus(System.Diagnostics.ActivityStatusCode.Error, e.Error.ToString());
+            activity?.Details?.SetStatus(System.Diagnostics.ActivityStatusCode.Error, e.Error.ToString());
             throw;
         }
     }

@@ -40,7 +40,7 @@ internal sealed partial class ProgressMeter
     public void Add(long count = 1)
     {
         var done = Interlocked.Add(ref _done, count);
-        Observer?.Report(done);
+        Observer?.ReportSafely(done);
         Job.Heartbeat();
         if (_log is not var (logger, time, operation, unit))
             return;

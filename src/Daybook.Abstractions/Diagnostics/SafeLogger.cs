@@ -14,7 +14,7 @@ internal sealed class SafeLogger(ILogger inner) : ILogger
     {
         try
         {
-            return inner.BeginScope(state);
+            return inner.BeginScope(state) is { } scope ? new Scope(scope) : null;
         }
         catch (Exception)
         {
@@ -44,6 +44,21 @@ internal sealed class SafeLogger(ILogger inner) : ILogger
         catch (Exception)
         {
             // There is nowhere to report it.
+        }
+    }
+
+    private sealed class Scope(IDisposable scope) : IDisposable
+    {
+        public void Dispose()
+        {
+            try
+            {
+                scope.Dispose();
+            }
+            catch (Exception)
+            {
+                // There is nowhere to report it.
+            }
         }
     }
 }

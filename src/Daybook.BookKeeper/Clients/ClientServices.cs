@@ -2,6 +2,7 @@ using Daybook.BookKeeper.Clients;
 using Daybook.BookKeeper.Connections;
 using Daybook.BookKeeper.Metadata;
 using Daybook.BookKeeper.Placement;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -16,10 +17,10 @@ internal sealed record ClientServices(BookKeeperOptions Options, IBookies Bookie
     IBookieSelection Selection)
 {
     /// <summary>Where writers, readers and recoveries log.</summary>
-    public ILogger Log { get; } = Options.Logging.CreateLogger("Daybook.BookKeeper");
+    public ILogger Log { get; } = Options.Logging.CreateSafeLogger("Daybook.BookKeeper");
 
     /// <summary>Where they report problems that last.</summary>
-    public ClientConditions Conditions { get; } = new(Options.Logging.CreateLogger("Daybook.BookKeeper"), Options.Time);
+    public ClientConditions Conditions { get; } = new(Options.Logging.CreateSafeLogger("Daybook.BookKeeper"), Options.Time);
 
     /// <summary>The clock.</summary>
     public TimeProvider Time => Options.Time;

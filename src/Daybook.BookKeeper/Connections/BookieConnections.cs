@@ -3,6 +3,7 @@ using Daybook.BookKeeper.Metadata;
 using Daybook.BookKeeper.Wire;
 using Daybook.BookKeeper.Wire.Proto;
 using Daybook.BookKeeper.Wire.V2;
+using Daybook.Diagnostics;
 using Google.Protobuf;
 using AddRequest = Daybook.BookKeeper.Wire.AddRequest;
 using ReadRequest = Daybook.BookKeeper.Wire.ReadRequest;
@@ -25,7 +26,7 @@ internal sealed class BookieConnections : IBookies, IAsyncDisposable
     public BookieConnections(IBookieDirectory directory, BookKeeperOptions options)
     {
         _telemetry = new BookieTelemetry(options.Time, Pending);
-        _context = new ConnectionContext(options, options.Logging.CreateLogger("Daybook.BookKeeper.Connections"), _telemetry,
+        _context = new ConnectionContext(options, options.Logging.CreateSafeLogger("Daybook.BookKeeper.Connections"), _telemetry,
             _closing.Token);
         _newPeer = bookie => new BookiePeer(bookie, directory, _context, new BookieLog(bookie, _context.Log, options.Time));
     }

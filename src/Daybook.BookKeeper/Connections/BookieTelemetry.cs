@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
+using Daybook.Diagnostics;
 
 namespace Daybook.BookKeeper.Connections;
 
@@ -15,16 +15,16 @@ internal sealed class BookieTelemetry : IDisposable
         [.. Enum.GetValues<BookieOperation>().Select(o => new KeyValuePair<string, object?>("operation", o.ToString()))];
 
     private static readonly ConcurrentDictionary<BookieTelemetry, bool> s_clients = new();
-    private static readonly Meter s_meter = new(Name);
+    private static readonly SafeMeter s_meter = new(Name);
 
-    private static readonly Histogram<double> s_duration = s_meter.CreateHistogram<double>(
+    private static readonly SafeInstrument<double> s_duration = s_meter.CreateHistogram<double>(
         "bookkeeper.client.request.duration", "s", "From handing a request over to its answer, or its failure.", advice: new()
         {
             HistogramBucketBoundaries =
                 [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
         });
 
-    private static readonly Counter<long> s_reconnects =
+    private static readonly SafeInstrument<long> s_reconnects =
         s_meter.CreateCounter<long>("bookkeeper.client.reconnects", description: "Connections made after the first to the same bookie.");
 
     private readonly TimeProvider _time;
@@ -32,10 +32,10 @@ internal sealed class BookieTelemetry : IDisposable
 
     static BookieTelemetry()
     {
-        s_meter.CreateObservableUpDownCounter("bookkeeper.client.requests.pending",
-            () => s_clients.Keys.Sum(client => client._pending().Requests));
-        s_meter.CreateObservableUpDownCounter("bookkeeper.client.bytes.pending",
-            () => s_clients.Keys.Sum(client => client._pending().Bytes), "By");
+        s_meter.Publish(meter => meter.CreateObservableUpDownCounter("bookkeeper.client.requests.pending",
+            () => s_clients.Keys.Sum(client => client._pending().Requests)));
+        s_meter.Publish(meter => meter.CreateObservableUpDownCounter("bookkeeper.client.bytes.pending",
+            () => s_clients.Keys.Sum(client => client._pending().Bytes), "By"));
     }
 
     /// <param name="time">The clock of the client.</param>
@@ -47,7 +47,7 @@ internal sealed class BookieTelemetry : IDisposable
     }
 
     /// <summary>A connection was made that is not the first.</summary>
-    public static void Reconnected() => s_reconnects.Add(1);
+    public static void Reconnected() => s_reconnects.Record(1);
 
     /// <summary>A request is over, successful or not.</summary>
     public void Over(in PendingRequest request)

@@ -1,4 +1,5 @@
 using Daybook.BookKeeper.Metadata;
+using Daybook.Diagnostics;
 using Daybook.ZooKeeper;
 using Daybook.ZooKeeper.Recipes;
 using Microsoft.Extensions.Logging;
@@ -47,7 +48,7 @@ internal sealed class BookieDirectory : IBookieDirectory, IAsyncDisposable
         var calls = new MetadataCalls(sessions, options);
         var tree = await calls.AskAsync(null, (_, stop) => CachedSubtree.OpenAsync(sessions, paths.Available, stop),
             cancellationToken).ConfigureAwait(false);
-        return new BookieDirectory(tree, paths, options.Logging.CreateLogger<BookieDirectory>());
+        return new BookieDirectory(tree, paths, options.Logging.CreateSafeLogger<BookieDirectory>());
     }
 
     public (string Host, int Port)? AddressOf(BookieId bookie)

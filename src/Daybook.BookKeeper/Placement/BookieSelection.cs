@@ -20,7 +20,7 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     private static readonly TimeSpan s_longestPause = TimeSpan.FromHours(1);
 
     private readonly IEnsemblePlacement _policy = options.Placement ?? new SpreadPlacement(options.NewRandom());
-    private readonly ILogger _log = options.Logging.CreateLogger<BookieSelection>();
+    private readonly ILogger _log = options.Logging.CreateSafeLogger<BookieSelection>();
     private readonly ConcurrentDictionary<BookieId, Failures> _avoided = new();
     private readonly ConditionLog<BookieId> _failing = new(options.Time);
 

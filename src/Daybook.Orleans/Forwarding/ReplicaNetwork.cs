@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Coordination;
+using Daybook.Diagnostics;
 using Daybook.Orleans.Relay;
 using Daybook.Orleans.Replicas;
 using Daybook.Orleans.Routing;
@@ -15,7 +16,7 @@ namespace Daybook.Orleans.Forwarding;
 internal sealed partial class ReplicaNetwork(
     IServiceProvider services, DatabaseRelay relay, ReplicaHealth health, IClusterMembershipService members, ILocalSiloDetails self,
     TimeSpan patience, Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
-    : ClusterNetwork(scheduler, time, logging)
+    : ClusterNetwork(scheduler, time, new SafeLoggerFactory(logging))
 {
     /// <summary>Longer than the pauses between an idle owner's responses.</summary>
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(3);
@@ -24,7 +25,7 @@ internal sealed partial class ReplicaNetwork(
     private readonly GrainServices<IOwnerService> _older = new(services);
     private readonly ConcurrentDictionary<SiloAddress, bool> _probing = new();
     private readonly LastTime _started = new(time), _connected = new(time);
-    private readonly ILogger _log = logging.CreateLogger("Daybook.Orleans.Forwarding.OwnerLocator"); // applications filter by this name
+    private readonly ILogger _log = logging.CreateSafeLogger("Daybook.Orleans.Forwarding.OwnerLocator"); // log filters use this name
     private volatile BookNode? _book;
     private volatile bool _seeksOwner, _isMember;
     private SiloAddress? _lastOwner;

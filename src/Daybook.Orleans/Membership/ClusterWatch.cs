@@ -15,6 +15,7 @@ internal sealed partial class ClusterWatch(
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
+    private readonly ILogger _log = SafeLogger.Of(log);
     private readonly CancellationTokenSource _stop = new();
     private CachedSubtree? _table;
     private Task _watching = Task.CompletedTask;
@@ -61,7 +62,7 @@ internal sealed partial class ClusterWatch(
         }
         catch (ZooKeeperException e)
         {
-            LogUnwatched(log, e);
+            LogUnwatched(_log, e);
         }
     }
 
@@ -71,13 +72,13 @@ internal sealed partial class ClusterWatch(
         {
             var isDone = await changed(ClusterView.Of(nodes, snapshot)).ConfigureAwait(false);
             if (isDone && failures.End(out var episode))
-                LogFollowed(log, episode.Duration);
+                LogFollowed(_log, episode.Duration);
             return isDone;
         }
         catch (Exception e) when (!_stop.IsCancellationRequested)
         {
             if (failures.Observe(out _))
-                LogFailed(log, e);
+                LogFailed(_log, e);
             return e is DaybookException { Code: ErrorCode.Corrupted }; // a damaged row stays so until the table changes
         }
     }
@@ -103,7 +104,7 @@ internal sealed partial class ClusterWatch(
             return false;
         foreach (var silo in ClusterView.Of(nodes, _table.Current).Missing.Where(missing.Contains))
         {
-            LogMissing(log, silo);
+            LogMissing(_log, silo);
             await members.TryKill(silo).ConfigureAwait(false);
         }
         return true;

@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -14,6 +15,8 @@ internal sealed partial class OlderSilos(
 {
     /// <summary>A silo starts even if its store is down.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+
+    private readonly ILogger _log = SafeLogger.Of(log);
 
     /// <summary>The members when this silo first looked, just after it had joined.</summary>
     private HashSet<SiloAddress>? _earlier;

@@ -18,6 +18,7 @@ internal sealed partial class PartitionKeeper(
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
+    private readonly ILogger _log = SafeLogger.Of(log);
     private readonly CancellationTokenSource _stop = new();
     private readonly TimeProvider _clock = scheduler.RunningClock(time);
     private readonly ConditionLog _failures = new(time);

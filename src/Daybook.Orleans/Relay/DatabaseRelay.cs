@@ -18,6 +18,7 @@ internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider ti
     private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_forgottenAfter = TimeSpan.FromMinutes(10);
 
+    private readonly ILogger _log = SafeLogger.Of(log);
     private readonly LastTime _polled = new(time), _greeted = new(time), _wasGreeted = new(time), _served = new(time), _found = new(time);
     private readonly ConditionLog _failures = new(time);
     private readonly Dictionary<string, (Correspondent Correspondent, LastTime Heard)> _senders = [];

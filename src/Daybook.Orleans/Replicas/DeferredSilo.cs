@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Diagnostics;
 using Daybook.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -17,6 +18,7 @@ internal sealed partial class DeferredSilo(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(250);
 
+    private readonly ILogger _log = SafeLogger.Of(log);
     private readonly CancellationTokenSource _abort = new();
     private readonly Lock _lock = new();
     private Task? _starting;

@@ -16,6 +16,7 @@ internal sealed partial class LateJoin(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
 
+    private readonly ILogger _log = SafeLogger.Of(log);
     private readonly CancellationTokenSource _stop = new();
     private readonly ConditionLog _failures = new(time);
     private Task _joining = Task.CompletedTask;

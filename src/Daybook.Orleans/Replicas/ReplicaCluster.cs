@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Diagnostics;
 using Daybook.Memory;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -13,6 +14,7 @@ internal sealed partial class ReplicaCluster(MemberStore shared, Scheduler sched
 {
     private const string Problem = "Replicas cannot reach each other: ";
 
+    private readonly ILogger _log = SafeLogger.Of(log);
     private volatile MemberStore _members = new(_ => Task.FromResult<ICoordinator>(new MemoryCoordinator()), scheduler, time);
     private volatile string? _isolation;
 

@@ -15,6 +15,7 @@ internal sealed partial class ReplicaWatch(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(500);
 
+    private readonly ILogger _log = SafeLogger.Of(log);
     private readonly CancellationTokenSource _stop = new();
     private readonly ConditionLog _failures = new(time);
     private Task _watching = Task.CompletedTask;

@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Orleans.Partitions;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -6,7 +7,7 @@ namespace Daybook.Orleans.Routing;
 
 /// <summary>Reaches a book whose partitions are spread over silos.</summary>
 internal abstract class SpreadNetwork(Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
-    : ClusterNetwork(scheduler, time, logging)
+    : ClusterNetwork(scheduler, time, new SafeLoggerFactory(logging))
 {
     /// <summary>Asks the silos which book they have.</summary>
     /// <param name="known">The book to prefer if they disagree; null for any.</param>

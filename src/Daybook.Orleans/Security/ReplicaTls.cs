@@ -19,6 +19,7 @@ internal sealed partial class ReplicaTls(IServiceProvider services, TimeProvider
 {
     private static readonly TimeSpan s_firstBytesTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly ILogger _log = SafeLogger.Of(log);
     private readonly ConditionLog _refusals = new(time);
 
     /// <summary>Resolved late, because Orleans reads its options while the container is being wired.</summary>

@@ -25,6 +25,7 @@ internal sealed partial class ReplicaTrust(IBookHost host, Scheduler scheduler, 
     /// <summary>Strangers who connect must not put load on the coordinator.</summary>
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
 
+    private readonly ILogger _log = SafeLogger.Of(log);
     private readonly CancellationTokenSource _stop = new();
     private readonly ConditionLog _failures = new(time);
     private readonly LastTime _read = new(time), _changed = new(time);

@@ -30,7 +30,7 @@ internal sealed partial class StorageRefusals(GrainBook book, IGrainContextAcces
         catch (DaybookException e) when (!GrainBook.MayPass(e))
         {
             if (_conditions.GetOrAdd((grain.Type, e.Code), _ => new ConditionLog(book.Time)).Observe(out _))
-                LogRefused(logger, e, grain);
+                LogRefused(SafeLogger.Of(logger), e, grain);
             if (contexts.GrainContext?.GetComponent<IRefusableLog>()?.TryFail(e) == true)
                 await new Promise<bool>(book.Scheduler).Task; // any answer would make the provider retry, even after the activation
             await book.Scheduler.DelayAsync(s_pause, book.Time);

@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Postgres.Pooling;
 
 namespace Daybook.Postgres.Store;
@@ -18,7 +19,7 @@ internal static class StorePools
             Patience = options.LeaseTime,
             LimitsQueries = options.DataSource is null,
             Scheduler = options.Scheduler,
-            Logger = options.Logging.CreateLogger("Daybook.Postgres.Store"),
+            Logger = options.Logging.CreateSafeLogger("Daybook.Postgres.Store"),
         };
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Diagnostics;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
 using Microsoft.Extensions.Logging;
@@ -19,7 +20,7 @@ internal sealed class StoreServer : IAsyncDisposable
         (Options, _name) = (options, $"PostgreSQL database {ConnectionStrings.Describe(options.Parse())}");
         Pool = options.Pool ?? new ConnectionPool(StorePools.Of(options));
         Hold = Pool.Hold();
-        Logger = options.Logging.CreateLogger("Daybook.Postgres.Store");
+        Logger = options.Logging.CreateSafeLogger("Daybook.Postgres.Store");
     }
 
     internal ConnectionPool Pool { get; }

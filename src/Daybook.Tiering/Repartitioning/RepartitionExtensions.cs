@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Daybook.Coordination;
 using Daybook.Core.Log;
+using Daybook.Diagnostics;
 using Daybook.Ledgers;
 using Daybook.Reactions;
 using Daybook.Subjects;
@@ -65,7 +66,7 @@ public static class RepartitionExtensions
         target.Configure(options => options.Partitions = partitions);
         target.Setup.Options.Validate();
         var repartition = new BookRepartition(target.Setup.Options, target.Scheduler, stop,
-            (copied, total) => progress?.Report(new RepartitionProgress(copied, total)))
+            (copied, total) => progress?.ReportSafely(new RepartitionProgress(copied, total)))
         {
             Finish = await KeyTransfer.PrepareAsync(keys, target, cancellationToken).ConfigureAwait(false),
         };

@@ -221,7 +221,7 @@ internal sealed class Session : IAsyncDisposable
             Volatile.Write(ref _identity, reply.Identity);
         _hosts.Succeeded();
         if (_established.IsSettled)
-            ZooKeeperTelemetry.Reconnects.Add(1);
+            ZooKeeperTelemetry.Reconnects.Record(1);
         Interlocked.Increment(ref _connections);
         var state = reply.IsReadOnly ? ZooKeeperState.ConnectedReadOnly : ZooKeeperState.Connected;
         _log.Established(reply.Identity.Id, state, host, reply.Timeout);
@@ -232,7 +232,7 @@ internal sealed class Session : IAsyncDisposable
     private void End(SessionEndedException end)
     {
         if (end.State == ZooKeeperState.Expired)
-            ZooKeeperTelemetry.Expiries.Add(1);
+            ZooKeeperTelemetry.Expiries.Record(1);
         if (end.State != ZooKeeperState.Closed)
             _log.Ended(Id, end.State, end.Message);
         // An observer of the end must find nothing that still answers.

@@ -6,7 +6,7 @@ namespace Daybook.ZooKeeper.Sessions;
 /// <summary>The log of a session, or of the successive sessions of a <see cref="SessionKeeper"/>, since an outage outlasts them.</summary>
 internal sealed partial class SessionLog(ZooKeeperOptions options)
 {
-    private readonly ILogger _logger = options.Logging.CreateLogger("Daybook.ZooKeeper");
+    private readonly ILogger _logger = options.Logging.CreateSafeLogger("Daybook.ZooKeeper");
     private readonly ConditionLog _outage = new(options.Time);
     private readonly ConditionLog _ends = new(options.Time);
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
+using Daybook.Diagnostics;
 using Daybook.ZooKeeper.Wire;
 
 namespace Daybook.ZooKeeper.Telemetry;
@@ -9,31 +9,31 @@ internal static class ZooKeeperTelemetry
 {
     public const string Name = "Daybook.ZooKeeper";
 
-    private static readonly Meter s_meter = new(Name);
+    private static readonly SafeMeter s_meter = new(Name);
 
-    private static readonly ActivitySource s_activities = new(Name);
+    private static readonly SafeActivitySource s_activities = new(Name);
 
     /// <summary>Begins the trace of a request; null when nobody listens. A failed one ends with the error's name as its status.</summary>
-    public static Activity? Start(OpCode operation, string? path)
+    public static SafeActivity? Start(OpCode operation, string? path)
     {
         if (!s_activities.HasListeners())
             return null;
         var activity = s_activities.StartActivity($"zookeeper {operation}", ActivityKind.Client);
-        activity?.SetTag("zookeeper.path", path);
+        activity?.Details?.SetTag("zookeeper.path", path);
         return activity;
     }
 
     /// <summary>From handing a request over to its reply, in seconds.</summary>
-    public static Histogram<double> RequestDuration { get; } = s_meter.CreateHistogram<double>(
+    public static SafeInstrument<double> RequestDuration { get; } = s_meter.CreateHistogram<double>(
         "zookeeper.client.request.duration", "s", advice: new()
         {
             HistogramBucketBoundaries =
                 [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
         });
 
-    public static UpDownCounter<int> Outstanding { get; } = s_meter.CreateUpDownCounter<int>("zookeeper.client.requests.outstanding");
+    public static SafeInstrument<int> Outstanding { get; } = s_meter.CreateUpDownCounter<int>("zookeeper.client.requests.outstanding");
 
-    public static Counter<long> Reconnects { get; } = s_meter.CreateCounter<long>("zookeeper.client.reconnects");
+    public static SafeInstrument<long> Reconnects { get; } = s_meter.CreateCounter<long>("zookeeper.client.reconnects");
 
-    public static Counter<long> Expiries { get; } = s_meter.CreateCounter<long>("zookeeper.client.expiries");
+    public static SafeInstrument<long> Expiries { get; } = s_meter.CreateCounter<long>("zookeeper.client.expiries");
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Daybook.Core.Common;
 using Daybook.Core.Partition;
+using Daybook.Diagnostics;
 using Daybook.Jobs;
 using Daybook.Projections;
 
@@ -13,7 +14,7 @@ namespace Daybook;
 internal sealed class BookGauges : IDisposable
 {
     private static readonly ConcurrentDictionary<BookGauges, bool> s_books = new();
-    private static readonly Meter s_meter = new(BookTelemetry.Name);
+    private static readonly SafeMeter s_meter = new(BookTelemetry.Name);
 
     private readonly Func<IReadOnlyList<PartitionStatus>> _partitions;
     private readonly Func<IReadOnlyList<ProjectionStatus>> _projections;
@@ -67,14 +68,14 @@ internal sealed class BookGauges : IDisposable
     public void Dispose() => s_books.TryRemove(this, out _);
 
     private static void Observe(string name, string? unit, string description, Func<BookGauges, IEnumerable<Measurement<double>>> read) =>
-        s_meter.CreateObservableGauge(name, () => s_books.Keys.SelectMany(read), unit, description);
+        s_meter.Publish(meter => meter.CreateObservableGauge(name, () => s_books.Keys.SelectMany(read), unit, description));
 
-    private static void Count(string name, string description, Func<CommandCounts, long> value) => s_meter.CreateObservableCounter(
+    private static void Count(string name, string description, Func<CommandCounts, long> value) => s_meter.Publish(meter => meter.CreateObservableCounter(
         name,
         () => from book in s_books.Keys
               from each in book._commands.Read()
               select new Measurement<long>(value(each.Total), [new("daybook.partition", each.Partition.Value), .. book._name]),
-        unit: null, description);
+        unit: null, description));
 
     private static Func<BookGauges, IEnumerable<Measurement<double>>> Partitions(Func<PartitionStatus, double> value) =>
         book => book._partitions()

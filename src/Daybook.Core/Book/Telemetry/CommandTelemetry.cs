@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Common;
+using Daybook.Diagnostics;
 
 namespace Daybook;
 
@@ -13,9 +13,9 @@ internal sealed class CommandTelemetry(string? book, int tracesPerSecond)
     /// <summary>The name under which appends are measured. No type of a command can have it.</summary>
     public const string Append = "(append)";
 
-    private static readonly Meter s_meter = new(BookTelemetry.Name);
+    private static readonly SafeMeter s_meter = new(BookTelemetry.Name);
 
-    private static readonly Histogram<double> s_commands = s_meter.CreateHistogram<double>(
+    private static readonly SafeInstrument<double> s_commands = s_meter.CreateHistogram<double>(
         "daybook.command.duration", "s", "From the sending of a command to its outcome.", advice: new()
         {
             HistogramBucketBoundaries =
@@ -44,7 +44,7 @@ internal sealed class CommandTelemetry(string? book, int tracesPerSecond)
         string command, CommandId id, Func<TSent, ValueTask<Outcome>> send, TSent sent, long start)
     {
         using var activity = BookTelemetry.Activities.StartActivity($"send {command}", ActivityKind.Client);
-        var details = activity is { IsAllDataRequested: true } ? activity : null; // one that is not sampled only carries its context
+        var details = activity?.Details;
         details?.AddTag("messaging.system", "daybook").AddTag("messaging.operation.type", "send").AddTag("messaging.message.id",
             id.ToString());
         try

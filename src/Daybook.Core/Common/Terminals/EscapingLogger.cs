@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Terminals;
@@ -46,10 +47,10 @@ internal sealed class EscapingLogger(ILogger inner) : ILogger
     }
 }
 
-/// <summary>Creates loggers that escape. The inner factory belongs to the application, which disposes it.</summary>
+/// <summary>Creates loggers that escape and never throw. The inner factory belongs to the application, which disposes it.</summary>
 internal sealed class EscapingLoggerFactory(ILoggerFactory inner) : ILoggerFactory
 {
-    public ILogger CreateLogger(string categoryName) => new EscapingLogger(inner.CreateLogger(categoryName));
+    public ILogger CreateLogger(string categoryName) => SafeLogger.Of(new EscapingLogger(inner.CreateSafeLogger(categoryName)));
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Daybook.Core.Common;
 using Daybook.Diagnostics;
 using Microsoft.Extensions.Logging;
@@ -8,9 +7,9 @@ namespace Daybook.Core.Partition;
 /// <summary>Counts the commands that are shed because they have waited too long, and warns about them at most once a minute.</summary>
 internal sealed partial class ShedLog(ILogger logger, TimeProvider time)
 {
-    private static readonly Meter s_meter = new(BookTelemetry.Name);
+    private static readonly SafeMeter s_meter = new(BookTelemetry.Name);
 
-    private static readonly Counter<long> s_shed =
+    private static readonly SafeInstrument<long> s_shed =
         s_meter.CreateCounter<long>("daybook.command.shed", null, "Commands that were not executed because they had waited too long.");
 
     private readonly ConditionLog _condition = new(time);
@@ -20,7 +19,7 @@ internal sealed partial class ShedLog(ILogger logger, TimeProvider time)
     /// <returns>The error for the caller.</returns>
     public DaybookException Shed(PartitionId partition, bool isOverloaded = false)
     {
-        s_shed.Add(1, KeyValuePair.Create("daybook.partition", (object?)partition.Value));
+        s_shed.Record(1, KeyValuePair.Create("daybook.partition", (object?)partition.Value));
         if (_condition.Observe(out var episode))
             LogShed(logger, partition, episode.Count);
         return isOverloaded ? PartitionErrors.Backlogged(partition) : PartitionErrors.WaitedTooLong(partition);
