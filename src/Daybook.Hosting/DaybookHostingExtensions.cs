@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Projections;
 using Daybook.Terminals;
 using Microsoft.Extensions.DependencyInjection;
@@ -64,7 +65,7 @@ public static class DaybookHostingExtensions
     }
 
     private static ILogger LoggerOf(IServiceProvider services) =>
-        TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateLogger<HostedBook>());
+        TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateSafeLogger<HostedBook>());
 
     private static void AddHealthChecks(IServiceCollection services, string? key)
     {

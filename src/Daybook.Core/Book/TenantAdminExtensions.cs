@@ -1,5 +1,6 @@
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
+using Daybook.Diagnostics;
 
 namespace Daybook;
 
@@ -80,7 +81,7 @@ public static class TenantAdminExtensions
         for (var next = order; ; next = TenantOrder.Wait)
         {
             var status = (await admin.OrderAsync(next, tenant, cancellationToken).ConfigureAwait(false))[0];
-            progress?.Report(status);
+            progress?.ReportSafely(status);
             if (status.Error is { } error)
                 throw new DaybookException(ErrorCode.Unavailable,
                     $"Tenant '{tenant}' is stuck at the step '{status.Step}'. The book continues once the cause is fixed: {error}");

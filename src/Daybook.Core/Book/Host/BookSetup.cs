@@ -5,6 +5,7 @@ using System.Text.Json;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Diagnostics;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Reactions;
@@ -161,7 +162,8 @@ internal sealed class BookSetup(DaybookBuilder builder)
         services.AddKeyedSingleton(key, (provider, _) =>
         {
             Deferred.Resolve(provider);
-            return create(provider, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>());
+            var logging = new SafeLoggerFactory(provider.GetRequiredService<ILoggerFactory>());
+            return create(provider, provider.GetRequiredService<TimeProvider>(), logging);
         });
         services.AddKeyedSingleton(key, (_, _) => BuildCatalog());
         Add<IBookHost>(host => host);

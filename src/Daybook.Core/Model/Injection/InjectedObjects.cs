@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Daybook.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -18,7 +19,8 @@ internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory
 
     /// <summary>Takes their failures that reach no caller.</summary>
     public ILogger Logger => field ??=
-        (logging ?? services?.GetService(typeof(ILoggerFactory)) as ILoggerFactory)?.CreateLogger("Daybook.Book") ?? NullLogger.Instance;
+        (logging ?? services?.GetService(typeof(ILoggerFactory)) as ILoggerFactory)?.CreateSafeLogger("Daybook.Book")
+        ?? NullLogger.Instance;
 
     /// <summary>Calls the object of a class; a new one each time if the class is scoped.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be made;

@@ -2,6 +2,7 @@ using System.Collections;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
+using Daybook.Diagnostics;
 
 namespace Daybook.Core.Operations;
 
@@ -67,7 +68,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
     private void Count()
     {
         if (++_read % ReportEvery == 0)
-            Progress?.Report(_read);
+            Progress?.ReportSafely(_read);
     }
 
     private void Mark(string stream) => (_marks ??= new BitArray(MarkBits))[BitOf(stream)] = true;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
@@ -254,7 +253,7 @@ internal sealed partial class PartitionHost(
     }
 
     /// <summary>One ownership, from takeover to failure or stop.</summary>
-    private async Task OwnAsync(OwnedBook book, ILease lease, PartitionStandby standby, Activity? taking, CancellationToken stopping)
+    private async Task OwnAsync(OwnedBook book, ILease lease, PartitionStandby standby, SafeActivity? taking, CancellationToken stopping)
     {
         (var began, IsTakingOver) = (services.Time.GetTimestamp(), true);
         var takeover = new JournalTakeover(
