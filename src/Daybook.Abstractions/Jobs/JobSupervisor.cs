@@ -35,8 +35,8 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
         set;
     }
 
-    /// <summary>The jobs of this tree.</summary>
-    public IEnumerable<Job> All => _jobs.Concat(_children.SelectMany(child => child.All));
+    /// <summary>The jobs of this tree. Several parts may include one supervisor.</summary>
+    public IEnumerable<Job> All => _jobs.Concat(_children.SelectMany(child => child.All)).Distinct();
 
     public IReadOnlyList<JobStatus> Status() => [.. All.Select(job => job.Status())];
 
