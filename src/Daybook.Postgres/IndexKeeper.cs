@@ -68,7 +68,7 @@ internal sealed class IndexKeeper(PostgresProjections sink, TimeProvider time, I
 
     private async Task KeepAsync(ProjectionId projection, IReadOnlyList<PostgresIndex> declared, CancellationToken stop)
     {
-        await using var connection = await _database.OpenAsync(stop, ConnectionUse.Query).ConfigureAwait(false);
+        await using var connection = await _database.OpenAsync(stop, ConnectionUse.Query, projection.Name).ConfigureAwait(false);
         var builds = await connection.QueryAsync(
             $"select build from {_database.Schema}.builds where projection = $1 and version = $2 and made and state <> 'shadow'",
             row => new BuildKey(projection, row.GetInt32(0)), stop, projection.Name, projection.Version).ConfigureAwait(false);

@@ -12,6 +12,7 @@ using Daybook.Postgres.Tables;
 using Daybook.Postgres.Writing;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Postgres;
@@ -31,6 +32,7 @@ public sealed class PostgresProjections
     private readonly ConcurrentDictionary<BuildKey, (long CreatedAt, PostgresProjectionWriter Writer)> _builds = new();
     private readonly ConcurrentDictionary<ProjectionId, (Type Projection, Type Stored)> _codes = new();
     private readonly SharedWrites _shared;
+    private readonly AsyncLock _sweeping;
 
     /// <summary>Names the database; the first call that needs it connects, and creates or migrates the schema.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
@@ -39,7 +41,7 @@ public sealed class PostgresProjections
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         Database = new PostgresDatabase(options with { Json = DocumentJson.Own(options.Json) });
-        _shared = new SharedWrites(Database);
+        (_shared, _sweeping) = (new SharedWrites(Database), new AsyncLock(options.Scheduler));
     }
 
     internal PostgresDatabase Database { get; }
@@ -77,9 +79,14 @@ public sealed class PostgresProjections
         return $"{names[0]}.{Database.Schema.Name}";
     }
 
-    async ValueTask ITenantSink.SweepAsync(string prefix, CancellationToken cancellationToken) => await Database.InTransactionAsync(
-        isDurable: true, connection => TenantRows.SweepAsync(connection, Database.Schema, prefix, cancellationToken), cancellationToken)
-        .ConfigureAwait(false);
+    /// <summary>One at a time, because any locked table holds a sweep up.</summary>
+    async ValueTask ITenantSink.SweepAsync(string prefix, CancellationToken cancellationToken)
+    {
+        using var turn = await _sweeping.EnterAsync(cancellationToken).ConfigureAwait(false);
+        await Database.InTransactionAsync(
+            isDurable: true, connection => TenantRows.SweepAsync(connection, Database.Schema, prefix, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+    }
 
     /// <inheritdoc/>
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)

@@ -166,7 +166,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         {
             if (Gate is { } gate)
                 await gate(guard.Token).ConfigureAwait(false);
-            return await database.OpenAsync(guard.Token, ConnectionUse.Query).ConfigureAwait(false);
+            return await database.OpenAsync(guard.Token, ConnectionUse.Query, target.Build.Projection.Name).ConfigureAwait(false);
         }
         catch (Exception error) when (guard.Meaning(error) is { } meaning)
         {

@@ -21,7 +21,7 @@ internal sealed class PostgresEventRows(PostgresDatabase database, EventsTarget 
                     .ConfigureAwait(false);
                 return (marks, first is long offset ? new JournalOffset(offset) : default(JournalOffset?));
             },
-            cancellationToken);
+            cancellationToken, target.Build.Projection.Name);
 
     public async ValueTask ReviseAsync(TableRevision revision, CancellationToken cancellationToken) => await database.InTransactionAsync(
         isDurable: true,
@@ -40,7 +40,7 @@ internal sealed class PostgresEventRows(PostgresDatabase database, EventsTarget 
             };
             return await writes.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
         },
-        cancellationToken).ConfigureAwait(false);
+        cancellationToken, target.Build.Projection.Name).ConfigureAwait(false);
 
     /// <summary>Revisions are durable, and the files are the server's.</summary>
     public ValueTask ScrubAsync(bool isThorough) => ValueTask.CompletedTask;

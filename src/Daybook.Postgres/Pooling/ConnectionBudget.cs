@@ -5,11 +5,11 @@ namespace Daybook.Postgres.Pooling;
 /// <summary>
 /// Divides a pool among its uses. Each use that can wait has places of its own, and borrows common ones in order of arrival. So no use
 /// starves another, and one may call another while it holds a connection. The rest of the pool is left for the uses that never wait.
+/// Within a use, a <see cref="ConsumerShare"/> keeps each consumer from starving the others.
 /// </summary>
-/// <param name="common">How many places can be borrowed.</param>
+/// <param name="plan">The sizes.</param>
 /// <param name="isFollower">Whether the process owns no partition, and so makes do with fewer connections.</param>
-/// <param name="scheduler">Runs what the waiting callers do next.</param>
-internal sealed class ConnectionBudget(int common, Func<bool> isFollower, Scheduler scheduler)
+internal sealed class ConnectionBudget(PoolPlan plan, Func<bool> isFollower)
 {
     /// <summary>With the connections of its leases and its supervisor, a follower has four.</summary>
     private const int FollowerPlaces = 2;
@@ -19,22 +19,24 @@ internal sealed class ConnectionBudget(int common, Func<bool> isFollower, Schedu
 
     private readonly Lock _mutex = new();
     private readonly int[] _taken = new int[Enum.GetValues<ConnectionUse>().Length];
-    private readonly LinkedList<(ConnectionUse Use, Promise<bool> Admitted)> _waiting = [];
+    private readonly Dictionary<string, ConsumerShare> _shares = [];
+    private readonly LinkedList<(ConnectionUse Use, ConsumerShare? Share, Promise<bool> Admitted)> _waiting = [];
 
     /// <summary>How many connections one use can have at most.</summary>
-    internal int MostOf(ConnectionUse use) => OwnPlaces(use) + common;
+    internal int MostOf(ConnectionUse use) => OwnPlaces(use) + plan.CommonPlaces;
 
     /// <summary>Takes a place, which <see cref="Leave"/> gives back.</summary>
     /// <returns>False if none became free in time.</returns>
-    internal async ValueTask<bool> TryEnterAsync(ConnectionUse use, TimeSpan limit, CancellationToken cancellationToken)
+    internal async ValueTask<bool> TryEnterAsync(ConnectionUse use, string? consumer, TimeSpan limit, CancellationToken cancellationToken)
     {
-        LinkedListNode<(ConnectionUse Use, Promise<bool> Admitted)> waiter;
+        LinkedListNode<(ConnectionUse Use, ConsumerShare? Share, Promise<bool> Admitted)> waiter;
         lock (_mutex)
         {
             AdmitWaiters(); // the process may have become an owner
-            if (TryTake(use))
+            var share = ShareOf(consumer);
+            if (Allows(use, share) && TryTake(use, share))
                 return true;
-            waiter = _waiting.AddLast((use, new Promise<bool>(scheduler)));
+            waiter = _waiting.AddLast((use, share, new Promise<bool>(plan.Scheduler)));
         }
         await ((Task)waiter.Value.Admitted.Task.WaitAsync(limit, TimeProvider.System, cancellationToken))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -48,11 +50,11 @@ internal sealed class ConnectionBudget(int common, Func<bool> isFollower, Schedu
         return false;
     }
 
-    internal void Leave(ConnectionUse use)
+    internal void Leave(ConnectionUse use, string? consumer)
     {
         lock (_mutex)
         {
-            _taken[(int)use]--;
+            Count(use, ShareOf(consumer), -1);
             AdmitWaiters();
         }
     }
@@ -66,7 +68,9 @@ internal sealed class ConnectionBudget(int common, Func<bool> isFollower, Schedu
         {
             var (waiter, bit) = (node, 1 << (int)node.Value.Use);
             node = node.Next;
-            if ((full & bit) != 0 || !TryTake(waiter.Value.Use))
+            if ((full & bit) != 0 || !Allows(waiter.Value.Use, waiter.Value.Share))
+                continue;
+            if (!TryTake(waiter.Value.Use, waiter.Value.Share))
             {
                 full |= bit;
                 continue;
@@ -76,12 +80,27 @@ internal sealed class ConnectionBudget(int common, Func<bool> isFollower, Schedu
         }
     }
 
-    private bool TryTake(ConnectionUse use)
+    private ConsumerShare? ShareOf(string? consumer) =>
+        consumer is null ? null : _shares.GetValueOrDefault(consumer) ?? (_shares[consumer] = new(plan));
+
+    /// <summary>A stand-in must leave one of a follower's two places.</summary>
+    private bool Allows(ConnectionUse use, ConsumerShare? share) =>
+        share is null || (share.Allows(use) && !(use == ConnectionUse.Writer && share.Held(use) > 0 && isFollower()));
+
+    private bool TryTake(ConnectionUse use, ConsumerShare? share)
     {
         if (use is not (ConnectionUse.Check or ConnectionUse.Dedicated) && !HasPlace(use))
             return false;
-        _taken[(int)use]++;
+        Count(use, share, 1);
         return true;
+    }
+
+    /// <summary>Unlimited queries take no place, so they always find their own one free.</summary>
+    private void Count(ConnectionUse use, ConsumerShare? share, int count)
+    {
+        share?.Add(use, count);
+        if (use != ConnectionUse.Query || plan.LimitsQueries)
+            _taken[(int)use] += count;
     }
 
     private bool HasPlace(ConnectionUse use)
@@ -92,7 +111,7 @@ internal sealed class ConnectionBudget(int common, Func<bool> isFollower, Schedu
         var borrowed = 0;
         foreach (var other in s_waitingUses)
             borrowed += Math.Max(0, Taken(other) - OwnPlaces(other));
-        return Taken(use) < OwnPlaces(use) || borrowed < common;
+        return Taken(use) < OwnPlaces(use) || borrowed < plan.CommonPlaces;
     }
 
     private int Taken(ConnectionUse use) => _taken[(int)use];

@@ -20,7 +20,7 @@ internal sealed class ConnectionPool
     {
         _plan = plan;
         _longestWait = plan.Settings.Timeout > 0 ? TimeSpan.FromSeconds(plan.Settings.Timeout) : Timeout.InfiniteTimeSpan;
-        Budget = new ConnectionBudget(plan.CommonPlaces, IsFollower, plan.Scheduler);
+        Budget = new ConnectionBudget(plan, IsFollower);
         Watch = new TransactionWatch(this, plan);
     }
 
@@ -54,31 +54,31 @@ internal sealed class ConnectionPool
         return unused?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 
-    /// <summary>Opens a connection, which has its place until it is closed or breaks.</summary>
+    /// <summary>Opens a connection, which has its place until it is closed or breaks. Work that can wait for the table or the code of
+    /// one projection or reaction must name that consumer.</summary>
     /// <exception cref="PoolBusyException">No place became free within the connection string's <c>Timeout</c>.</exception>
-    internal async ValueTask<NpgsqlConnection> OpenAsync(ConnectionUse use, CancellationToken cancellationToken)
+    internal async ValueTask<NpgsqlConnection> OpenAsync(ConnectionUse use, CancellationToken cancellationToken, string? consumer = null)
     {
-        if (use == ConnectionUse.Query && !_plan.LimitsQueries)
-            return await ConnectAsync(cancellationToken).ConfigureAwait(false);
-        if (!await Budget.TryEnterAsync(use, _longestWait, cancellationToken).ConfigureAwait(false))
-            throw new PoolBusyException(_longestWait);
+        if (!await Budget.TryEnterAsync(use, consumer, _longestWait, cancellationToken).ConfigureAwait(false))
+            throw new PoolBusyException(_longestWait, consumer);
         try
         {
             var connection = await ConnectAsync(cancellationToken).ConfigureAwait(false);
-            WhenClosed(connection, () => Budget.Leave(use));
+            WhenClosed(connection, () => Budget.Leave(use, consumer));
             return connection;
         }
         catch
         {
-            Budget.Leave(use);
+            Budget.Leave(use, consumer);
             throw;
         }
     }
 
     /// <summary>The same, with the connection's work watched until it is closed.</summary>
-    internal async ValueTask<NpgsqlConnection> OpenWatchedAsync(ConnectionUse use, string schema, CancellationToken cancellationToken)
+    internal async ValueTask<NpgsqlConnection> OpenWatchedAsync(
+        ConnectionUse use, string schema, CancellationToken cancellationToken, string? consumer = null)
     {
-        var connection = await OpenAsync(use, cancellationToken).ConfigureAwait(false);
+        var connection = await OpenAsync(use, cancellationToken, consumer).ConfigureAwait(false);
         WhenClosed(connection, Watch.Begin(connection, schema, cancellationToken).Dispose);
         return connection;
     }
@@ -120,6 +120,6 @@ internal sealed class PoolHold(ConnectionPool pool) : IAsyncDisposable
 }
 
 /// <summary>Every connection that a use may have stayed busy.</summary>
-internal sealed class PoolBusyException(TimeSpan waited) : TimeoutException(
-    $"has had no free connection in this process's pool for {waited}. Look for slow projections and unfinished queries, or raise " +
-    "Maximum Pool Size");
+internal sealed class PoolBusyException(TimeSpan waited, string? consumer) : TimeoutException(
+    $"has had no free connection in this process's pool for {waited}{(consumer is null ? "" : $" that '{consumer}' may use")}. Look for " +
+    "locked tables, slow projections and unfinished queries, or raise Maximum Pool Size");

@@ -15,9 +15,9 @@ internal enum ConnectionUse
     /// <summary>The application's queries of read models, and operator commands.</summary>
     Query,
 
-    /// <summary>Checks of the server and the watch for abandoned transactions. It never waits.</summary>
+    /// <summary>Checks of the server. It never waits.</summary>
     Check,
 
-    /// <summary>Lease renewals, appends and the supervisor of builds, which each keep a connection. It never waits.</summary>
+    /// <summary>Lease renewals, appends, the supervisor of builds and the watch for abandoned transactions. It never waits.</summary>
     Dedicated,
 }

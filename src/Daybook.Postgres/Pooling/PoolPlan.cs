@@ -23,7 +23,7 @@ internal sealed record PoolPlan(
     /// <summary>How long a transaction may go without a sign of life from its process.</summary>
     internal TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether the application's queries need a place. Otherwise only the size of the source limits them.</summary>
+    /// <summary>Whether the application's queries need a place. Otherwise only their consumer's share limits them.</summary>
     internal bool LimitsQueries { get; init; }
 
     /// <summary>Whether a process that owns no partition has fewer connections.</summary>

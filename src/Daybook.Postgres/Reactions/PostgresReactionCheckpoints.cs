@@ -47,7 +47,8 @@ internal sealed class PostgresReactionCheckpoints(PostgresDatabase database, Che
                 await connection.ExecuteAsync(_first, cancellationToken, name, partition.Value, first.Value).ConfigureAwait(false);
                 return await _checkpoints.ClaimAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
             },
-            cancellationToken).ConfigureAwait(false) ?? throw await StaleAsync(partition, epoch, cancellationToken).ConfigureAwait(false);
+            cancellationToken, name).ConfigureAwait(false)
+            ?? throw await StaleAsync(partition, epoch, cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
@@ -62,7 +63,7 @@ internal sealed class PostgresReactionCheckpoints(PostgresDatabase database, Che
         {
             var advance = _checkpoints.Advance(new ProjectionBatch(partition, epoch, from, next, []), from);
             await database.InTransactionAsync(database.Options.SynchronousCommit,
-                connection => connection.ExecuteAsync(advance, cancellationToken), cancellationToken).ConfigureAwait(false);
+                connection => connection.ExecuteAsync(advance, cancellationToken), cancellationToken, name).ConfigureAwait(false);
         }
         catch (DaybookException error) when (error.InnerException is PostgresException { SqlState: PostgresErrors.Overtaken })
         {

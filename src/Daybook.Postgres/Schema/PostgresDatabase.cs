@@ -61,11 +61,12 @@ internal sealed class PostgresDatabase : IAsyncDisposable
 
     /// <summary>A connection to the migrated schema. Its work is watched, unless it is dedicated.</summary>
     /// <exception cref="DaybookException">No connection; see <see cref="PostgresErrors.From"/>.</exception>
-    internal async ValueTask<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken, ConnectionUse use = ConnectionUse.Writer)
+    internal async ValueTask<NpgsqlConnection> OpenAsync(
+        CancellationToken cancellationToken, ConnectionUse use = ConnectionUse.Writer, string? consumer = null)
     {
         if (!_migrated)
             await MigrateAsync(cancellationToken).ConfigureAwait(false);
-        return await ConnectAsync(use, cancellationToken).ConfigureAwait(false);
+        return await ConnectAsync(use, cancellationToken, consumer).ConfigureAwait(false);
     }
 
     /// <summary>A connection to a schema that must exist in the format of this code, for operator commands, which never create
@@ -96,12 +97,13 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     /// <param name="isDurable">Whether the commit waits for the device, regardless of the options.</param>
     /// <param name="run">The statements.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
+    /// <param name="consumer">The projection or reaction whose share of the pool they use.</param>
     internal async ValueTask<T> InTransactionAsync<T>(bool isDurable, Func<NpgsqlConnection, Task<T>> run,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken, string? consumer = null)
     {
         try
         {
-            await using var connection = await OpenAsync(cancellationToken).ConfigureAwait(false);
+            await using var connection = await OpenAsync(cancellationToken, consumer: consumer).ConfigureAwait(false);
             var check = await HistoryCheckAsync(connection, cancellationToken).ConfigureAwait(false);
             await using var transaction = await connection.BeginMarkedAsync(
                 cancellationToken, [$"set local synchronous_commit to {(isDurable ? "on" : "off")}", check], liftsTimeouts: _hasTimedOut)
@@ -171,14 +173,14 @@ internal sealed class PostgresDatabase : IAsyncDisposable
         }
     }
 
-    private async ValueTask<NpgsqlConnection> ConnectAsync(ConnectionUse use, CancellationToken cancellationToken)
+    private async ValueTask<NpgsqlConnection> ConnectAsync(ConnectionUse use, CancellationToken cancellationToken, string? consumer = null)
     {
         try
         {
             ObjectDisposedException.ThrowIf(_closed, this); // the pool may stay open for others
             var opening = use == ConnectionUse.Dedicated
                 ? Pool.OpenAsync(use, cancellationToken)
-                : Pool.OpenWatchedAsync(use, Schema.Name, cancellationToken);
+                : Pool.OpenWatchedAsync(use, Schema.Name, cancellationToken, consumer);
             return await opening.ConfigureAwait(false);
         }
         catch (Exception error) when (error is not OperationCanceledException)

@@ -65,7 +65,7 @@ internal sealed class BatchTransaction(
         var from = atomic is null ? work.Expected ?? batch.First : default;
         var poison = Plan(batch, work, from);
         using var place = await _places.EnterAsync(cancellationToken).ConfigureAwait(false);
-        await using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
+        await using var connection = await database.OpenAsync(cancellationToken, consumer: build.Projection.Name).ConfigureAwait(false);
         // sent with the next command
         await using var transaction = await connection.BeginTransactionAsync(IsolationLevel.RepeatableRead,
             cancellationToken).ConfigureAwait(false);

@@ -70,7 +70,8 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
         var disown = At(_disown, partition, epoch.Value);
         disown.Parameters.Add(new NpgsqlParameter<string> { TypedValue = ProjectionErrors.LostFrom(database.Book, head) });
         await database.InTransactionAsync(
-            isDurable: true, connection => connection.ExecuteAsync(disown, cancellationToken), cancellationToken).ConfigureAwait(false);
+            isDurable: true, connection => connection.ExecuteAsync(disown, cancellationToken), cancellationToken, build.Projection.Name)
+            .ConfigureAwait(false);
     }
 
     internal NpgsqlBatchCommand CaughtUp(PartitionId partition, Epoch epoch) => At(_caughtUp, partition, epoch.Value);

@@ -154,7 +154,7 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, 
 
     /// <summary>Everything other than a batch waits for the device.</summary>
     private ValueTask<T> InTransactionAsync<T>(Func<NpgsqlConnection, Task<T>> run, CancellationToken cancellationToken) =>
-        _database.InTransactionAsync(isDurable: true, run, cancellationToken);
+        _database.InTransactionAsync(isDurable: true, run, cancellationToken, Projection.Name);
 
     private PartitionWork Work(PartitionId partition) =>
         _partitions.GetOrAdd(partition, _ => new PartitionWork(_target.NewFold(), _database.Options.Scheduler));

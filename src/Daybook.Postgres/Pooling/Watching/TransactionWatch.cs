@@ -117,7 +117,7 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
     {
         try
         {
-            await using var connection = await pool.OpenAsync(ConnectionUse.Check, CancellationToken.None).ConfigureAwait(false);
+            await using var connection = await pool.OpenAsync(ConnectionUse.Dedicated, CancellationToken.None).ConfigureAwait(false);
             var (found, holders) = await _survey.RunAsync(connection, tickets).ConfigureAwait(false);
             if (holders is not null)
                 _lockHolders = new(holders, TimeProvider.System.GetTimestamp());
