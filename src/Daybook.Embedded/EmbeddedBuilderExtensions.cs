@@ -1,8 +1,11 @@
+using Daybook.Diagnostics;
 using Daybook.Embedded.Coordination;
 using Daybook.Embedded.Files;
 using Daybook.Embedded.Sqlite;
 using Daybook.Embedded.Store;
 using Daybook.Embedded.Subjects;
+using Daybook.Jobs;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Embedded;
 
@@ -24,12 +27,14 @@ public static class EmbeddedBuilderExtensions
         builder.Setup.WarmUpStore = static (small, elsewhere) => small.UseEmbedded(elsewhere, s_small);
         return builder
             .UseLedgers(async token => await ledgers.OpenAsync((path, mustExist) => EmbeddedLedgerStore.OpenAsync(
-                path, (options ?? new()) with { Scheduler = builder.Scheduler, MustExist = mustExist }, cancellationToken: token))
-                .ConfigureAwait(false))
+                path, (options ?? new()) with { Scheduler = builder.Scheduler, MustExist = mustExist, Logger = Logger() },
+                cancellationToken: token)).ConfigureAwait(false))
             .UseCoordinator(async token => await LocalCoordinator.OpenAsync(
                 Path.Combine(folder, "coordination"), scheduler: builder.Scheduler, cancellationToken: token).ConfigureAwait(false))
             .UseSubjectKeysByDefault(new SqliteSubjectKeyStore(Path.Combine(folder, ReadOnlyFolder.KeysFile)))
             .UseSqliteProjections(Path.Combine(folder, ReadOnlyFolder.ReadModelsFile));
+
+        ILogger? Logger() => ((IStorageBuilder)builder).Logging?.CreateSafeLogger(JobSupervisor.LogCategory);
     }
 
     /// <summary>Keeps read models in an SQLite file; the file is opened, and checked, with the book.</summary>

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Daybook.Diagnostics;
+using Daybook.Scheduling;
 
 namespace Daybook.Plugins;
 
@@ -10,6 +11,7 @@ internal sealed class LoadedPlugin : BookModule
     private readonly PluginServices _services;
 
     /// <exception cref="DaybookException">It is refused; the message names the folder and the reason.</exception>
+    [Unsupervised("The caller gets the refusal. What is left only disposes of a plugin that never ran.")]
     public LoadedPlugin(PluginPackage package, PluginHost host)
         : base(package.Name, host.Options.FailuresBeforeQuarantine, host.Logging.CreateSafeLogger<Book>(), host.Time)
     {

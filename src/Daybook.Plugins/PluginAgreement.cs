@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -36,7 +37,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
     {
         using var turn = await _agreeing.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_storage is null)
-            _ = KeepAsync();
+            StartJob(storage);
         _storage = storage;
         var (agreed, version) = await ReadAsync(cancellationToken).ConfigureAwait(false);
         _size.Observe(agreed, version ?? 0);
@@ -181,24 +182,14 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
             .ConfigureAwait(false), host.Options) with { Ledger = plugin.Ledger };
 
     /// <summary>Looks at the record now and then: a silo that owns no partition is not asked.</summary>
-    private async Task KeepAsync()
-    {
-        while (!host.Closing.IsCancellationRequested)
+    private void StartJob(StoredBook storage) => host.Book.Jobs.Start(
+        new("plugins") { First = NextRun.After(s_pause), Backoff = new(s_pause, s_pause), LogFailure = e => LogNotServed(e.Message) },
+        async (_, token) =>
         {
-            await host.Scheduler.DelayAsync(s_pause, host.Time, host.Closing)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            try
-            {
-                if (!host.Closing.IsCancellationRequested)
-                    await AgreeAsync(Storage, considers: false, host.Closing).ConfigureAwait(false);
-            }
-            catch (Exception e) // a damaged record or archive too: the next one may be right
-            {
-                if (!host.Closing.IsCancellationRequested)
-                    LogNotServed(e.Message);
-            }
-        }
-    }
+            await AgreeAsync(_storage ?? storage, considers: false, token).ConfigureAwait(false);
+            return NextRun.After(s_pause);
+        },
+        host.Closing);
 
     [LoggerMessage(
         3201, LogLevel.Error,

@@ -18,6 +18,9 @@ internal sealed class AutomaticSwitches(PostgresDatabase database, ProjectionHos
     /// <summary>The epoch in which each version was last seen shown. A later switch away from it is an operator's, and stays.</summary>
     private readonly Dictionary<ProjectionId, Epoch> _shownIn = [];
 
+    /// <summary>Why a switch of the last run needs an operator; null if none does.</summary>
+    internal string? Obstacle { get; private set; }
+
     /// <param name="connection">A connection with no open transaction.</param>
     /// <param name="builds">All builds of the schema.</param>
     /// <param name="projections">The versions that this node has.</param>
@@ -25,6 +28,7 @@ internal sealed class AutomaticSwitches(PostgresDatabase database, ProjectionHos
     internal async Task RunAsync(
         NpgsqlConnection connection, List<BuildRow> builds, IEnumerable<ProjectionId> projections, CancellationToken cancellationToken)
     {
+        Obstacle = null;
         var byName = builds.ToLookup(row => row.Key.Projection.Name);
         IReadOnlyList<ProjectionStatus>? statuses = null;
         foreach (var projection in projections.Where(each => byName[each.Name].Count() > 1))
@@ -74,6 +78,7 @@ internal sealed class AutomaticSwitches(PostgresDatabase database, ProjectionHos
         }
         catch (PostgresException error) when (error.SqlState == PostgresErrorCodes.DependentObjectsStillExist)
         {
+            Obstacle = $"Projection {build} cannot be shown until you drop the views on it: {error.MessageText}";
             if (_notShown.Observe($"views of {build}", out _))
                 logger.Blocked(build.ToString(), error.MessageText);
             return error.MessageText;

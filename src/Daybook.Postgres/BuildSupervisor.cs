@@ -1,5 +1,5 @@
 using System.Globalization;
-using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Repair;
@@ -30,23 +30,24 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     private readonly RunBoard _board;
     private readonly OrderDesk _orders;
     private readonly ShadowLimits _limits;
-    private readonly ConditionLog _unsupervised;
     private readonly AutomaticSwitches _switches;
     private readonly LossWatch _losses;
-    private readonly CancellationTokenSource _stop = new();
+    private readonly JobSupervisor _jobs;
     private readonly Dictionary<ProjectionId, ProjectionPace> _fullPaces = [];
     private List<BuildRow> _builds = [];
     private List<string> _contested = [];
     private string? _mark;
     private object? _schemaId;
-    private Task _running = Task.CompletedTask;
+    private NpgsqlConnection? _listener;
+    private bool _isNotified;
+    private bool _isBusy;
 
     internal BuildSupervisor(PostgresProjections sink, ProjectionHost host, TimeProvider time, ILogger logger)
     {
         (_sink, _database, _host, _time, _logger) = (sink, sink.Database, host, time, logger);
         _limits = new ShadowLimits(Scheduler);
         _losses = new LossWatch(sink.Database, () => sink.Writers.Select(writer => writer.Projection), logger);
-        (_unsupervised, _switches) = (new ConditionLog(time), new AutomaticSwitches(_database, host, time, logger));
+        (_jobs, _switches) = (new JobSupervisor(Scheduler, time, logger), new AutomaticSwitches(_database, host, time, logger));
         _pace = new ProjectionPace(_database.Options.RebuildShare, time);
         _board = new RunBoard(_database,
             string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}/{Environment.ProcessId}"), time);
@@ -54,6 +55,8 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     }
 
     private Scheduler Scheduler => _database.Options.Scheduler;
+
+    private string? Obstacle => _losses.Obstacle ?? _switches.Obstacle;
 
     internal async ValueTask StartAsync(CancellationToken cancellationToken)
     {
@@ -67,16 +70,18 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         }
         catch (DaybookException away) when (away.IsTransient)
         {
-            Failed(away);
+            // The job tries again at once, and reports the error.
         }
-        _running = Task.WhenAll(RunAsync(_stop.Token), new IndexKeeper(_sink, _time, _logger).RunAsync(_stop.Token));
+        _sink.Jobs.Include(_jobs).Start(
+            new("postgres-builds") { Backoff = new(s_interval, s_interval), LogFailure = Failed, LogRecovery = _logger.SupervisedAgain },
+            StepAsync, CancellationToken.None);
+        new IndexKeeper(_sink, _time, _logger).Start(_jobs);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await Scheduler.CancelAsync(_stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _running.ConfigureAwait(false);
-        _stop.Dispose();
+        await _jobs.DisposeAsync().ConfigureAwait(false);
+        await DisconnectAsync().ConfigureAwait(false);
     }
 
     /// <summary>No projection starts before this is done, because its builds are unknown until then.</summary>
@@ -101,54 +106,52 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         }
     }
 
-    private async Task RunAsync(CancellationToken stop)
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stop)
     {
-        await Scheduler.YieldAsync().ConfigureAwait(false);
-        while (!stop.IsCancellationRequested)
+        try
         {
-            try
-            {
-                await WatchAsync(stop).ConfigureAwait(false);
-            }
-            catch (Exception) when (stop.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception error)
-            {
-                Failed(error);
-                if (PostgresErrors.Within(error) is PostgresException refused && PostgresErrors.IsMissing(refused))
-                    await _losses.MissAsync(refused, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                await Scheduler.DelayAsync(s_interval, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-    }
-
-    private void Failed(Exception error)
-    {
-        if (_unsupervised.Observe(out _))
-            _logger.Unsupervised(
-                _database.ToString(), _database.Pool.Watch.LockWait is { } wait ? $"The database {wait}." : error.Message);
-    }
-
-    private async Task WatchAsync(CancellationToken stop)
-    {
-        await using var connection = await _database.OpenAsync(stop, ConnectionUse.Dedicated).ConfigureAwait(false);
-        var notified = 1;
-        connection.Notification += (_, _) => Volatile.Write(ref notified, 1);
-        await Wakeups.ListenAsync(connection, _database.Schema, stop).ConfigureAwait(false);
-        for (var isBusy = false; ;)
-        {
-            var (mark, rereads) = (_mark, Interlocked.Exchange(ref notified, 0) == 1 || isBusy);
-            isBusy = await RoundAsync(connection, rereads, stop).ConfigureAwait(false);
+            var connection = _listener ?? await ListenAsync(stop).ConfigureAwait(false);
+            if (!Volatile.Read(ref _isNotified))
+                await PauseAsync(connection, job.Progress, stop).ConfigureAwait(false);
+            job.Progress.Begin("checking the builds of read models");
+            var (mark, rereads) = (_mark, Interlocked.Exchange(ref _isNotified, false) || _isBusy);
+            _isBusy = await RoundAsync(connection, rereads, stop).ConfigureAwait(false);
             if (_mark != mark)
-                Volatile.Write(ref notified, 1);
-            if (_unsupervised.End(out var episode))
-                _logger.SupervisedAgain(episode.Duration);
-            if (Volatile.Read(ref notified) == 0)
-                await connection.WaitAsync(s_interval, stop).ConfigureAwait(false);
+                Volatile.Write(ref _isNotified, true);
+            return Obstacle is { } obstacle ? NextRun.Blocked(obstacle, TimeSpan.Zero) : NextRun.Now;
+        }
+        catch (Exception error)
+        {
+            await DisconnectAsync().ConfigureAwait(false);
+            if (PostgresErrors.Within(error) is PostgresException refused && PostgresErrors.IsMissing(refused))
+                await _losses.MissAsync(refused, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
         }
     }
+
+    private void Failed(Exception error) =>
+        _logger.Unsupervised(_database.ToString(), _database.Pool.Watch.LockWait is { } wait ? $"The database {wait}." : error.Message);
+
+    private async Task<NpgsqlConnection> ListenAsync(CancellationToken stop)
+    {
+        var connection = _listener = await _database.OpenAsync(stop, ConnectionUse.Dedicated).ConfigureAwait(false);
+        _isNotified = true;
+        connection.Notification += (_, _) => Volatile.Write(ref _isNotified, true);
+        await Wakeups.ListenAsync(connection, _database.Schema, stop).ConfigureAwait(false);
+        return connection;
+    }
+
+    /// <summary>The pause is part of the step, because Npgsql reads notifications only while it waits.</summary>
+    private Task<bool> PauseAsync(NpgsqlConnection connection, JobProgress progress, CancellationToken stop)
+    {
+        if (Obstacle is { } obstacle)
+            progress.Block(obstacle);
+        else
+            progress.Idle();
+        return connection.WaitAsync(s_interval, stop);
+    }
+
+    private ValueTask DisconnectAsync() => Interlocked.Exchange(ref _listener, null)?.DisposeAsync() ?? default;
 
     /// <summary>Always ends after a timeout: no notification arrives over a connection that the network has lost.</summary>
     /// <returns>Whether builds or orders are in progress.</returns>

@@ -1,3 +1,4 @@
+using Daybook.Jobs;
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
@@ -20,40 +21,34 @@ internal sealed class IndexKeeper(PostgresProjections sink, TimeProvider time, I
     private readonly PostgresDatabase _database = sink.Database;
     private readonly long _started = time.GetTimestamp();
     private readonly Dictionary<ProjectionId, HashSet<string>> _undeclared = [];
-    private readonly Dictionary<ProjectionId, (long At, TimeSpan Pause)> _failed = [];
+    private readonly Dictionary<ProjectionId, (long At, TimeSpan Pause, string Reason)> _failed = [];
 
-    internal async Task RunAsync(CancellationToken stop)
-    {
-        var scheduler = _database.Options.Scheduler;
-        var random = scheduler.NewRandom();
-        await scheduler.YieldAsync().ConfigureAwait(false);
-        while (!stop.IsCancellationRequested)
-        {
-            await RoundAsync(stop).ConfigureAwait(false);
-            // Replicas that started together must not keep meeting.
-            await scheduler.DelayAsync(s_interval * (1 + (random.NextDouble() / 4)), time, stop)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    /// <summary>An index is built by one statement, which reports no progress and must not be cancelled for that.</summary>
+    internal Job Start(JobSupervisor jobs) =>
+        jobs.Start(new("postgres-indexes") { StuckAfter = s_longestPause, CancelsHungSteps = false }, StepAsync);
 
     /// <summary>Never throws. After a failure, a projection is left alone for twice as long as before.</summary>
-    internal async Task RoundAsync(CancellationToken stop)
+    internal async Task RoundAsync(CancellationToken stop, JobProgress? progress = null)
     {
         foreach (var writer in sink.Writers)
         {
-            var (projection, (failedAt, pause)) = (writer.Projection, _failed.GetValueOrDefault(writer.Projection));
+            var (projection, (failedAt, pause, _)) = (writer.Projection, _failed.GetValueOrDefault(writer.Projection));
             if (writer.Target is not IIndexedTarget target || !NeedsLook(projection, target)
                 || (pause > TimeSpan.Zero && time.GetElapsedTime(failedAt) < pause))
                 continue;
             try
             {
+                progress?.Heartbeat();
+                progress?.Begin($"updating the indexes of {projection}");
                 await KeepAsync(projection, target.Indexes, stop).ConfigureAwait(false);
                 _failed.Remove(projection);
             }
             catch (Exception error) when (!stop.IsCancellationRequested)
             {
-                _failed[projection] = (time.GetTimestamp(), pause < s_longestPause / 2 ? (pause * 2) + (s_interval / 2) : s_longestPause);
-                logger.IndexFailed(projection.ToString(), _database.Meaning(error).Message);
+                var reason = _database.Meaning(error).Message;
+                pause = pause < s_longestPause / 2 ? (pause * 2) + (s_interval / 2) : s_longestPause;
+                _failed[projection] = (time.GetTimestamp(), pause, $"The indexes of {projection} cannot be updated: {reason}");
+                logger.IndexFailed(projection.ToString(), reason);
             }
             catch (Exception) when (stop.IsCancellationRequested)
             {
@@ -62,8 +57,16 @@ internal sealed class IndexKeeper(PostgresProjections sink, TimeProvider time, I
         }
     }
 
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stop)
+    {
+        await RoundAsync(stop, job.Progress).ConfigureAwait(false);
+        // Replicas that started together must not keep meeting.
+        var pause = s_interval * (1 + (_database.Options.Scheduler.NewRandom().NextDouble() / 4));
+        return _failed.Count == 0 ? NextRun.After(pause) : NextRun.Blocked(_failed.Values.First().Reason, pause);
+    }
+
     /// <summary>A projection without indexes costs the start nothing, and is looked at until no index of it is left to drop.</summary>
-    private bool NeedsLook(ProjectionId projection, IIndexedTarget target) => target.Indexes.Count > 0
+    private bool NeedsLook(ProjectionId projection, IIndexedTarget target) => target.Indexes.Count > 0 || _failed.ContainsKey(projection)
         || (time.GetElapsedTime(_started) >= s_interval && _undeclared.GetValueOrDefault(projection) is not { Count: 0 });
 
     private async Task KeepAsync(ProjectionId projection, IReadOnlyList<PostgresIndex> declared, CancellationToken stop)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Events;
@@ -26,7 +27,7 @@ namespace Daybook.Postgres;
 /// </summary>
 public sealed class PostgresProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ILevelAwareSink, IVersionedSink,
-        ITenantSink, IEventsTableSink, ILocatedSink, IAsyncDisposable
+        ITenantSink, IEventsTableSink, ILocatedSink, IHasJobs, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<BuildKey, (long CreatedAt, PostgresProjectionWriter Writer)> _builds = new();
@@ -42,9 +43,15 @@ public sealed class PostgresProjections
         options.Validate();
         Database = new PostgresDatabase(options with { Json = DocumentJson.Own(options.Json) });
         (_shared, _sweeping) = (new SharedWrites(Database), new AsyncLock(options.Scheduler));
+        Jobs = new(options.Scheduler, TimeProvider.System);
+        Jobs.Include(Database.Pool.Watch.Jobs);
     }
 
     internal PostgresDatabase Database { get; }
+
+    internal JobSupervisor Jobs { get; }
+
+    JobSupervisor IHasJobs.Jobs => Jobs;
 
     /// <summary>The first build of every requested projection.</summary>
     internal ICollection<PostgresProjectionWriter> Writers => _writers.Values;
@@ -195,7 +202,11 @@ public sealed class PostgresProjections
             cancellationToken: cancellationToken).ConfigureAwait(false);
 
     /// <summary>Closes the connections. Every later call fails with <see cref="ErrorCode.Closed"/>.</summary>
-    public ValueTask DisposeAsync() => Database.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await Jobs.DisposeAsync().ConfigureAwait(false);
+        await Database.DisposeAsync().ConfigureAwait(false);
+    }
 
     /// <summary>The writing side of a build of a requested projection. A build that has begun again gets a new one, and so new
     /// runners.</summary>

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Daybook.Coordination;
 using Daybook.Diagnostics;
 using Daybook.Files;
+using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Tiering.Copies;
 using Daybook.Tiering.Offloading;
@@ -16,13 +17,14 @@ namespace Daybook.Tiering;
 /// </summary>
 /// <remarks>The coordinator's records state where a ledger is. The caller keeps the ledger store and the coordinator,
 /// and disposes of them after this one.</remarks>
-public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IAsyncDisposable
+public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IAsyncDisposable
 {
     private readonly ILedgerStore _ledgers;
     private readonly LedgerCopies _copies;
     private readonly LedgerPages _pages;
     private readonly RootOwnership _ownership;
     private readonly DiskSweeper? _sweeper;
+    private readonly JobSupervisor _jobs;
 
     /// <summary>Puts tiers under a ledger store.</summary>
     /// <param name="ledgers">Where ledgers are written.</param>
@@ -37,20 +39,21 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IAsyncDispo
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         options = options with { Logger = SafeLogger.Of(options.Logger) };
-        _ledgers = ledgers;
+        (_ledgers, _jobs) = (ledgers, new(options.Scheduler, options.Time, options.Logger));
         _copies = new LedgerCopies(coordinator);
         var disk = options.DiskFolder is null ? null : new DiskTier(
             options.UnderStore, options.Files ?? new PhysicalFileSystem(), options.DiskFolder, options.DiskObjects, options.Scheduler,
             options.Time, options.Logger);
         _pages = new LedgerPages(_copies, options.UnderStore, disk, options.Peers, options.MemoryPages, options.Scheduler);
-        _sweeper = disk is null ? null : new DiskSweeper(disk, _copies, options.Scheduler, options.Time);
+        _sweeper = disk is null ? null : new DiskSweeper(disk, _copies);
+        _sweeper?.Start(_jobs);
         options.Peers?.Serve(_pages.ServeAsync);
         var paced = new PacedUnderStore(options.UnderStore);
         _ownership = new RootOwnership(_copies.Records, paced, options.Scheduler);
         var holds = new LedgerHolds(paced, options.Scheduler, options.Time);
         var collector = new ObjectCollector(paced, _copies, _ownership, holds);
         Offload = new LedgerOffload(ledgers, _copies, _ownership, collector, paced, options);
-        Offloader = new Offloader(_copies, Offload, collector, new SharedRoots(_copies, _ownership, holds, options), options);
+        Offloader = new Offloader(_copies, Offload, collector, new SharedRoots(_copies, _ownership, holds, options), _jobs, options);
     }
 
     /// <inheritdoc/>
@@ -71,6 +74,8 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IAsyncDispo
     internal LedgerOffload Offload { get; }
 
     internal Offloader Offloader { get; }
+
+    JobSupervisor IHasJobs.Jobs => _jobs;
 
     /// <inheritdoc/>
     public async ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default,
@@ -137,12 +142,7 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IAsyncDispo
     }
 
     /// <summary>Stops moving ledgers. Closes neither the ledger store nor the coordinator.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        await Offloader.DisposeAsync().ConfigureAwait(false);
-        if (_sweeper is not null)
-            await _sweeper.DisposeAsync().ConfigureAwait(false);
-    }
+    public ValueTask DisposeAsync() => _jobs.DisposeAsync();
 
     async ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken)
     {

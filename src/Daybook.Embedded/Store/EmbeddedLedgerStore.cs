@@ -3,6 +3,7 @@ using Daybook.Embedded.Store.Log;
 using Daybook.Embedded.Store.Reading;
 using Daybook.Embedded.Store.Space;
 using Daybook.Files;
+using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 
@@ -16,7 +17,7 @@ namespace Daybook.Embedded.Store;
 /// After a failed write or flush the store has stopped: what was in flight fails with <see cref="InDoubtException"/>, every later change
 /// with <see cref="ErrorCode.StoreFailed"/>, and only opening the folder again shows what is there. What was acknowledged stays readable.
 /// </remarks>
-public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, IAsyncDisposable
+public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IAsyncDisposable
 {
     /// <summary>1: as first released. 2: ledgers carry metadata, a clean end leaves the file CLEAN.</summary>
     internal const int FormatVersion = 2;
@@ -28,6 +29,7 @@ public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, I
     private readonly LedgerLog _log;
     private readonly LogRunner _runner;
     private readonly SpaceReclaimer _space;
+    private readonly JobSupervisor _jobs;
     private readonly Scheduler _scheduler;
     private readonly Promise<bool>? _ended;
     private bool _disposed;
@@ -35,7 +37,7 @@ public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, I
     private EmbeddedLedgerStore(DataFolder folder, EmbeddedLedgerStoreOptions options, bool startThread)
     {
         _folder = folder;
-        _scheduler = options.Scheduler;
+        (_scheduler, _jobs) = (options.Scheduler, new(options.Scheduler, options.Time, options.Logger));
         MaxEntryBytes = options.MaxEntryBytes;
         var recovery = new StoreRecovery(folder, options);
         var recovered = recovery.Run();
@@ -43,12 +45,11 @@ public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, I
         _log = new LedgerLog(_queue, recovered.Ledgers.Values, recovered.Catalogue.LastLedger, options.MaxEntryBytes, _scheduler);
         var supply = new SegmentSupply(recovery.Files, options.SegmentBytes, startThread ? _scheduler : null);
         _writer = new LogWriter(recovery.Files, recovered.Segments, recovered.Catalogue, supply, options.SegmentBytes, recovered.Active);
-        _space = new SpaceReclaimer(recovery.Files, recovered.Segments, _log, _writer, options.CompactBelow, _scheduler);
+        _space = new SpaceReclaimer(recovery.Files, recovered.Segments, _log, _writer, options.CompactBelow, _jobs);
         _runner = new LogRunner(_queue, _writer, failure => _log.Fail(StoreErrors.Stopped(failure)));
         if (!startThread)
             return;
-        _writer.SpaceChanged = _space.Trigger;
-        _space.Trigger();
+        _writer.SpaceChanged = _space.Start().Wake;
         _ended = new Promise<bool>(_scheduler);
 #pragma warning disable RS0030 // the log waits for the device almost all the time
         new Thread(RunLog) { IsBackground = true, Name = "daybook-log" }.Start();
@@ -70,6 +71,8 @@ public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, I
     /// <summary>Why space of deleted ledgers could last not be given back, for a health check; null when nothing went wrong.
     /// Costs space only.</summary>
     public Exception? SpaceFailure => _space.LastFailure;
+
+    JobSupervisor IHasJobs.Jobs => _jobs;
 
     /// <summary>Opens the store in a folder, creating it if need be, and recovers what is there.</summary>
     /// <param name="folder">Belongs to the store alone.</param>

@@ -1,4 +1,5 @@
 using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Embedded.Store;
 
@@ -22,6 +23,10 @@ public sealed record EmbeddedLedgerStoreOptions
 
     /// <summary>Whether the folder must hold a store already: one that was there a moment ago may have been moved away meanwhile.</summary>
     internal bool MustExist { get; init; }
+
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
+
+    internal ILogger? Logger { get; init; }
 
     /// <summary>Checks the options.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>, naming the option.</exception>

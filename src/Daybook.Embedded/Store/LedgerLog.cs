@@ -10,6 +10,7 @@ namespace Daybook.Embedded.Store;
 /// What may be added to the log, and in which order: each call checks and queues under one short lock, so appends, fences and deletions of
 /// all ledgers have one order, and what is accepted before is durable before.
 /// </summary>
+[Unsupervised("The commit path: each caller gets its result or error.")]
 internal sealed class LedgerLog(LogQueue queue, IEnumerable<LedgerState> found, long lastLedger, int maxEntryBytes, Scheduler scheduler)
 {
     private readonly ConcurrentDictionary<LedgerId, LedgerState> _ledgers =

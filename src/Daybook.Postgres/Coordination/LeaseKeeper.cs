@@ -9,6 +9,7 @@ namespace Daybook.Postgres.Coordination;
 /// Renews, acquires and releases all leases of a coordinator, with one statement per round. Each round states what the session holds and
 /// wants, so the next one repairs a round that failed or is in doubt. Without leases and waiters it sends nothing.
 /// </summary>
+[Unsupervised("A lease that is not renewed expires, and its holder steps down.")]
 internal sealed class LeaseKeeper : ITestifyingSession, IAsyncDisposable
 {
     private static readonly Backoff s_polling = new(TimeSpan.FromMilliseconds(25), TimeSpan.FromSeconds(1));

@@ -1,10 +1,12 @@
 using Daybook.Coordination;
+using Daybook.Jobs;
 using Daybook.Postgres.Store;
 
 namespace Daybook.Postgres.Coordination;
 
 /// <summary>Coordination records and leases in PostgreSQL. It uses no session state, so it works through PgBouncer.</summary>
-public sealed class PostgresCoordinator : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IStoppableStore, IAsyncDisposable
+public sealed class PostgresCoordinator
+    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IStoppableStore, IHasJobs, IAsyncDisposable
 {
     private readonly StoreDatabase _database;
     private readonly RecordTable _records;
@@ -14,6 +16,8 @@ public sealed class PostgresCoordinator : ICoordinator, IProcessList, IRecordLis
         (_database, _records, _leases) = (database, new RecordTable(database), new LeaseKeeper(database));
 
     DaybookException? IStoppableStore.Stop => _database.Guard.Stop;
+
+    JobSupervisor IHasJobs.Jobs => _database.Pool.Watch.Jobs;
 
     /// <summary>Connects, creates or migrates the schema, and checks the server.</summary>
     /// <exception cref="DaybookException">The message names the cause. <see cref="ErrorCode.Unavailable"/> may pass by itself.</exception>

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Scheduling;
 
 namespace Daybook.Postgres.Coordination;
 
@@ -25,6 +26,7 @@ internal sealed class PostgresLease(string name, Epoch epoch, PostgresOptions op
     internal void Renewed(long sentAt) => Volatile.Write(ref _validUntil, sentAt + _validFor);
 
     /// <summary>The lease is invalid when this returns. The callbacks of <see cref="Lost"/> run in the background.</summary>
+    [Unsupervised("It only tells the holder of the lease.")]
     internal void Lose() => _ = LoseAsync();
 
     public async ValueTask DisposeAsync()

@@ -9,6 +9,7 @@ namespace Daybook.Postgres.Ledgers;
 /// <param name="committer">Writes a group.</param>
 /// <param name="scheduler">Runs the commits.</param>
 /// <param name="linger">How long deferred appends wait for one that starts a commit.</param>
+[Unsupervised("The commit path: each append gets its result or error.")]
 internal sealed class AppendLane(GroupCommitter committer, Scheduler scheduler, TimeSpan linger)
 {
     private readonly Lock _lock = new();

@@ -1,3 +1,4 @@
+using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 
@@ -7,14 +8,24 @@ namespace Daybook.Postgres.Ledgers;
 /// Polls the open ledgers while a reader waits: quickly after a change, and once a second when nothing happens. Appends send no NOTIFY,
 /// because that serializes all commits of the server, and LISTEN does not work through a pooler.
 /// </summary>
-internal sealed class LedgerTail(KnownLedgers known, Scheduler scheduler, TimeProvider time, CancellationToken closing)
+internal sealed class LedgerTail
 {
     private static readonly Backoff s_pause = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
 
     private readonly Lock _lock = new();
+    private readonly KnownLedgers _known;
+    private readonly CancellationToken _closing;
+    private readonly Job _job;
     private int _waiting;
     private bool _isPolling;
+    private bool _hasPaused;
     private int _quietPolls;
+
+    public LedgerTail(KnownLedgers known, JobSupervisor jobs, CancellationToken closing)
+    {
+        (_known, _closing) = (known, closing);
+        _job = jobs.Start(new("postgres-tail") { First = NextRun.WhenWoken, Backoff = s_pause }, PollAsync, closing);
+    }
 
     /// <inheritdoc cref="ILedgerReader.WaitAsync"/>
     public async ValueTask<bool> WaitAsync(LedgerState ledger, EntryId entry, CancellationToken cancellationToken)
@@ -23,7 +34,9 @@ internal sealed class LedgerTail(KnownLedgers known, Scheduler scheduler, TimePr
         if (wait.IsCompleted)
             return await wait.ConfigureAwait(false);
         if (Enter())
-            _ = PollAsync();
+            _job.Wake();
+        if (_closing.IsCancellationRequested)
+            _known.Interrupt(LedgerFailures.Closed());
         try
         {
             return await wait.ConfigureAwait(false);
@@ -51,31 +64,24 @@ internal sealed class LedgerTail(KnownLedgers known, Scheduler scheduler, TimePr
             return _isPolling = _waiting > 0;
     }
 
-    private async Task PollAsync()
-    {
-        do
-        {
-            var pause = s_pause.After(_quietPolls + 1);
-            await scheduler.DelayAsync(pause, time, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            _quietPolls = await TryRefreshAsync().ConfigureAwait(false) ? 0 : Math.Min(_quietPolls + 1, 64);
-            await scheduler.YieldAsync().ConfigureAwait(false); // after closing, nothing above waits
-        }
-        while (IsWanted());
-    }
-
     /// <summary>Readers keep waiting through an outage. Any other failure is theirs to handle.</summary>
-    private async ValueTask<bool> TryRefreshAsync()
+    private async ValueTask<NextRun> PollAsync(Job job, CancellationToken cancellationToken)
     {
         try
         {
-            closing.ThrowIfCancellationRequested();
-            return await known.RefreshAsync(closing).ConfigureAwait(false);
+            if (_hasPaused)
+                _quietPolls = await _known.RefreshAsync(cancellationToken).ConfigureAwait(false) ? 0 : Math.Min(_quietPolls + 1, 64);
         }
-        catch (Exception e)
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            if (LedgerFailures.From(e, closing) is { IsTransient: false } error)
-                known.Interrupt(error);
-            return false;
+            if (LedgerFailures.From(e, _closing) is { IsTransient: false } error)
+                _known.Interrupt(error);
+            throw;
         }
+        finally
+        {
+            _hasPaused = IsWanted();
+        }
+        return _hasPaused ? NextRun.After(s_pause.After(_quietPolls + 1)) : NextRun.WhenWoken;
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Postgres.Store;
 
@@ -8,7 +9,7 @@ namespace Daybook.Postgres.Ledgers;
 /// Ledgers in a PostgreSQL database, which any number of processes can share. The appends of one instance are committed in groups, in one
 /// order across all of its ledgers. When a group fails, all open writers of the instance end; dispose them, and create new ledgers.
 /// </summary>
-public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgingStore, IAsyncDisposable
+public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgingStore, IHasJobs, IAsyncDisposable
 {
     internal const int EntryLimit = 16 * 1024 * 1024;
 
@@ -20,6 +21,7 @@ public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgi
     private readonly LedgerWriters _writers;
     private readonly LedgerTail _tail;
     private readonly LedgerPurge _purge;
+    private readonly JobSupervisor _jobs;
     private int _disposed;
 
     private PostgresLedgerStore(StoreDatabase database)
@@ -28,8 +30,10 @@ public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgi
         (_database, _queries, _changes) = (database, new LedgerQueries(database), new LedgerChanges(database));
         _known = new KnownLedgers(_queries, options.Scheduler);
         _writers = new LedgerWriters(new GroupCommitter(database, _known, _closing.Token), _changes, _known, options);
-        _tail = new LedgerTail(_known, options.Scheduler, options.Time, _closing.Token);
-        _purge = new LedgerPurge(database, _closing.Token);
+        _jobs = new(options.Scheduler, options.Time, database.Logger);
+        _jobs.Include(database.Pool.Watch.Jobs);
+        _tail = new LedgerTail(_known, _jobs, _closing.Token);
+        _purge = new LedgerPurge(database, _jobs, _closing.Token);
         database.Hold.WritesLedgers = () => _writers.HasAny;
     }
 
@@ -40,6 +44,8 @@ public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgi
     public bool OrdersAcrossLedgers => true;
 
     bool ISharedLedgerIds.CanBeMirrored => true;
+
+    JobSupervisor IHasJobs.Jobs => _jobs;
 
     /// <summary>Connects, checks the server, and creates or migrates the schema if the options allow it.</summary>
     /// <param name="options">The database and its schema.</param>
@@ -112,6 +118,7 @@ public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgi
         _closing.Dispose();
         _known.Interrupt(LedgerFailures.Closed());
         await _database.DisposeAsync().ConfigureAwait(false);
+        await _jobs.DisposeAsync().ConfigureAwait(false);
     }
 
     ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) => _purge.FinishAsync(cancellationToken);

@@ -4,6 +4,7 @@ using Daybook.Scheduling;
 namespace Daybook.Postgres.Ledgers;
 
 /// <summary>Numbers the entries of one ledger, and hands them to the lane in which the ledger was created.</summary>
+[Unsupervised("The commit path: appends and the next creation of a ledger get the errors.")]
 internal sealed class PostgresLedgerWriter(LedgerState ledger, AppendLane lane, LedgerWriters writers, Scheduler scheduler)
     : ILedgerWriter, IDeferringWriter
 {

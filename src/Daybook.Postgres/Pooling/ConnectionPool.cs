@@ -49,7 +49,10 @@ internal sealed class ConnectionPool
         {
             _holds = Array.FindAll(_holds, other => other != hold);
             if (_holds.Length == 0)
+            {
                 (unused, _source) = (_source, null);
+                Watch.Stop();
+            }
         }
         return unused?.DisposeAsync() ?? ValueTask.CompletedTask;
     }

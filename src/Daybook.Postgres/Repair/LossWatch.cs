@@ -21,6 +21,9 @@ internal sealed partial class LossWatch(PostgresDatabase database, Func<IEnumera
     /// <summary>The relations that were expected at the last look.</summary>
     internal string[] Watched { get; private set; } = [];
 
+    /// <summary>Why the last repair failed; null once one succeeds or none is needed.</summary>
+    internal string? Obstacle { get; private set; }
+
     /// <summary>Call it when all statements of a round have succeeded, which shows that the schema is whole.</summary>
     /// <returns>Whether to look again soon.</returns>
     internal bool EndRound()
@@ -58,6 +61,7 @@ internal sealed partial class LossWatch(PostgresDatabase database, Func<IEnumera
         _since = damaged.Select(each => each.Build.Key.Projection).Distinct()
             .ToDictionary(id => id, id => _since.GetValueOrDefault(id, now));
         _isPending = repairable.Count > 0;
+        Obstacle = _isPending ? Obstacle : null;
         foreach (var build in repairable.Where(build => IsOver(_since[build.Projection])))
             await RepairAsync(build, token).ConfigureAwait(false);
     }
@@ -82,12 +86,14 @@ internal sealed partial class LossWatch(PostgresDatabase database, Func<IEnumera
             var done = await database.InTransactionAsync(
                 isDurable: true, connection => new BuildRepair(connection, database.Schema, build).RunAsync(token), token)
                 .ConfigureAwait(false);
+            Obstacle = null;
             if (done is not null)
                 LogRepaired(logger, build, done);
         }
         catch (DaybookException error) when (error.InnerException is PostgresException)
         {
             _since[build.Projection] = TimeProvider.System.GetTimestamp();
+            Obstacle = $"Projection {build} cannot be repaired: {error.Message}";
             LogNotRepaired(logger, build, error.Message);
         }
     }

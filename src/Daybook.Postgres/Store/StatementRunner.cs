@@ -1,6 +1,7 @@
 using System.Data;
 using System.Runtime.CompilerServices;
 using Daybook.Postgres.Pooling;
+using Daybook.Scheduling;
 using Npgsql;
 
 namespace Daybook.Postgres.Store;
@@ -13,6 +14,7 @@ namespace Daybook.Postgres.Store;
 /// replicated. Nor is connecting, which would then never get past a first host that is silent. At the timeout the caller stops waiting,
 /// and the work continues without it.
 /// </remarks>
+[Unsupervised("The caller gets the result or a timeout. What is left only closes a connection.")]
 internal sealed class StatementRunner(StoreServer server, ConnectionUse use = ConnectionUse.Check) : IAsyncDisposable
 {
     private Link? _idle;

@@ -1,11 +1,13 @@
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
+using Daybook.Scheduling;
 using Npgsql;
 
 namespace Daybook.Postgres.Store;
 
 /// <summary>The connections of a book that was given a connection string. They prepare statements if the server is reached directly: a
 /// pooler in transaction mode may lose them.</summary>
+[Unsupervised("Each caller that opens a connection waits for the tuning.")]
 internal sealed class StoreSource : ConnectionSource
 {
     /// <summary>Every use has a connection in a pool of this size, and a few are left to borrow.</summary>

@@ -1,4 +1,4 @@
-using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Daybook.Tiering.Copies;
 using Microsoft.Extensions.Logging;
@@ -10,19 +10,27 @@ namespace Daybook.Tiering.Offloading;
 /// so that an owner finds what an earlier one has left.
 /// </summary>
 internal sealed partial class Offloader(
-    LedgerCopies copies, LedgerOffload offload, ObjectCollector collector, SharedRoots shared, TieringOptions options) : IAsyncDisposable
+    LedgerCopies copies, LedgerOffload offload, ObjectCollector collector, SharedRoots shared, JobSupervisor jobs, TieringOptions options)
 {
-    private readonly Scheduler _scheduler = options.Scheduler;
     private readonly TimeProvider _time = options.Time;
-    private readonly BackgroundPace _pace = new(options.Scheduler, options.Time);
     private readonly Dictionary<LedgerId, DateTimeOffset> _due = []; // when a ledger that was copied may leave its store
     private readonly AsyncLock _working = new(options.Scheduler);
-    private readonly CancellationTokenSource _closing = new();
     private readonly Lock _starting = new();
-    private readonly ConditionLog _failures = new(options.Time);
-    private Task _running = Task.CompletedTask;
+    private Job? _job;
+    private bool _hasStarted;
+    private bool _hasDamage;
     private volatile bool _mayCollect = true;
     private int _held;
+
+    private BackgroundPace Pace => field ??= new(options.Scheduler, _time, () => _job?.Progress.Heartbeat());
+
+    private JobOptions Schedule => new("offload")
+    {
+        Backoff = new(options.OffloadEvery, options.OffloadEvery),
+        StuckAfter = TimeSpan.FromSeconds(90), // longer than the pause after a failed hold
+        LogFailure = failure => LogFailure(options.Logger, failure.Message),
+        LogRecovery = duration => LogMoving(options.Logger, duration),
+    };
 
     /// <summary>Starts the background work when this process creates its first ledger of a journal.</summary>
     public void NoteCreated(ReadOnlySpan<byte> metadata)
@@ -30,10 +38,7 @@ internal sealed partial class Offloader(
         if (!copies.Records.NoteCreated(metadata))
             return;
         lock (_starting)
-        {
-            if (_running.IsCompleted && !_closing.IsCancellationRequested)
-                _running = RunAsync();
-        }
+            _job ??= jobs.Start(Schedule, StepAsync);
     }
 
     /// <summary>Notes that a ledger was deleted whose objects are still there.</summary>
@@ -42,13 +47,15 @@ internal sealed partial class Offloader(
     /// <summary>Moves all that is due.</summary>
     /// <param name="rests">Whether to leave most of the time to others.</param>
     /// <param name="cancellationToken">Stops between two steps; what was begun is done again.</param>
-    public async ValueTask WorkAsync(bool rests, CancellationToken cancellationToken)
+    /// <param name="progress">Set if the job calls.</param>
+    public async ValueTask WorkAsync(bool rests, CancellationToken cancellationToken, JobProgress? progress = null)
     {
         using var turn = await _working.EnterAsync(cancellationToken).ConfigureAwait(false);
-        offload.Rest = rests ? _pace.RestAsync : static _ => default;
-        _pace.Begin();
+        offload.Rest = rests ? Pace.RestAsync : HeartbeatAsync;
+        Pace.Begin();
         await foreach (var journal in copies.Records.ReadClosedAsync(cancellationToken).ConfigureAwait(false))
-            await WorkAsync(journal, cancellationToken).ConfigureAwait(false);
+            await WorkAsync(journal, progress, cancellationToken).ConfigureAwait(false);
+        _hasDamage = false;
         if (_mayCollect || (_held > 0 && (!rests || shared.IsDue)))
             await CollectAsync(cancellationToken).ConfigureAwait(false);
         if (!rests || shared.IsDue)
@@ -62,34 +69,35 @@ internal sealed partial class Offloader(
         await CollectAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_closing.IsCancellationRequested)
-            return;
-        await _scheduler.CancelAsync(_closing).ConfigureAwait(false);
-        await _running.ConfigureAwait(false);
-        _closing.Dispose();
-    }
-
-    private async Task RunAsync()
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
         try
         {
-            // A copy must hold what it reads before the original deletes it, so this does not wait for the first pause.
-            await _scheduler.YieldAsync().ConfigureAwait(false);
-            using (await _working.EnterAsync(_closing.Token).ConfigureAwait(false))
-                await shared.TendAsync(_closing.Token).ConfigureAwait(false);
-            while (true)
-            {
-                await _scheduler.DelayAsync(options.OffloadEvery, _time, _closing.Token).ConfigureAwait(false);
-                await TryWorkAsync().ConfigureAwait(false);
-                await _pace.RestAsync(_closing.Token).ConfigureAwait(false); // also after a failure, which may have taken long
-            }
+            if (_hasStarted)
+                await WorkAsync(rests: true, cancellationToken, job.Progress).ConfigureAwait(false);
+            else // a copy must hold what it reads before the original deletes it, so this does not wait for the first pause
+                await HoldAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception) when (_closing.IsCancellationRequested)
+        catch
         {
-            return;
+            _mayCollect = true;
+            throw;
         }
+        return shared.Obstacle is { } reason ? NextRun.Blocked(reason, options.OffloadEvery) : NextRun.After(options.OffloadEvery);
+    }
+
+    private async ValueTask HoldAsync(CancellationToken cancellationToken)
+    {
+        using var turn = await _working.EnterAsync(cancellationToken).ConfigureAwait(false);
+        await shared.TendAsync(cancellationToken).ConfigureAwait(false);
+        _hasStarted = true;
+    }
+
+    /// <summary>The job is not stuck while it waits for a caller that does its work.</summary>
+    private ValueTask HeartbeatAsync(CancellationToken cancellationToken)
+    {
+        _job?.Progress.Heartbeat();
+        return default;
     }
 
     private async ValueTask CollectAsync(CancellationToken cancellationToken)
@@ -100,24 +108,8 @@ internal sealed partial class Offloader(
             LogHeld(options.Logger, _held, options.UnderStore.Place, LedgerHolds.Lifetime.Days);
     }
 
-    /// <summary>A ledger that could not be moved stays where it is, and is tried again.</summary>
-    private async ValueTask TryWorkAsync()
-    {
-        try
-        {
-            await WorkAsync(rests: true, _closing.Token).ConfigureAwait(false);
-            if (_failures.End(out var episode))
-                LogMoving(options.Logger, episode.Duration);
-        }
-        catch (Exception failure) when (!_closing.IsCancellationRequested) // an under-store may throw anything
-        {
-            _mayCollect = true;
-            if (_failures.Observe(out _))
-                LogFailure(options.Logger, failure.Message);
-        }
-    }
-
-    private async ValueTask WorkAsync(IEnumerable<(LedgerId Ledger, bool IsReplayed)> journal, CancellationToken cancellationToken)
+    private async ValueTask WorkAsync(
+        IEnumerable<(LedgerId Ledger, bool IsReplayed)> journal, JobProgress? progress, CancellationToken cancellationToken)
     {
         DaybookException? damaged = null;
         foreach (var (ledger, isReplayed) in journal)
@@ -127,8 +119,12 @@ internal sealed partial class Offloader(
                 continue;
             try
             {
-                if (await MoveAsync(ledger, isReplayed, cancellationToken).ConfigureAwait(false) is { } leaves)
-                    _due[ledger] = leaves;
+                progress?.Begin($"offloading ledger {ledger}");
+                if (await MoveAsync(ledger, isReplayed, cancellationToken).ConfigureAwait(false) is not { } leaves)
+                    continue;
+                _due[ledger] = leaves;
+                if (!_hasDamage) // sound ledgers must not hide the one that fails in every round
+                    progress?.Advance();
             }
             catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
             {
@@ -136,7 +132,7 @@ internal sealed partial class Offloader(
             }
             catch (DaybookException e) when (e.Code == ErrorCode.Corrupted)
             {
-                damaged = e; // the others can still move
+                (damaged, _hasDamage) = (e, true); // the others can still move
             }
         }
         if (damaged is not null)

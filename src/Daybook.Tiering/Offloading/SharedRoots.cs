@@ -14,6 +14,9 @@ internal sealed partial class SharedRoots(LedgerCopies copies, RootOwnership own
     private long? _triedAt;
     private bool _hasWarned;
 
+    /// <summary>Why the last attempt failed; null if it did not.</summary>
+    public string? Obstacle { get; private set; }
+
     public bool IsDue => _triedAt is not { } tried || options.Time.GetElapsedTime(tried) >= (_failures.IsActive ? s_retry : s_interval);
 
     /// <summary>Logs a failure instead of throwing: a copy may lack the right to write holds, and must still offload.</summary>
@@ -28,9 +31,11 @@ internal sealed partial class SharedRoots(LedgerCopies copies, RootOwnership own
                     await HoldAsync(root, right, cancellationToken).ConfigureAwait(false);
             }
             _failures.End(out _);
+            Obstacle = null;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested) // an under-store may throw anything
         {
+            Obstacle = $"The book cannot record in the under-store which offloaded ledgers it needs: {failure.Message}";
             if (_failures.Observe(out _))
                 LogFailure(options.Logger, failure.Message);
         }

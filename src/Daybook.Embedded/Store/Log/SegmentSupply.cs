@@ -13,6 +13,7 @@ internal sealed class SegmentSupply(SegmentFiles files, long bytes, Scheduler? s
     private long _number;
 
     /// <summary>Has a file made ready; a second call for it does nothing.</summary>
+    [Unsupervised("The log creates the file itself if this fails, and gets the error.")]
     public void Prepare(long number)
     {
         if (scheduler is null || _number == number)

@@ -1,5 +1,6 @@
 using Daybook.Embedded.Store.Log;
 using Daybook.Files;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook.Embedded.Store.Space;
@@ -9,38 +10,32 @@ namespace Daybook.Embedded.Store.Space;
 /// log, one segment at a time; readers go on.
 /// </summary>
 internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, LedgerLog log, LogWriter writer, double compactBelow,
-    Scheduler scheduler)
+    JobSupervisor jobs)
 {
+    internal static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
+
     private readonly HashSet<Segment> _spoiled = [];
     private readonly Lock _lock = new();
     private readonly Lock _oneAtATime = new();
-    private Task _running = Task.CompletedTask;
+    private Job? _job;
     private Task _purging = Task.CompletedTask;
-    private bool _again;
+    private long _failedAt;
     private bool _ended;
 
     /// <summary>Why a segment was last left as it is; null when nothing went wrong.</summary>
     public Exception? LastFailure { get; private set; }
 
-    /// <summary>Looks, beside the caller, whether there is something to give back. Calls while it runs are remembered.</summary>
-    public void Trigger()
-    {
-        lock (_lock)
-        {
-            _again = true;
-            if (!_ended && _running.IsCompleted)
-                _running = RunAsync();
-        }
-    }
+    /// <summary>Starts the job. Wake it when there may be space to give back.</summary>
+    public Job Start() => _job = jobs.Start(new("compaction") { StuckAfter = 2 * RetryAfter }, (job, _) => new(Step(job.Progress)));
 
-    /// <summary>Begins nothing more; the task ends when what runs has ended.</summary>
-    public Task EndAsync()
+    /// <summary>Stops, and waits without a limit for the work in progress, because the folder is unlocked next.</summary>
+    public async Task EndAsync()
     {
         lock (_lock)
-        {
             _ended = true;
-            return _purging.IsCompleted ? _running : Task.WhenAll(_running, _purging);
-        }
+        await jobs.DisposeAsync();
+        await (_job?.PausedAsync() ?? default);
+        await _purging;
     }
 
     /// <summary>Removes or rewrites one segment.</summary>
@@ -54,6 +49,7 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     /// <summary>Rewrites every sealed segment that has anything but live entries. A footer does not list the entries of ledgers that were
     /// deleted before the seal, so those cannot be told from other dead records.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StoreFailed"/>: a segment could not be rewritten.</exception>
+    [Unsupervised("The caller waits for the purge.")]
     public Task PurgeAsync(CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -68,7 +64,7 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     {
         var active = writer.DurableSegment;
         foreach (var number in segments.Snapshot().Select(segment => segment.Number).Where(number => number < active))
-            await scheduler.RunAsync(() => Purge(number), cancellationToken);
+            await jobs.Scheduler.RunAsync(() => Purge(number), cancellationToken);
     }
 
     private bool Purge(long number)
@@ -101,24 +97,26 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
         return false;
     }
 
-    private async Task RunAsync()
+    /// <summary>A segment that fails causes no backoff: on a full disk, the next deletion must free its space at once.</summary>
+    private NextRun Step(JobProgress progress)
     {
-        await scheduler.YieldAsync();
-        while (true)
+        RetryIfDue();
+        while (!_ended && RunOnce())
+            progress.Heartbeat();
+        lock (_oneAtATime)
+            return _spoiled.Count == 0 ? NextRun.WhenWoken
+                : NextRun.Blocked($"The space of deleted ledgers in '{files.Path}' cannot be freed: {LastFailure!.Message}", RetryAfter);
+    }
+
+    private void RetryIfDue()
+    {
+        lock (_oneAtATime)
         {
-            while (!_ended && RunOnce())
-            {
-            }
-            lock (_lock)
-            {
-                if (_ended || !_again)
-                {
-                    // Seen as completed by the next trigger only after this method; so it starts a new run.
-                    _running = Task.CompletedTask;
-                    return;
-                }
-                _again = false;
-            }
+            if (_spoiled.Count == 0 || jobs.Time.GetElapsedTime(_failedAt) < RetryAfter / 2) // a timer can fire early
+                return;
+            var undeleted = _spoiled.ExceptBy(segments.Snapshot().Select(each => each.Number), each => each.Number).ToList();
+            _spoiled.Clear();
+            undeleted.ForEach(segment => TryReclaim(segment, live: 0));
         }
     }
 
@@ -134,8 +132,8 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or DaybookException)
         {
-            // Nothing is lost by it but space: the old file is still there. Opening the store again tries again.
-            LastFailure = failure;
+            // Nothing is lost by it but space: the old file is still there.
+            (LastFailure, _failedAt) = (failure, _spoiled.Count == 0 ? jobs.Time.GetTimestamp() : _failedAt);
             _spoiled.Add(segment);
             return true;
         }
@@ -143,9 +141,12 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
 
     private void Remove(Segment segment)
     {
-        lock (segments.Lock)
-            segments.Remove(segment);
-        segment.Release();
+        if (segments.Snapshot().Contains(segment)) // otherwise only the deletion of its file is repeated
+        {
+            lock (segments.Lock)
+                segments.Remove(segment);
+            segment.Release();
+        }
         files.Remove(segment.Number);
     }
 

@@ -1,4 +1,4 @@
-using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
 using Daybook.Scheduling;
@@ -22,11 +22,14 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
     private readonly Random _tickets = Scheduler.ThreadPool.NewRandom(); // never seeded: processes must differ
     private readonly Suspects _suspects = new(plan.Patience);
     private readonly ActivitySurvey _survey = new(plan.Schemas, plan.Patience);
-    private readonly ConditionLog _failing = new(TimeProvider.System);
     private readonly TimeSpan _slow = TimeSpan.FromSeconds(Math.Clamp(plan.Patience.TotalSeconds / 5, 0.25, 1));
     private volatile Tuple<string, long>? _lockHolders;
+    private Job? _job;
     private bool _isRunning;
+    private bool _isStarting;
     private bool _isRequested;
+
+    internal JobSupervisor Jobs { get; } = new(plan.Scheduler, TimeProvider.System, plan.Logger);
 
     internal ILogger Logger { get; set; } = plan.Logger;
 
@@ -79,24 +82,45 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
         }
     }
 
-    private void Start()
+    /// <summary>Ends the job until the pool is held again.</summary>
+    internal void Stop()
     {
-        if (_isRunning)
-            return;
-        _isRunning = true;
-        _ = RunAsync();
+        lock (_mutex)
+        {
+            _job?.Stop();
+            (_job, _isRunning) = (null, false);
+        }
     }
 
-    private async Task RunAsync()
+    private void Start()
     {
-        await plan.Scheduler.DelayAsync(ActivitySurvey.Beat, TimeProvider.System).ConfigureAwait(false);
-        while (TryPlan(out var tickets))
+        if (_isRunning || !pool.IsHeld)
+            return;
+        _isRunning = _isStarting = true;
+        _job ??= Jobs.Start(
+            new("postgres-transactions")
+            {
+                Instance = plan.Schemas.All[0], First = NextRun.WhenWoken, Backoff = new(ActivitySurvey.Beat, ActivitySurvey.Beat),
+                LogFailure = Failed,
+            },
+            StepAsync);
+        _job.Wake();
+    }
+
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _isStarting, false))
+            return NextRun.After(ActivitySurvey.Beat); // so that quick statements do not wake it one by one
+        if (!TryPlan(out var tickets))
+            return NextRun.WhenWoken;
+        if (tickets is null)
         {
-            if (tickets is not null && await TryLookAsync(tickets).ConfigureAwait(false))
-                continue; // the server has waited for a beat
             _suspects.Clear();
-            await plan.Scheduler.DelayAsync(ActivitySurvey.Beat, TimeProvider.System).ConfigureAwait(false);
+            return NextRun.After(ActivitySurvey.Beat);
         }
+        job.Progress.Begin("looking for abandoned transactions");
+        await LookAsync(tickets).ConfigureAwait(false);
+        return NextRun.Now; // the server has waited for a beat
     }
 
     /// <param name="tickets">The slow work that is still wanted; null if there is no reason to look.</param>
@@ -113,7 +137,7 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
         }
     }
 
-    private async Task<bool> TryLookAsync(int[] tickets)
+    private async Task LookAsync(int[] tickets)
     {
         try
         {
@@ -126,24 +150,22 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
                 if (await _survey.TerminateAsync(connection, abandoned).ConfigureAwait(false))
                     LogEnded(Logger, abandoned.Backend, pool.ToString(), plan.Patience);
             }
-            _failing.End(out _);
-            return true;
         }
         catch (Exception error)
         {
-            Failed(error);
-            return false;
+            _suspects.Clear();
+            if (error is NpgsqlException { InnerException: TimeoutException })
+                pool.Clear();
+            throw;
         }
     }
 
     /// <summary>An outage is reported by the work that it stops.</summary>
     private void Failed(Exception error)
     {
-        if (error is NpgsqlException { InnerException: TimeoutException })
-            pool.Clear();
-        else if (error is PostgresException { IsTransient: false } refused && _failing.Observe(out _))
+        if (error is PostgresException { IsTransient: false } refused)
             LogCannotEnd(Logger, pool.ToString(), refused.MessageText);
-        else if (error is not NpgsqlException && !ClientErrors.IsOfNetwork(error) && _failing.Observe(out _))
+        else if (error is not NpgsqlException && !ClientErrors.IsOfNetwork(error))
             LogCannotEnd(Logger, pool.ToString(), error.Message);
     }
 

@@ -29,6 +29,7 @@ internal sealed class SharedWrites(PostgresDatabase database)
         return await shared.Applied.Task.ConfigureAwait(false);
     }
 
+    [Unsupervised("The job of each projection waits for the result of its batch.")]
     private void Dispatch()
     {
         while (Take() is { Count: > 0 } parts)

@@ -1,0 +1,3 @@
+using Daybook.Scheduling;
+
+[assembly: Unsupervised("A server without a book: its clients get errors or time out.")]
