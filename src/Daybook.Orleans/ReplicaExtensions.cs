@@ -4,6 +4,7 @@ using Daybook.Orleans.Relay;
 using Daybook.Orleans.Replicas;
 using Daybook.Orleans.Routing;
 using Daybook.Orleans.Security;
+using Daybook.Orleans.Supervision;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -59,6 +60,7 @@ public static class ReplicaExtensions
     private static void AddSilo(IServiceCollection services, ReplicaOptions options)
     {
         services.AddSingleton(options);
+        SiloJobs.AddToBook(services);
         DeferredSilo.AddTo(services);
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<EndpointOptions>>(provider =>
             new ConfigureOptions<EndpointOptions>(new ReplicaEndpoint(options, provider.GetRequiredService<IConfiguration>()).Configure)));

@@ -4,6 +4,7 @@ using Daybook.Orleans.Grains;
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Replicas;
 using Daybook.Orleans.Routing;
+using Daybook.Orleans.Supervision;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -51,6 +52,7 @@ public static class SiloExtensions
 
     private static void AddTo(IServiceCollection services, DaybookBuilder book)
     {
+        SiloJobs.AddToBook(services);
         services.AddSingleton(provider => Create<SiloPartitions>(provider, book.Scheduler));
         services.AddSingleton<ClusterNetwork>(provider => Create<SiloNetwork>(provider, book.Scheduler));
         services.AddGrainService<RouteService>();

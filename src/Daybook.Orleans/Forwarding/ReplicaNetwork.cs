@@ -68,6 +68,7 @@ internal sealed partial class ReplicaNetwork(
         ? correspondent.SendAsync(frame)
         : _routes.Of((SiloAddress)peer).FromSiloAsync(self.SiloAddress, frame);
 
+    [Unsupervised("The route repeats its probes, and requests fail while no owner responds.")]
     protected override async Task SendUnframedAsync(
         object peer, (long Number, byte[] Bytes)[] requests, (long Number, byte[] Bytes)[] responses, bool probes)
     {

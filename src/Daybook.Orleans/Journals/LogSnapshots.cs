@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Orleans.Storage;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 using Orleans.EventSourcing;
 
@@ -63,6 +64,7 @@ internal sealed class LogSnapshots<TState>(
 
     /// <summary>Starts to write a snapshot if one is due. A large state waits for as many bytes of events as its last snapshot had, so that
     /// snapshots add a constant share to the cost of an event. Large events need not wait for <c>SnapshotEvery</c>.</summary>
+    [Unsupervised("An append that times out like any other. A failure is logged, and the deactivation waits for it.")]
     public void WriteIfDue(LogPlace at, TState state)
     {
         var isDue = _storesStates

@@ -1,4 +1,5 @@
 using Daybook.Orleans.Membership;
+using Daybook.Orleans.Supervision;
 using Daybook.ZooKeeper;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -36,6 +37,7 @@ public static class ClusteringExtensions
     {
         ArgumentNullException.ThrowIfNull(silo);
         AddNodes(silo.Services, options);
+        silo.Services.TryAddSingleton<SiloJobs>();
         silo.Services.AddSingleton<IMembershipTable, ZooKeeperMembershipTable>();
         // It brings times of other clocks; the watch is as fast.
         silo.Services.Configure<ClusterMembershipOptions>(members => members.UseLivenessGossip = false);

@@ -1,5 +1,7 @@
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Orleans.Storage;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -10,8 +12,8 @@ namespace Daybook.Orleans.Partitions;
 /// the silo stops.</summary>
 internal sealed partial class PartitionKeeper(
     SiloPartitions partitions, IClusterMembershipService members, BookSilos book, OlderSilos older, IHostApplicationLifetime application,
-    Scheduler scheduler, TimeProvider time, ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
-    : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+    Scheduler scheduler, TimeProvider time, SiloJobs jobs, ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
+    : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>A silo that joins is admitted and gets its share in a few rounds, which follow each other quickly.</summary>
     private const int QuickRounds = 10;
@@ -19,12 +21,12 @@ internal sealed partial class PartitionKeeper(
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
     private readonly ILogger _log = SafeLogger.Of(log);
-    private readonly CancellationTokenSource _stop = new();
+    private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, scheduler.RunningClock(time));
     private readonly TimeProvider _clock = scheduler.RunningClock(time);
-    private readonly ConditionLog _failures = new(time);
     private readonly ConditionLog _damage = new(time);
     private readonly ConditionLog _mismatch = new(time);
-    private Task _keeping = Task.CompletedTask;
+    private MembershipVersion _version;
+    private int _quickRounds = QuickRounds;
 
     public void Participate(ISiloLifecycle lifecycle)
     {
@@ -33,51 +35,32 @@ internal sealed partial class PartitionKeeper(
         lifecycle.Subscribe(nameof(SiloPartitions), ServiceLifecycleStage.BecomeActive, _ => Task.CompletedTask, LeaveAsync);
     }
 
-    public void Dispose() => _stop.Dispose();
-
     private Task StartAsync(CancellationToken cancellationToken)
     {
-        _keeping = KeepAsync(_stop.Token);
+        var options = new JobOptions("placement")
+        {
+            Backoff = new(s_pause / QuickRounds, s_pause), StuckAfter = TimeSpan.FromMinutes(2), // a round waits for handovers
+            LogFailure = e => LogFailed(e.Message), LogRecovery = LogInPlace,
+        };
+        var job = _jobs.Start(options, StepAsync, jobs.Ended);
+        job.Attach(WakeAtChangesAsync(job));
         return Task.CompletedTask;
     }
 
-    private async Task StopAsync(CancellationToken cancellationToken)
+    private Task StopAsync(CancellationToken cancellationToken) => SiloJobs.StopAsync(_jobs, cancellationToken);
+
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stopping)
     {
-        await scheduler.CancelAsync(_stop).ConfigureAwait(false);
-        await _keeping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var version = members.CurrentSnapshot.Version;
+        (_quickRounds, _version) = (version > _version ? QuickRounds : Math.Max(0, _quickRounds - 1), version);
+        await PutInPlaceAsync(stopping).ConfigureAwait(false);
+        return NextRun.After(_quickRounds > 0 ? s_pause / QuickRounds : s_pause);
     }
 
-    private async Task KeepAsync(CancellationToken stopping)
+    private async Task WakeAtChangesAsync(Job job)
     {
-        await scheduler.YieldAsync().ConfigureAwait(false);
-        for (var quick = QuickRounds; !stopping.IsCancellationRequested;)
-        {
-            var version = members.CurrentSnapshot.Version;
-            try
-            {
-                await PutInPlaceAsync(stopping).ConfigureAwait(false);
-                if (_failures.End(out var episode))
-                    LogInPlace(episode.Duration);
-            }
-            catch (Exception e) when (!stopping.IsCancellationRequested)
-            {
-                if (_failures.Observe(out _))
-                    LogFailed(e.Message);
-            }
-            await ChangeAsync(version, quick > 0 ? s_pause / QuickRounds : s_pause, stopping)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            quick = members.CurrentSnapshot.Version > version ? QuickRounds : Math.Max(0, quick - 1);
-        }
-    }
-
-    /// <summary>Waits for other members, or for a pause.</summary>
-    private async Task ChangeAsync(MembershipVersion known, TimeSpan pause, CancellationToken stopping)
-    {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var change = NextAsync(known, over.Token);
-        await Task.WhenAny(change, scheduler.DelayAsync(pause, _clock, over.Token)).ConfigureAwait(false);
-        await scheduler.CancelAsync(over).ConfigureAwait(false);
-        await change.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await foreach (var _ in members.MembershipUpdates.WithCancellation(jobs.Ended).ConfigureAwait(false))
+            job.RunNow();
     }
 
     private async Task NextAsync(MembershipVersion known, CancellationToken cancellationToken)

@@ -1,3 +1,5 @@
+using Daybook.Scheduling;
+
 namespace Daybook.Orleans.Relay;
 
 /// <summary>Sends frames to another replica. One parcel is written at a time, and the next has all that came meanwhile.</summary>
@@ -22,6 +24,7 @@ internal sealed class Correspondent(Mailbox mailbox, byte[] publicKey, ParcelKin
     public List<byte[]> Open(Parcel parcel) => parcel.Open(_key);
 
     /// <summary>Returns before the frame is written.</summary>
+    [Unsupervised("A transport: whoever misses a response sends its request again, or times out.")]
     public Task SendAsync(byte[] frame)
     {
         lock (_lock)

@@ -1,5 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -9,7 +11,7 @@ namespace Daybook.Orleans.Relay;
 /// Carries frames through the coordinator between the owner and the replicas that have no connection to it.
 /// A replica finds the owner by posting hellos, which only the owner collects. Below level 0.3.0 nothing is posted.
 /// </summary>
-internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider time, ILogger<DatabaseRelay> log) : IDisposable
+internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider time, SiloJobs jobs, ILogger<DatabaseRelay> log) : IDisposable
 {
     private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_attentive = TimeSpan.FromMilliseconds(100);
@@ -25,7 +27,8 @@ internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider ti
     private volatile BookNode? _book;
     private volatile Correspondent? _owner;
     private Mailbox? _mailbox;
-    private int _isPolling;
+    private volatile bool _seeksOwner, _isWaiting;
+    private Job? _job;
 
     public event Action<Correspondent, byte[]>? Received;
 
@@ -44,24 +47,29 @@ internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider ti
     public void Start(BookNode book)
     {
         _mailbox = new Mailbox(book.Stores!.Coordinator, time);
+        _job = jobs.NewScope(scheduler, time).Start(
+            new("replica-relay") { First = NextRun.WhenWoken, Backoff = new(s_urgentHellos, s_urgentHellos), LogFailure = Fail },
+            (_, token) => StepAsync(book, token), jobs.Ended);
         _book = book;
     }
 
-    public void Stop() => _book = null;
+    public void Stop()
+    {
+        _book = null;
+        _job?.Stop();
+    }
 
     /// <summary>Looks for mail if that is due, without waiting for it.</summary>
     /// <param name="seeksOwner">Whether this replica has no other way to the owner.</param>
     /// <param name="isWaiting">Whether it has requests without a response.</param>
     public void Refresh(bool seeksOwner, bool isWaiting)
     {
+        (_seeksOwner, _isWaiting) = (seeksOwner, isWaiting);
         if (_book is not { } book || !(seeksOwner || book.OwnsBook))
             return;
         var isOn = book.Level >= BookLevels.V03;
-        if (!(isOn || seeksOwner) || _polled.IsWithin(isOn ? Interval(seeksOwner, isWaiting) : s_idle)
-            || Interlocked.Exchange(ref _isPolling, 1) == 1)
-            return;
-        _polled.Mark();
-        _ = RunAsync(() => isOn ? PollAsync(book, seeksOwner, isWaiting) : LookForOwnerAsync(book));
+        if ((isOn || seeksOwner) && !_job!.IsRunning && !_polled.IsWithin(isOn ? Interval(seeksOwner, isWaiting) : s_idle))
+            _job.Wake();
     }
 
     public void Dispose()
@@ -74,23 +82,17 @@ internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider ti
         ? isWaiting ? TimeSpan.Zero : IsFound ? s_idle : s_urgentHellos
         : _served.IsWithin(s_idle) ? TimeSpan.Zero : IsSought ? s_attentive : s_idle;
 
-    private async Task RunAsync(Func<Task> poll)
+    private async ValueTask<NextRun> StepAsync(BookNode book, CancellationToken stopping)
     {
-        try
-        {
-            await poll().ConfigureAwait(false);
-        }
-        catch (Exception e) // a coordinator may throw anything
-        {
-            Fail(e);
-            await scheduler.DelayAsync(s_urgentHellos, time).ConfigureAwait(false);
-        }
-        Volatile.Write(ref _isPolling, 0);
+        _polled.Mark();
+        await (book.Level >= BookLevels.V03 ? PollAsync(book, _seeksOwner, _isWaiting) : LookForOwnerAsync(book, stopping))
+            .ConfigureAwait(false);
+        return NextRun.WhenWoken;
     }
 
-    private async Task LookForOwnerAsync(BookNode book)
+    private async Task LookForOwnerAsync(BookNode book, CancellationToken stopping)
     {
-        if (await book.Stores!.HolderOfAsync(default, CancellationToken.None).ConfigureAwait(false) is not null)
+        if (await book.Stores!.HolderOfAsync(default, stopping).ConfigureAwait(false) is not null)
             _found.Mark();
     }
 

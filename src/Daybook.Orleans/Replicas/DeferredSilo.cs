@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Diagnostics;
 using Daybook.Hosting;
+using Daybook.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -12,6 +13,7 @@ namespace Daybook.Orleans.Replicas;
 /// that the host opens its ports and can report the stop. Unless the application has added the silo itself, it follows the book: it starts
 /// at the first call of an earlier hosted service, and stops after all of them.
 /// </summary>
+[Unsupervised("The host waits for the start and the stop. It is not ready until a late start ends, and stops if that fails.")]
 internal sealed partial class DeferredSilo(
     IHostedService silo, BookHost host, IHostApplicationLifetime application, TimeProvider time, ILogger<DeferredSilo> log)
     : IHostedService, IDisposable

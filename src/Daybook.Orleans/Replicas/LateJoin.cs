@@ -1,4 +1,6 @@
 using Daybook.Diagnostics;
+using Daybook.Jobs;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -11,15 +13,13 @@ namespace Daybook.Orleans.Replicas;
 internal sealed partial class LateJoin(
     MemberStore store, ReplicaCluster cluster, ReplicaPresence presence, ReplicaProbe probe, GrainServices<IPingService> silos,
     IBookHost host, ILocalSiloDetails self, IClusterMembershipService members, Scheduler scheduler, TimeProvider time,
-    IGrainFactory grains, ILogger<LateJoin> log)
-    : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+    IGrainFactory grains, SiloJobs jobs, ILogger<LateJoin> log)
+    : ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _log = SafeLogger.Of(log);
-    private readonly CancellationTokenSource _stop = new();
-    private readonly ConditionLog _failures = new(time);
-    private Task _joining = Task.CompletedTask;
+    private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, time);
 
     /// <summary>Whether a row with this replica's address may be its own.</summary>
     private bool _hasWritten;
@@ -28,37 +28,32 @@ internal sealed partial class LateJoin(
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(LateJoin), ServiceLifecycleStage.Active, StartAsync, StopAsync);
 
-    public void Dispose() => _stop.Cancel();
-
     private Task StartAsync(CancellationToken cancellationToken)
     {
-        if (presence.HasLease) // otherwise Orleans cannot tell it from another replica
-            _joining = KeepTryingAsync(_stop.Token);
+        var options = new JobOptions("replica-join")
+        {
+            First = NextRun.After(s_interval), Backoff = new(s_interval, s_interval), LogFailure = Failed,
+        };
+        if (cluster.Isolation is not null && presence.HasLease) // without its lease, Orleans cannot tell it from another replica
+            _jobs.Start(options, StepAsync, jobs.Ended);
         return Task.CompletedTask;
     }
 
-    private async Task StopAsync(CancellationToken cancellationToken)
+    private Task StopAsync(CancellationToken cancellationToken) => SiloJobs.StopAsync(_jobs, cancellationToken);
+
+    /// <summary>Isolation does not block the job: the replica works through the database, and has a health check for that.</summary>
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stopping)
     {
-        await scheduler.CancelAsync(_stop).ConfigureAwait(false);
-        await _joining.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (cluster.Isolation is not null)
+            await TryJoinAsync(stopping).ConfigureAwait(false);
+        return cluster.Isolation is null ? NextRun.Done : NextRun.After(s_interval);
     }
 
-    private async Task KeepTryingAsync(CancellationToken stopping)
+    /// <summary>The book uses the same coordinator, and logs its outages.</summary>
+    private void Failed(Exception e)
     {
-        while (cluster.Isolation is not null)
-        {
-            await scheduler.DelayAsync(s_interval, time, stopping).ConfigureAwait(false);
-            try
-            {
-                await TryJoinAsync(stopping).ConfigureAwait(false);
-            }
-            catch (Exception e) when (!stopping.IsCancellationRequested)
-            {
-                // The book uses the same coordinator, and logs its outages.
-                if (e is not (DaybookException { IsTransient: true } or InDoubtException) && _failures.Observe(out _))
-                    LogFailed(e.Message);
-            }
-        }
+        if (e is not (DaybookException { IsTransient: true } or InDoubtException))
+            LogFailed(e.Message);
     }
 
     private async Task TryJoinAsync(CancellationToken stopping)

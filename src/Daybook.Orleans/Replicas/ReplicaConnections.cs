@@ -37,6 +37,7 @@ internal sealed class ReplicaConnections(Scheduler scheduler, TimeProvider time)
         options.ConfigureSiloOutboundConnection(builder => builder.Use(next => connection => WatchAsync(connection, next)));
     }
 
+    [Unsupervised("Part of a connection, which ends with it.")]
     private async Task WatchAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var transport = new WatchedTransport(connection.Transport);

@@ -1,17 +1,19 @@
 using Daybook.Coordination;
+using Daybook.Jobs;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Replicas;
 
 /// <summary>Holds this replica's lease from before its row is written until after the row marks it as dead. A lost lease is acquired
 /// again.</summary>
-internal sealed class ReplicaPresence(MemberStore store, ILocalSiloDetails self, Scheduler scheduler, TimeProvider time)
-    : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+internal sealed class ReplicaPresence(MemberStore store, ILocalSiloDetails self, Scheduler scheduler, TimeProvider time, SiloJobs jobs)
+    : ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
 
-    private readonly CancellationTokenSource _stop = new();
-    private Task _holding = Task.CompletedTask;
+    private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, time);
+    private readonly Promise<bool> _acquired = new(scheduler);
     private volatile bool _hasLease;
 
     /// <summary>False if a running replica with the same address and generation has it.</summary>
@@ -20,14 +22,11 @@ internal sealed class ReplicaPresence(MemberStore store, ILocalSiloDetails self,
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(ReplicaPresence), ServiceLifecycleStage.RuntimeInitialize, StartAsync, StopAsync);
 
-    /// <summary>A host whose start has failed is disposed without being stopped.</summary>
-    public void Dispose() => _stop.Cancel();
-
     private async Task StartAsync(CancellationToken cancellationToken)
     {
         var patience = await store.OutlastLeaseAsync(cancellationToken).ConfigureAwait(false);
-        var acquiring = AcquireFirstAsync(_stop.Token);
-        _holding = HoldAsync(acquiring, _stop.Token);
+        var acquiring = _acquired.Task;
+        var job = _jobs.Start(new("replica-lease") { Backoff = new(s_pause, s_pause) }, HoldAsync, jobs.Ended);
         for (var wasTaken = false; !acquiring.IsCompleted;)
         {
             await ((Task)acquiring).WaitAsync(wasTaken ? 4 * s_pause : patience, time, cancellationToken)
@@ -35,19 +34,12 @@ internal sealed class ReplicaPresence(MemberStore store, ILocalSiloDetails self,
             cancellationToken.ThrowIfCancellationRequested();
             if (wasTaken && !acquiring.IsCompleted)
             {
-                await scheduler.CancelAsync(_stop).ConfigureAwait(false); // to take it later would keep the other one's row alive
+                job.Stop(); // to take it later would keep the other one's row alive
                 return;
             }
             wasTaken = !acquiring.IsCompleted && await IsTakenAsync(cancellationToken).ConfigureAwait(false);
         }
         await acquiring.ConfigureAwait(false);
-    }
-
-    private async Task<ILease> AcquireFirstAsync(CancellationToken stopping)
-    {
-        var lease = await store.AcquireAsync(self.SiloAddress, stopping).ConfigureAwait(false);
-        _hasLease = true;
-        return lease;
     }
 
     private async Task<bool> IsTakenAsync(CancellationToken cancellationToken)
@@ -62,38 +54,26 @@ internal sealed class ReplicaPresence(MemberStore store, ILocalSiloDetails self,
         }
     }
 
-    private async Task StopAsync(CancellationToken cancellationToken)
-    {
-        await scheduler.CancelAsync(_stop).ConfigureAwait(false);
-        await _holding.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
+    private Task StopAsync(CancellationToken cancellationToken) => SiloJobs.StopAsync(_jobs, cancellationToken);
 
-    private async Task HoldAsync(Task<ILease> acquiring, CancellationToken stopping)
+    private async ValueTask<NextRun> HoldAsync(Job job, CancellationToken stopping)
     {
-        var lease = await acquiring.ConfigureAwait(false);
-        while (true)
+        try
         {
+            var lease = await store.AcquireAsync(self.SiloAddress, stopping).ConfigureAwait(false);
+            await using var releasing = lease.ConfigureAwait(false);
+            _hasLease = true;
+            _acquired.TrySetResult(true);
+            job.Progress.Idle();
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(lease.Lost, stopping);
             await scheduler.DelayAsync(Timeout.InfiniteTimeSpan, time, ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await lease.DisposeAsync().ConfigureAwait(false);
-            lease = await AcquireAgainAsync(stopping).ConfigureAwait(false);
+            job.Progress.Begin("acquiring a lost lease again");
+            return NextRun.Now;
         }
-    }
-
-    private async Task<ILease> AcquireAgainAsync(CancellationToken stopping)
-    {
-        while (true)
+        catch (Exception e) when (!_hasLease && (!stopping.IsCancellationRequested || jobs.Ended.IsCancellationRequested))
         {
-            stopping.ThrowIfCancellationRequested();
-            try
-            {
-                return await store.AcquireAsync(self.SiloAddress, stopping).ConfigureAwait(false);
-            }
-            catch (DaybookException)
-            {
-                // The book uses the same coordinator, and logs its failures.
-                await scheduler.DelayAsync(s_pause, time, stopping).ConfigureAwait(false);
-            }
+            _acquired.TrySetException(e); // fails the start of the silo
+            return NextRun.Done;
         }
     }
 }

@@ -1,4 +1,7 @@
+using System.Collections.Concurrent;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -10,72 +13,67 @@ namespace Daybook.Orleans.Replicas;
 /// </summary>
 internal sealed partial class ReplicaWatch(
     MemberStore store, IClusterMembershipService members, GrainServices<IPingService> silos, ILocalSiloDetails self, Scheduler scheduler,
-    ReplicaConnections connections, TimeProvider time, ILogger<ReplicaWatch> log)
-    : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+    ReplicaConnections connections, TimeProvider time, SiloJobs jobs, ILogger<ReplicaWatch> log)
+    : ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(500);
 
     private readonly ILogger _log = SafeLogger.Of(log);
-    private readonly CancellationTokenSource _stop = new();
-    private readonly ConditionLog _failures = new(time);
-    private Task _watching = Task.CompletedTask;
+    private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, time);
+    private readonly ConcurrentDictionary<SiloAddress, bool> _watched = new();
 
     /// <summary>Starts before the silo joins, because a joining silo waits for those that look active.</summary>
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(ReplicaWatch), ServiceLifecycleStage.RuntimeGrainServices + 1, StartAsync, StopAsync);
 
-    public void Dispose() => _stop.Cancel();
-
     private Task StartAsync(CancellationToken cancellationToken)
     {
-        _watching = WatchAllAsync(_stop.Token);
+        _jobs.Start(new("replica-watch"), (_, _) => new(WatchNewMembers()), jobs.Ended);
         return Task.CompletedTask;
     }
 
-    private async Task StopAsync(CancellationToken cancellationToken)
-    {
-        await scheduler.CancelAsync(_stop).ConfigureAwait(false);
-        await _watching.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
+    private Task StopAsync(CancellationToken cancellationToken) => SiloJobs.StopAsync(_jobs, cancellationToken);
 
-    private async Task WatchAllAsync(CancellationToken stopping)
+    /// <summary>Each has its own job, so that a silent one does not delay the check of another.</summary>
+    private NextRun WatchNewMembers()
     {
-        await scheduler.YieldAsync().ConfigureAwait(false);
-        var checks = new Dictionary<SiloAddress, Task>();
-        while (!stopping.IsCancellationRequested)
+        foreach (var silo in members.CurrentSnapshot.Members.Keys)
         {
-            checks = checks.Where(check => !check.Value.IsCompleted).ToDictionary();
-            foreach (var silo in members.CurrentSnapshot.Members.Keys)
+            if (silo.Equals(self.SiloAddress) || IsDead(silo) || !_watched.TryAdd(silo, true))
+                continue;
+            var options = new JobOptions("replica-ping")
             {
-                if (!silo.Equals(self.SiloAddress) && !IsDead(silo) && !checks.ContainsKey(silo))
-                    checks[silo] = CheckAsync(silo, stopping);
-            }
-            await scheduler.DelayAsync(s_interval, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                Instance = silo.Endpoint.ToString(), Backoff = new(s_interval, s_interval), LogFailure = e => LogUnchecked(silo, e.Message),
+            };
+            _jobs.Start(options, (job, token) => CheckAsync(silo, job.Progress, token), jobs.Ended);
         }
-        await Task.WhenAll(checks.Values).ConfigureAwait(false);
+        return NextRun.After(s_interval);
     }
 
-    private async Task CheckAsync(SiloAddress silo, CancellationToken stopping)
+    private async ValueTask<NextRun> CheckAsync(SiloAddress silo, JobProgress progress, CancellationToken stopping)
     {
-        try
-        {
-            if (await IsAccountedForAsync().ConfigureAwait(false)
-                || !await store.LeaseEndsAsync(silo, unless: IsAccountedForAsync, stopping).ConfigureAwait(false))
-                return;
-            await members.Refresh(default, stopping).ConfigureAwait(false); // it may have stopped in order
-            if (IsDead(silo))
-                return;
-            LogDead(silo);
-            await members.TryKill(silo).WaitAsync(stopping).ConfigureAwait(false);
-        }
-        catch (Exception e) when (!stopping.IsCancellationRequested)
-        {
-            if (_failures.Observe(out _))
-                LogUnchecked(silo, e.Message);
-        }
+        if (!await IsAccountedForAsync().ConfigureAwait(false)
+            && await store.LeaseEndsAsync(silo, unless: IsStillAccountedForAsync, stopping).ConfigureAwait(false))
+            await DeclareDeadAsync(silo, stopping).ConfigureAwait(false);
+        return IsDead(silo) && _watched.TryRemove(silo, out _) ? NextRun.Done : NextRun.After(s_interval);
 
         async Task<bool> IsAccountedForAsync() =>
             IsDead(silo) || connections.NotePing(await silos.RespondsAsync(silo, stopping).ConfigureAwait(false));
+
+        Task<bool> IsStillAccountedForAsync()
+        {
+            progress.Advance(); // a replica that cannot be reached may keep its lease for as long as it runs
+            return IsAccountedForAsync();
+        }
+    }
+
+    private async Task DeclareDeadAsync(SiloAddress silo, CancellationToken stopping)
+    {
+        await members.Refresh(default, stopping).ConfigureAwait(false); // it may have stopped in order
+        if (IsDead(silo))
+            return;
+        LogDead(silo);
+        await members.TryKill(silo).WaitAsync(stopping).ConfigureAwait(false);
     }
 
     private bool IsDead(SiloAddress silo) => members.CurrentSnapshot.GetSiloStatus(silo) is SiloStatus.Dead or SiloStatus.None;

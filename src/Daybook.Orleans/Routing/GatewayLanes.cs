@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Routing;
 
@@ -10,6 +11,7 @@ namespace Daybook.Orleans.Routing;
 /// <param name="laneWith">Gets the grain with a key.</param>
 /// <param name="found">Gets each silo that is new in <see cref="Silos"/>.</param>
 /// <param name="random">Chooses the first key. Clients that share a lane would wait for each other.</param>
+[Unsupervised("Probes of a transport. The route repeats them, and requests fail while no gateway responds.")]
 internal sealed class GatewayLanes(Func<int, ILaneGrain> laneWith, Action<SiloAddress> found, Random random)
 {
     /// <summary>Bounds the activations on a gateway when clients cannot reach every silo and keep searching.</summary>

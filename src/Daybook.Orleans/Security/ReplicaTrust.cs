@@ -2,7 +2,9 @@ using System.Security.Cryptography.X509Certificates;
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Orleans.Relay;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -15,7 +17,7 @@ namespace Daybook.Orleans.Security;
 internal sealed record Terms(bool IsOpen, X509Certificate2? Certificate, CancellationToken Ended);
 
 /// <summary>Follows the book's level and secret. While the coordinator is down, the last terms stay in force.</summary>
-internal sealed partial class ReplicaTrust(IBookHost host, Scheduler scheduler, TimeProvider time, ILogger<ReplicaTrust> log)
+internal sealed partial class ReplicaTrust(IBookHost host, Scheduler scheduler, TimeProvider time, SiloJobs jobs, ILogger<ReplicaTrust> log)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
@@ -26,14 +28,11 @@ internal sealed partial class ReplicaTrust(IBookHost host, Scheduler scheduler, 
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
 
     private readonly ILogger _log = SafeLogger.Of(log);
-    private readonly CancellationTokenSource _stop = new();
-    private readonly ConditionLog _failures = new(time);
+    private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, time);
     private readonly LastTime _read = new(time), _changed = new(time);
-    private readonly Lock _lock = new();
     private CancellationTokenSource _ended = new();
     private volatile Terms _terms = new(false, null, default);
-    private volatile BookNode? _book;
-    private Task _reading = Task.CompletedTask;
+    private volatile Job? _job;
     private byte[] _secret = [];
 
     /// <summary>Whether connections were closed recently. A busy replica may be slow to make new ones, and misses probes meanwhile.
@@ -42,17 +41,21 @@ internal sealed partial class ReplicaTrust(IBookHost host, Scheduler scheduler, 
 
     /// <summary>Starts once the store is open, and before this replica connects to another.</summary>
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
-        nameof(ReplicaTrust), ServiceLifecycleStage.RuntimeInitialize + 1, StartAsync, _ => scheduler.CancelAsync(_stop));
+        nameof(ReplicaTrust), ServiceLifecycleStage.RuntimeInitialize + 1, StartAsync, token => SiloJobs.StopAsync(_jobs, token));
 
     /// <summary>The terms for a new connection. They are read again, because the other end may have seen a change first.</summary>
     public async Task<Terms> CurrentAsync()
     {
-        if (_book is { } book)
-            await RefreshAsync(book).WaitAsync(s_longestWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_job is not { } job)
+            return _terms;
+        if (!job.IsRunning && !_read.IsWithin(s_shortestPause))
+            job.RunNow();
+        using var late = new CancellationTokenSource(s_longestWait, time);
+        await job.PausedAsync(late.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return _terms;
     }
 
-    public void Dispose() => _stop.Cancel();
+    public void Dispose() => _job?.Stop();
 
     private async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -63,38 +66,32 @@ internal sealed partial class ReplicaTrust(IBookHost host, Scheduler scheduler, 
                 throw error;
             await scheduler.DelayAsync(s_longestWait, time, cancellationToken).ConfigureAwait(false);
         }
-        _book = book;
-        _ = WatchAsync(book, _stop.Token);
+        var options = new JobOptions("replica-secret")
+        {
+            First = NextRun.WhenWoken, Backoff = new(2 * s_shortestPause, s_interval), LogFailure = Failed,
+        };
+        var job = _job = _jobs.Start(options, (_, token) => StepAsync(book, token), jobs.Ended);
+        job.Attach(WakeAtLevelAsync(book, job));
     }
 
-    private async Task WatchAsync(BookNode book, CancellationToken stopping)
+    private async Task WakeAtLevelAsync(BookNode book, Job job)
     {
-        await book.LevelReachedAsync(BookLevels.V03, stopping).ConfigureAwait(false);
-        while (true)
-        {
-            await RefreshAsync(book).ConfigureAwait(false);
-            await scheduler.DelayAsync(_terms.Certificate is null ? 2 * s_shortestPause : s_interval, time, stopping).ConfigureAwait(false);
-        }
+        await book.LevelReachedAsync(BookLevels.V03, jobs.Ended).ConfigureAwait(false);
+        job.RunNow();
     }
 
-    private Task RefreshAsync(BookNode book)
+    private async ValueTask<NextRun> StepAsync(BookNode book, CancellationToken stopping)
     {
-        lock (_lock)
-        {
-            if (!_reading.IsCompleted || _read.IsWithin(s_shortestPause) || _stop.IsCancellationRequested)
-                return _reading;
-            _read.Mark();
-            return _reading = ReadAndLogAsync();
-        }
+        _read.Mark();
+        return await TryReadAsync(book, stopping).ConfigureAwait(false) is { } error ? throw error
+            : _terms.IsOpen ? NextRun.WhenWoken : NextRun.After(s_interval);
+    }
 
-        async Task ReadAndLogAsync()
-        {
-            await scheduler.YieldAsync().ConfigureAwait(false);
-            // The book uses the same coordinator, and logs its outages.
-            if (await TryReadAsync(book, _stop.Token).ConfigureAwait(false) is { } error and not DaybookException { IsTransient: true }
-                && !_stop.IsCancellationRequested && _failures.Observe(out _))
-                LogUnread(error.Message);
-        }
+    /// <summary>The book uses the same coordinator, and logs its outages.</summary>
+    private void Failed(Exception error)
+    {
+        if (error is not DaybookException { IsTransient: true })
+            LogUnread(error.Message);
     }
 
     private async Task<Exception?> TryReadAsync(BookNode book, CancellationToken cancellationToken)
@@ -134,7 +131,7 @@ internal sealed partial class ReplicaTrust(IBookHost host, Scheduler scheduler, 
     /// <summary>Closes the connections that were made on the old terms. Orleans connects again.</summary>
     private async Task ApplyAsync(bool isOpen, X509Certificate2? certificate)
     {
-        if (_book is not null)
+        if (_job is not null)
             _changed.Mark();
         var old = _ended;
         _ended = new CancellationTokenSource();

@@ -1,4 +1,5 @@
 using Daybook.Orleans.Membership;
+using Daybook.Orleans.Supervision;
 using Daybook.Servers.Debian;
 using Daybook.Testing.Time;
 using Daybook.ZooKeeper.Recipes;
@@ -20,7 +21,8 @@ public sealed class ClusterWatchTests(MembershipServer server)
         foreach (var entry in new[] { self, back, gone, TableClient.Entry(SiloStatus.Dead) })
             await table.InsertAsync(entry);
         var (members, time) = (new RecordedMembers(), new ManualTime());
-        using var watch = new ClusterWatch(table.Nodes, members, new LocalSilo(self.SiloAddress), time, NullLogger<ClusterWatch>.Instance);
+        using var jobs = new SiloJobs(NullLoggerFactory.Instance);
+        var watch = new ClusterWatch(table.Nodes, members, new LocalSilo(self.SiloAddress), time, jobs, NullLogger<ClusterWatch>.Instance);
         await watch.StartAsync(default);
         var grace = await time.NextTimerAsync();
 
