@@ -1,6 +1,9 @@
+using Daybook.Embedded.Store.Space;
 using Daybook.Embedded.Tests.Support;
+using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Testing.Faults;
+using Daybook.Testing.Time;
 
 namespace Daybook.Embedded.Tests.Store;
 
@@ -72,6 +75,31 @@ public sealed class SpaceTests
             Assert.NotNull(store.SpaceFailure);
         var reader = await store.OpenAsync(kept.Id);
         Assert.Equal(40, await reader.ReadAsync(new EntryId(0), new EntryId(39)).CountAsync());
+    }
+
+    [Theory, InlineData(0), InlineData(1)]
+    public async Task Segment_that_cannot_be_removed_or_rewritten_shows_in_the_job_and_is_retried(int keptEntries)
+    {
+        var time = new ManualTime();
+        await using var simulated = new SimulatedStore { Options = new() { SegmentBytes = 64 << 10, MaxEntryBytes = 1024, Time = time } };
+        var (dead, kept) = (await simulated.Store.CreateAsync(), await simulated.Store.CreateAsync());
+        var jobs = ((IHasJobs)simulated.Store).Jobs;
+        await SimulatedStore.AppendAsync(kept, keptEntries);
+        await SimulatedStore.AppendAsync(dead, 70);
+        await jobs.IdleAsync();
+        simulated.Files.Faults.FailNext(keptEntries == 0 ? FileOperation.Delete : FileOperation.Rename);
+
+        await simulated.Store.DeleteAsync(dead.Id);
+        await SimulatedStore.AppendAsync(kept, 1); // the log has woken the job by then
+        await jobs.SettledAsync();
+        var (blocked, before) = (Assert.Single(jobs.Status()), BytesOf(simulated));
+        Assert.Equal(("compaction", JobState.Waiting), (blocked.Name, blocked.State));
+        Assert.Contains(simulated.Store.SpaceFailure!.Message, blocked.Reason, StringComparison.Ordinal);
+
+        time.Advance(SpaceReclaimer.RetryAfter);
+        await jobs.IdleAsync();
+        Assert.True(BytesOf(simulated) < before);
+        await simulated.ExpectEntriesAsync(kept.Id, keptEntries + 1);
     }
 
     private static async Task<ILedgerWriter> PumpedAsync(Daybook.Embedded.Store.EmbeddedLedgerStore store,

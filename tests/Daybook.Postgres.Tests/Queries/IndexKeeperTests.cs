@@ -1,5 +1,7 @@
+using Daybook.Jobs;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
+using Daybook.Scheduling;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Testing.Time;
@@ -71,9 +73,12 @@ public sealed class IndexKeeperTests(SharedPostgres postgres) : IAsyncLifetime
         var sale = new Sale("long", 0, default, Sales.Start, new([.. Enumerable.Range(0, 9000).Select(_ => (char)random.Next('a', 'z'))]));
         await writer.ApplyAsync(Batches.Of(0, sale));
 
-        await Keeper(indexes => _ = (indexes.By(o => o.Note), indexes.By(o => o.State))).RoundAsync(default);
+        await using var jobs = new JobSupervisor(Scheduler.ThreadPool, _time);
+        var job = Keeper(indexes => _ = (indexes.By(o => o.Note), indexes.By(o => o.State))).Start(jobs);
+        await jobs.SettledAsync();
 
         Assert.Equal("Note,State,State", await IndexesAsync()); // the documents of tenants fit
+        Assert.Contains("cannot be updated", job.Status().Reason, StringComparison.Ordinal);
         Assert.Contains(_log.Lines, line => line.Contains("cannot be updated", StringComparison.Ordinal));
         await writer.ApplyAsync(Batches.Of(1, sale with { Id = "another" }));
     }

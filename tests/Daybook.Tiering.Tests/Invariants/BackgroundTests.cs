@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Jobs;
 using Daybook.Testing.Faults;
 using Daybook.Tiering.Copies;
 using Daybook.Tiering.Tests.Support;
@@ -52,6 +53,31 @@ public sealed class BackgroundTests
     }
 
     [Fact]
+    public async Task Under_store_that_refuses_writes_makes_the_job_stuck_until_it_accepts_them()
+    {
+        _attic.Under.Throw = _ => new UnauthorizedAccessException("Access denied");
+        _attic.Logger = new ThrowingLog();
+        var ledger = await _attic.WriteAsync(10);
+        await using var tiers = await OwnAsync(new Epoch(1), ledger);
+
+        var stuck = await AfterRoundsAsync(tiers, 11);
+        Assert.Equal(("offload", JobState.Failing, true), (stuck.Name, stuck.State, stuck.IsStuck));
+        Assert.Matches($"offloading ledger {ledger}.*Access denied", stuck.Problem());
+
+        _attic.Under.Throw = null;
+        Assert.Equal(JobState.Idle, (await AfterRoundsAsync(tiers, 1)).State);
+        Assert.NotNull(await new LedgerCopies(_attic.Coordinator).FindAsync(ledger, default));
+    }
+
+    [Fact]
+    public async Task Disk_cache_is_swept_by_a_job()
+    {
+        await using var tiers = _attic.Open();
+        var swept = await AfterRoundsAsync(tiers, 60);
+        Assert.Equal(("disk-cache", _attic.Time.GetUtcNow()), (swept.Name, swept.LastSuccess));
+    }
+
+    [Fact]
     public async Task Damaged_or_truncated_ledger_does_not_keep_the_others()
     {
         var ledgers = new FaultyLedgerStore(_attic.Ledgers);
@@ -92,6 +118,18 @@ public sealed class BackgroundTests
         Assert.Equal([before, after], await new LedgerCopies(_attic.Coordinator).ListAsync(CopyState.Complete, default).ToListAsync());
         Assert.Equal(recoveryPoint is null, await tiers.Offload.IsKeptAsync(before, default));
         Assert.True(await tiers.Offload.IsKeptAsync(after, default));
+    }
+
+    private async Task<JobStatus> AfterRoundsAsync(TieredLedgerStore tiers, int rounds)
+    {
+        var jobs = ((IHasJobs)tiers).Jobs;
+        await jobs.SettledAsync();
+        for (var round = 0; round < rounds; round++)
+        {
+            _attic.Time.Advance(_attic.OffloadEvery);
+            await jobs.SettledAsync();
+        }
+        return Assert.Single(jobs.Status());
     }
 
     /// <summary>Creates the next ledger of the journal, as its owner does.</summary>

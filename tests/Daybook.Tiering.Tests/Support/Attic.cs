@@ -3,6 +3,7 @@ using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Testing.Faults;
 using Daybook.Testing.Time;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Tiering.Tests.Support;
 
@@ -15,6 +16,9 @@ internal sealed class Attic
     public ManualTime Time { get; } = new();
 
     public LogLines Log { get; } = new();
+
+    /// <summary>Replaces <see cref="Log"/>.</summary>
+    public ILogger? Logger { get; set; }
 
     public ILedgerStore Ledgers { get; init; } = new MemoryLedgerStore();
 
@@ -34,7 +38,7 @@ internal sealed class Attic
         DiskBytes = 64 << 20,
         Files = Disk,
         Time = Time,
-        Logger = Log,
+        Logger = Logger ?? Log,
         OffloadEvery = OffloadEvery,
     });
 

@@ -70,12 +70,13 @@ internal sealed class BookGauges : IDisposable
     private static void Observe(string name, string? unit, string description, Func<BookGauges, IEnumerable<Measurement<double>>> read) =>
         s_meter.Publish(meter => meter.CreateObservableGauge(name, () => s_books.Keys.SelectMany(read), unit, description));
 
-    private static void Count(string name, string description, Func<CommandCounts, long> value) => s_meter.Publish(meter => meter.CreateObservableCounter(
-        name,
-        () => from book in s_books.Keys
-              from each in book._commands.Read()
-              select new Measurement<long>(value(each.Total), [new("daybook.partition", each.Partition.Value), .. book._name]),
-        unit: null, description));
+    private static void Count(string name, string description, Func<CommandCounts, long> value) =>
+        s_meter.Publish(meter => meter.CreateObservableCounter(
+            name,
+            () => from book in s_books.Keys
+                  from each in book._commands.Read()
+                  select new Measurement<long>(value(each.Total), [new("daybook.partition", each.Partition.Value), .. book._name]),
+            unit: null, description));
 
     private static Func<BookGauges, IEnumerable<Measurement<double>>> Partitions(Func<PartitionStatus, double> value) =>
         book => book._partitions()
