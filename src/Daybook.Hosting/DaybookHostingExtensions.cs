@@ -72,7 +72,8 @@ public static class DaybookHostingExtensions
         var name = key is null ? "daybook" : $"daybook-{key}";
         services.AddKeyedSingleton(key, (provider, _) => new ProgressWatch(Time(provider), LoggerOf(provider)));
         services.AddSingleton<IHostedService>(provider =>
-            new ProgressLog(Host(provider), Time(provider), provider.GetRequiredService<ILoggerFactory>().CreateLogger<ProgressLog>()));
+            new ProgressLog(
+                Host(provider), Time(provider), provider.GetRequiredService<ILoggerFactory>().CreateSafeLogger<ProgressLog>()));
         services.AddHealthChecks()
             .Add(new HealthCheckRegistration(name, provider => new DaybookHealthCheck(Host(provider)), null, ["ready"]))
             .Add(new HealthCheckRegistration($"{name}-live", provider => new DaybookLiveCheck(Host(provider)), null, ["live"]))

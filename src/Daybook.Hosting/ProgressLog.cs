@@ -10,7 +10,7 @@ namespace Daybook.Hosting;
 /// Logs what the <c>progress</c> check finds, even if nothing probes it: when work gets stuck, once a minute while it is, and when it
 /// continues. Partitions without an owner are left out; they log their own failures, and a standby owns none.
 /// </summary>
-internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILogger<ProgressLog> logger) : IHostedService, IDisposable
+internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILogger logger) : IHostedService, IDisposable
 {
     private const int MostNamed = 5;
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
