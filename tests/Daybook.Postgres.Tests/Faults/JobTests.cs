@@ -17,7 +17,6 @@ public sealed class JobTests(SharedPostgres postgres)
         await using var book = await new DaybookBuilder().UsePostgres(OpenedParts.OptionsFor(database)).WithTalks()
             .OpenAsync(logging: new ThrowingLog());
         await book.SpeakAsync();
-        book.Jobs.IncludeJobsOf(((IBookHost)book).Builds);
         Assert.Equal(
             ["postgres-builds", "postgres-indexes", "postgres-purge", "postgres-tail", "postgres-transactions"],
             book.Jobs.Status().Select(job => job.Name).Where(name => name.StartsWith("postgres", StringComparison.Ordinal)).Order());
