@@ -11,6 +11,10 @@ public sealed partial class AreaTests
     private static readonly ILookup<string, string> Arrows = Arrow().Matches(Repository.Read("docs/architecture.md"))
         .ToLookup(arrow => arrow.Groups["from"].Value, arrow => arrow.Groups["to"].Value);
 
+    public static TheoryData<string> Features =>
+        [.. Repository.Files($"{Core}/Addons", ".cs").Select(file => file.Split('/')).Where(path => path.Length > 4)
+            .Select(path => path[3]).Distinct()];
+
     [Fact]
     public void The_diagram_shows_exactly_the_folders_of_Core()
     {
@@ -45,8 +49,34 @@ public sealed partial class AreaTests
             from line in Repository.Lines(file)
             where PersonalData().IsMatch(line)
             select $"{file}: {line.Trim()}",
-            "Personal data is a feature. Use one of the points under \"Where features attach\" in docs/architecture.md.");
+            "Personal data is a feature. Use one of the points under \"Features\" in docs/architecture.md.");
     }
+
+    [Fact]
+    public void The_engine_knows_nothing_about_suspended_or_deleted_tenants() => Repository.ExpectNone(
+        from file in Repository.Files($"{Core}/Partition", ".cs").Concat(Repository.Files($"{Core}/Rpc", ".cs"))
+        from line in Repository.Lines(file)
+        where ClosedTenant().IsMatch(line)
+        select $"{file}: {line.Trim()}",
+        "Offboarding is a feature. Ask the StreamGate instead.");
+
+    [Theory]
+    [MemberData(nameof(Features))]
+    public void Only_the_list_and_the_features_that_need_it_use_a_feature(string folder) => Repository.ExpectNone(
+        FeatureFolders.UsesOf(folder), "Move this code into the feature's folder, or state the need in FeatureList.");
+
+    [Fact]
+    public void A_remaining_use_of_a_feature_is_found() =>
+        Assert.Equal([$"{Core}/Addons/FeatureList.cs: AsOfFeature"], FeatureFolders.UsesOf("AsOf", keepsList: true));
+
+    [Theory, Soak]
+    [MemberData(nameof(Features))]
+    public void Core_compiles_without_a_feature(string folder) =>
+        Repository.ExpectNone(FeatureFolders.ErrorsWithout(folder), $"Core needs something from Addons/{folder}.");
+
+    [GeneratedRegex(@"(closed|suspended|deleted) ?tenant|tenant( is | was )?(closed|suspended|deleted|record|stat)|\.Tenants\b|offboard",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex ClosedTenant();
 
     [GeneratedRegex("personal|subject|erasure|key ?(store|ring)", RegexOptions.IgnoreCase)]
     private static partial Regex PersonalData();

@@ -8,7 +8,7 @@ namespace Daybook.Repository.Tests;
 /// <summary>Which top-level folders of a project use types of which others.</summary>
 internal static class FolderUses
 {
-    private static readonly Dictionary<string, MetadataReference> References = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
+    public static readonly Dictionary<string, MetadataReference> References = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
         .Split(Path.PathSeparator).DistinctBy(path => Path.GetFileName(path)) // the runtime may name its core library twice
         .ToDictionary(path => Path.GetFileNameWithoutExtension(path), path => (MetadataReference)MetadataReference.CreateFromFile(path));
 
@@ -64,9 +64,9 @@ internal static class FolderUses
                     continue;
                 if (model.GetSymbolInfo(name).Symbol is not INamedTypeSymbol { DeclaringSyntaxReferences.Length: > 0 } type)
                     continue;
-                // forwarders add to a type without moving it
+                // forwarders and features add to a type without moving it
                 var to = type.DeclaringSyntaxReferences.Select(part => FolderOf(project, part.SyntaxTree))
-                    .MinBy(folder => folder == "Compatibility")!;
+                    .MinBy(folder => folder is "Compatibility" or "Addons")!;
                 if (to != from)
                     used[to] = $"{type.Name} in {Path.GetFileName(tree.FilePath)}";
             }

@@ -12,7 +12,7 @@ internal sealed class Generators : IAnalyzerAssemblyLoader
     private static readonly string s_configuration = typeof(
         Generators).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
 
-    internal static IReadOnlyList<ISourceGenerator> OfJson { get; } = [.. In(JsonAssembly())];
+    internal static IReadOnlyList<ISourceGenerator> OfJson { get; } = [.. In(InSdk("NETCore", "System.Text.Json.SourceGeneration"))];
 
     internal static IReadOnlyList<ISourceGenerator> All { get; } =
     [
@@ -29,6 +29,15 @@ internal sealed class Generators : IAnalyzerAssemblyLoader
         return In(path);
     }
 
+    /// <summary>Those that Core itself is built with.</summary>
+    internal static IEnumerable<ISourceGenerator> OfCore() =>
+    [
+        .. OfJson,
+        .. In(InSdk("NETCore", "System.Text.RegularExpressions.Generator")),
+        .. In(InSdk("NETCore", "Microsoft.Interop.LibraryImportGenerator")),
+        .. In(InSdk("AspNetCore", "Microsoft.Extensions.Logging.Generators")),
+    ];
+
     public void AddDependencyLocation(string fullPath)
     {
     }
@@ -38,8 +47,7 @@ internal sealed class Generators : IAnalyzerAssemblyLoader
     private static ImmutableArray<ISourceGenerator> In(string path) =>
         new AnalyzerFileReference(path, new Generators()).GetGenerators(LanguageNames.CSharp);
 
-    private static string JsonAssembly() => Directory.GetFiles(
-        Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(),
-            "../../../packs/Microsoft.NETCore.App.Ref"), "System.Text.Json.SourceGeneration.dll", SearchOption.AllDirectories).Order()
-            .Last();
+    private static string InSdk(string pack, string assembly) => Directory.GetFiles(
+        Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), $"../../../packs/Microsoft.{pack}.App.Ref"), $"{assembly}.dll",
+        SearchOption.AllDirectories).Order().Last();
 }

@@ -51,7 +51,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     public IPersonalData PersonalData => field ??= new AmbientPersonalData(this);
 
     /// <summary>The same for all tenants, whatever the scope of the caller.</summary>
-    internal IPersonalData AllPersonalData { get; set; } = null!;
+    internal IPersonalData AllPersonalData => Features.Services.Get<IPersonalData>();
 
     private AmbientTenant Ambient => _client.Models.Ambient;
 
@@ -61,11 +61,11 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <inheritdoc/>
     public string? ReadModelsError => _engine.Projections.Error;
 
-    /// <summary>Deletes what has expired; null in a book that keeps everything.</summary>
-    internal ExpiryWorker? Expiry { get; set; }
+    /// <summary>Its parts, for the features that attach to it.</summary>
+    internal BookEngine Engine => _engine;
 
-    /// <summary>Carries out redactions and other removals of stored bytes.</summary>
-    internal RemovalWorker Removals { get; set; } = null!;
+    /// <summary>What those features have added.</summary>
+    internal FeatureParts Features => _engine.Plan.Features;
 
     /// <summary>What its checks of keys and unique values have found.</summary>
     internal CheckFindings Findings { get; } = new();

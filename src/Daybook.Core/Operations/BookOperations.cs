@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Daybook.Core.Consumers;
-using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Jobs;
 using Daybook.Reactions;
@@ -103,35 +102,9 @@ internal abstract partial class BookOperations : IAsyncDisposable
         return states;
     }
 
-    /// <summary>The versions and states of aggregates as of one time. Other parameters are as for <see cref="StatesAsync"/>.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one of them does not exist even now.</exception>
-    [RequiresUnreferencedCode(TypeReflection.Needed)]
-    [RequiresDynamicCode(TypeReflection.Needed)]
-    public async Task<(long Version, JsonElement State)[]> StatesAsOfAsync(
-        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
-        CancellationToken cancellationToken) =>
-        [.. (await AsOfAsync(streams, time, application, load, warn, cancellationToken).ConfigureAwait(false)).Aggregates
-            .Select(row => (row.Version, JsonElement.Parse(row.State ?? "null")))];
-
     /// <inheritdoc cref="BookAdmin.AreSideEffectsOffAsync"/>
     public async Task<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) =>
         (await QueryAsync<SideEffectsReport>(cancellationToken).ConfigureAwait(false)).AreOff;
-
-    /// <inheritdoc cref="RejectionsReport"/>
-    public async Task<(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)> RejectionsAsync(
-        CancellationToken cancellationToken, params (string Name, string? Value)[] arguments)
-    {
-        var report = await QueryAsync<RejectionsReport>(cancellationToken, arguments).ConfigureAwait(false);
-        return (report.Commands, report.HasMore, report.Notes);
-    }
-
-    /// <inheritdoc cref="TimelineReport"/>
-    public async Task<(IReadOnlyList<OutcomeReport> Commands, bool HasMore, IReadOnlyList<string> Notes)> TimelineAsync(
-        CancellationToken cancellationToken, params (string Name, string? Value)[] arguments)
-    {
-        var report = await QueryAsync<TimelineReport>(cancellationToken, arguments).ConfigureAwait(false);
-        return (report.Commands, report.HasMore, report.Notes);
-    }
 
     /// <summary>The plugins that serve in the node.</summary>
     public async Task<IReadOnlyList<PluginRow>> PluginsAsync(CancellationToken cancellationToken) =>
@@ -149,22 +122,6 @@ internal abstract partial class BookOperations : IAsyncDisposable
     public Task AcceptIncompleteAsync(string projection, CancellationToken cancellationToken) =>
         ActAsync("accept", new() { ["projection"] = projection }, cancellationToken);
 
-    /// <inheritdoc cref="HostedOperations.RedactAsync"/>
-    /// <returns>The report as text; null if the fields already have the new values.</returns>
-    public Task<string?> RedactAsync(RedactionRequest request, string? tenant, bool isDryRun, CancellationToken cancellationToken) =>
-        ActAsync("redact", new()
-        {
-            ["stream"] = request.Stream.Value, ["versions"] = new JsonArray([.. request.Versions.Select(each => (JsonNode)each)]),
-            ["fields"] = new JsonArray(
-                [.. request.Fields.Select(each => new JsonObject { ["path"] = each.Path, ["replacement"] = each.Replacement })]),
-            ["reason"] = request.Reason, ["tenant"] = tenant, ["dryRun"] = isDryRun,
-        }, cancellationToken);
-
-    /// <summary>How far an unfinished redaction is; null if there is none.</summary>
-    public async Task<(int Partitions, int Done, string? Error)?> RedactionProgressAsync(CancellationToken cancellationToken) =>
-        Array.Find(await QueryAsync<RemovalStatus[]>(cancellationToken).ConfigureAwait(false), each => each.Kind == RedactionPlan.Kind)
-            is { } status ? (status.Partitions, status.PartitionsDone, status.Error) : null;
-
     /// <inheritdoc cref="HostedOperations.RebuildAsync"/>
     public Task RebuildAsync(string projection, CancellationToken cancellationToken) =>
         ActAsync("rebuild", new() { ["projection"] = projection }, cancellationToken);
@@ -172,10 +129,6 @@ internal abstract partial class BookOperations : IAsyncDisposable
     /// <summary>Delivers the event of a dead letter again, and tells whether that succeeded.</summary>
     public async Task<bool> ReplayAsync(DeadLetter letter, CancellationToken cancellationToken) =>
         await ActAsync("replay", AddressOf(letter), cancellationToken).ConfigureAwait(false) is null;
-
-    /// <summary>Starts to <c>suspend</c>, <c>resume</c> or <c>delete</c> a tenant, as the verb says.</summary>
-    public Task ChangeTenantAsync(string verb, string tenant, CancellationToken cancellationToken) =>
-        ActAsync($"{verb}-tenant", new() { ["tenant"] = tenant }, cancellationToken);
 
     /// <summary>Deletes a dead letter.</summary>
     public Task DropAsync(DeadLetter letter, CancellationToken cancellationToken) => ActAsync("drop", AddressOf(letter), cancellationToken);
@@ -193,12 +146,6 @@ internal abstract partial class BookOperations : IAsyncDisposable
     [RequiresDynamicCode(TypeReflection.Needed)]
     protected abstract Task<StateHistory> HistoryAsync(
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken);
-
-    [RequiresUnreferencedCode(TypeReflection.Needed)]
-    [RequiresDynamicCode(TypeReflection.Needed)]
-    protected abstract Task<AsOfReport> AsOfAsync(
-        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
-        CancellationToken cancellationToken);
 
     protected abstract Task<TReport> RunAsync<TReport>(
         Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken);

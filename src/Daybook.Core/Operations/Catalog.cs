@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using Daybook.Core.Features;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
@@ -25,21 +24,14 @@ internal static class Catalog
         StreamQueries.Categories,
         StreamQueries.Events,
         StreamQueries.State,
-        AsOfQuery.States,
         RecordPage.OfStream,
         RecordPage.OfPartition,
         ExportedBook.Describe,
         SharePage.OfPartition,
-        OutcomeReport.OfCommand,
-        KeyReport.OfKey,
-        RejectionsReport.OfStream,
-        TimelineReport.OfCorrelation,
         TrailSearch.Trail,
-        RejectedReport.OfPartition,
         TransactionsReport.InDoubt,
         LetterQueries.List,
-        RemovalQuery.Unfinished,
-        TenantOperations.List,
+        .. BookFeatures.All.OfType<IHasQueries>().SelectMany(feature => feature.Queries),
         UpgradeQuery.Status,
         SideEffectsReport.Status,
     ];
@@ -55,12 +47,6 @@ internal static class Catalog
         OwnerQueries.Register(AcceptQuery.Number, AcceptQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
-        OwnerQueries.Register(RejectedQuery.Number, RejectedQuery.Read);
-        OwnerQueries.Register(CommandQuery.Number, CommandQuery.Read);
-        OwnerQueries.Register(CommandSearchQuery.Number, CommandSearchQuery.Read);
-        OwnerQueries.Register(TenantOrderQuery.Number, TenantOrderQuery.Read);
-        OwnerQueries.Register(TenantStepQuery.Number, TenantStepQuery.Read);
-        OwnerQueries.Register(TenantNamesQuery.Number, TenantNamesQuery.Read);
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);
         OwnerQueries.Register(ReplayLetterQuery.Number, ReplayLetterQuery.Read);
         OwnerQueries.Register(DropLetterQuery.Number, DropLetterQuery.Read);
@@ -68,9 +54,5 @@ internal static class Catalog
         OwnerQueries.Register(ParkedLetterQuery.Number, ParkedLetterQuery.Read);
         OwnerQueries.Register(ParkedNotesQuery.Number, ParkedNotesQuery.Read);
         OwnerQueries.Register(DropParkedQuery.Number, DropParkedQuery.Read);
-        OwnerQueries.Register(PlaceRemovalQuery.Number, PlaceRemovalQuery.Read);
-        OwnerQueries.Register(RemovalsQuery.Number, RemovalsQuery.Read);
-        OwnerQueries.Register(OutcomePartitionQuery.Number, OutcomePartitionQuery.Read);
-        OwnerQueries.Register(SurveyQuery.Number, SurveyQuery.Read);
     }
 }

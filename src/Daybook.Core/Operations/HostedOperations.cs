@@ -17,7 +17,7 @@ namespace Daybook.Core.Operations;
 /// <param name="services">The container of the host.</param>
 /// <param name="key">The service key of the book; null for none.</param>
 /// <param name="plugins">Lists the plugins that serve in this process.</param>
-internal sealed class HostedOperations(IServiceProvider services, string? key, Func<IEnumerable<PluginRow>> plugins) : IDisposable
+internal sealed partial class HostedOperations(IServiceProvider services, string? key, Func<IEnumerable<PluginRow>> plugins) : IDisposable
 {
     private readonly RunningBook _book = new(services, key, plugins);
 
@@ -73,22 +73,6 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
             .ConfigureAwait(false);
     }
 
-    /// <summary>Checks a redaction, and starts it unless this is a dry run. A request that is refused is not recorded.</summary>
-    /// <param name="request">The redaction, with its user.</param>
-    /// <param name="tenant">The tenant whose plain key the stream has; null for a stored name.</param>
-    /// <param name="isDryRun">Whether to change nothing.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    public async Task<RedactionReport> RedactAsync(
-        RedactionRequest request, string? tenant, bool isDryRun, CancellationToken cancellationToken)
-    {
-        var redactions = (await _book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Redactions;
-        request = tenant is null ? request : request with { Stream = TenantScope.Named(tenant).Qualify(request.Stream) };
-        if (isDryRun)
-            return await redactions.PreviewAsync(request, cancellationToken).ConfigureAwait(false);
-        return await redactions.StartAsync(request, () => RecordAsync(new(request.User!, "redact"), cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
-    }
-
     /// <summary>Makes a partition ask the coordinators of its transactions in doubt for their outcomes.</summary>
     public async Task SettleAsync(string user, int partition, CancellationToken cancellationToken)
     {
@@ -133,18 +117,6 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
             await LetterQueries.RequireReactionAsync(_book, reaction, cancellationToken).ConfigureAwait(false);
             throw;
         }
-    }
-
-    /// <summary>Starts to suspend or delete a tenant, or resumes it. Its status shows the progress.</summary>
-    /// <param name="user">Who does it.</param>
-    /// <param name="verb"><c>suspend</c>, <c>resume</c> or <c>delete</c>.</param>
-    /// <param name="tenant">The tenant's name.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    public async Task ChangeTenantAsync(string user, string verb, string tenant, CancellationToken cancellationToken)
-    {
-        await _book.Admin.GetTenantAsync(tenant ?? "", cancellationToken).ConfigureAwait(false); // a wrong name is not recorded
-        await RecordAsync(new OperatorAction(user, $"{verb}-tenant") { Tenant = tenant }, cancellationToken).ConfigureAwait(false);
-        await _book.Admin.OrderAsync(Enum.Parse<TenantOrder>(verb, ignoreCase: true), tenant, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Deletes a dead letter, and tells whether there was one.</summary>

@@ -11,15 +11,15 @@ public sealed class BookKeysTests
     [
         "book/id", "book/partitions", "book/naming", "book/former", "book/former/0", "plugins", "under-store", "places",
         "checks/subject-keys", "checks/unique-values", "journals/0", "chains/0-1-ab", "shapes/0", "subscriptions/mail", "offloaded/7",
-        "reactions/pay.0",
+        "reactions/pay.0", "features/a", "feature-caches/a",
     ];
 
     [Theory]
-    [InlineData("BeforeCut", "subscriptions/mail reactions/pay.0 book/naming")]
+    [InlineData("BeforeCut", "subscriptions/mail reactions/pay.0 book/naming features/a")]
     [InlineData("AfterCut", "book/naming shapes/0")]
-    [InlineData("Backup", "subscriptions/mail reactions/pay.0 book/naming shapes/0")]
-    [InlineData("Promotion", "subscriptions/mail reactions/pay.0 book/naming shapes/0 plugins book/former/0 book/former")]
-    [InlineData("Repartition", "subscriptions/mail reactions/pay.0 shapes/0 plugins")]
+    [InlineData("Backup", "subscriptions/mail reactions/pay.0 book/naming shapes/0 features/a")]
+    [InlineData("Promotion", "subscriptions/mail reactions/pay.0 book/naming shapes/0 features/a plugins book/former/0 book/former")]
+    [InlineData("Repartition", "subscriptions/mail reactions/pay.0 shapes/0 features/a plugins")]
     public async Task Each_kind_of_copy_carries_its_records(string name, string expected)
     {
         var kind = Enum.Parse<CopyKind>(name);
@@ -42,7 +42,8 @@ public sealed class BookKeysTests
 
         var left = await s_all.ToAsyncEnumerable().Where(async (key, token) => await coordinator.ReadAsync(key, token) is not null)
             .ToListAsync();
-        Assert.Equal(["book/id", "under-store", "places", "checks/subject-keys", "checks/unique-values", "offloaded/7"], left);
+        Assert.Equal(
+            ["book/id", "under-store", "places", "checks/subject-keys", "checks/unique-values", "offloaded/7", "feature-caches/a"], left);
     }
 
     [Theory]
@@ -56,6 +57,19 @@ public sealed class BookKeysTests
         var other = new NewBook(stores, Guid.NewGuid(), CopyKind.Repartition);
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await other.FindEarlierAsync(default));
         Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+    }
+
+    [Theory]
+    [InlineData(true, "features/notes")]
+    [InlineData(false, "feature-caches/notes")]
+    public async Task Record_of_a_feature_says_by_its_key_whether_it_is_copied_and_needs_the_level(bool isCopied, string key)
+    {
+        var (book, record) = (new StoredBook(new MemoryLedgerStore(), new MemoryCoordinator()), new FeatureRecord("notes", isCopied));
+
+        await record.ChangeAsync(book, BookLevels.V04, _ => 7, default);
+        await Assert.ThrowsAsync<DaybookException>(() => record.ChangeAsync(book, BookLevels.V03, _ => 8, default));
+
+        Assert.Equal("7"u8.ToArray(), (await book.Coordinator.ReadAsync(key))!.Value.ToArray());
     }
 
     private static async Task<ICoordinator> WithAllKeysAsync()

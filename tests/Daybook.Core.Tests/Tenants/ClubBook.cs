@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
 using Daybook.Ledgers;
@@ -18,6 +19,7 @@ internal sealed class ClubBook
     private readonly Action<DaybookBuilder>? _configure;
     private IServiceProvider? _services;
     private DaybookBuilder? _builder;
+    private Journals.InterruptedCoordinator? _records;
 
     private ClubBook(Action<DaybookBuilder>? configure) =>
         (_ledgers, _coordinator, _configure) = (new() { Scheduler = _scheduler }, new() { Scheduler = _scheduler }, configure);
@@ -30,6 +32,9 @@ internal sealed class ClubBook
 
     /// <summary>Whether the store refuses the ledgers that replace others.</summary>
     public bool RefusesRewrites { get; set; }
+
+    /// <summary>Once a test has used this, the book is reopened with it.</summary>
+    public Journals.InterruptedCoordinator Records => _records ??= new(_coordinator);
 
     public TenantBook North => Book.ForTenant("north");
 
@@ -88,7 +93,8 @@ internal sealed class ClubBook
     private DaybookBuilder NewBuilder()
     {
         var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(new Refusing(this)))
-            .UseCoordinator(_ => new(_coordinator)).UseSubjectKeys(Keys).AddHandlers(typeof(ClubHandlers)).AddTimers()
+            .UseCoordinator(_ => new((ICoordinator?)_records ?? _coordinator)).UseSubjectKeys(Keys)
+            .AddHandlers(typeof(ClubHandlers)).AddTimers()
             .AddProjection<Standings, Standing>().Configure(options => options.Partitions = 4);
         _configure?.Invoke(builder);
         return builder;

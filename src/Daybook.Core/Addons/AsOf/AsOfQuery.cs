@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Serialization;
@@ -33,7 +34,7 @@ internal static class AsOfQuery
         var model = client.Models.Now;
         var targets = Array.ConvertAll(names, name => new Target(new StreamId(name), model.AggregateOf(new StreamId(name))
             ?? throw arguments.NotFound($"'{name}' does not belong to an aggregate. Use the form CATEGORY/KEY."), Required: false));
-        var states = await client.Moments.ReadAsOfAsync(targets, time, cancellationToken).ConfigureAwait(false);
+        var states = await AsOfFeature.ReadAsync(client, targets, time, cancellationToken).ConfigureAwait(false);
         var json = (model.Codec.Serializer as JsonEventSerializer ?? new JsonEventSerializer()).Options;
         return new AsOfReport(time, [.. targets.Zip(states, RowOf)]);
 

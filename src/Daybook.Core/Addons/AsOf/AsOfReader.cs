@@ -1,4 +1,5 @@
 using Daybook.Core.Model;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Log;
 
@@ -13,6 +14,11 @@ internal sealed class AsOfReader(
 {
     private const int PageEvents = 256;
     private const int PageBytes = 1024 * 1024;
+
+    public static AsOfReader Of(PartitionOwner owner) =>
+        new(owner.Id, owner.Journal.Reader, owner.Reads.Streams, owner.Reads.Milestones, owner.Reads.Deleted);
+
+    public static AsOfReader Of(StoredPartition stored) => new(stored.Id, stored.Journal, stored.Reader, stored, stored.Deleted);
 
     /// <summary>The version at a moment, and the state in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">An event cannot be read or folded. <see cref="ErrorCode.Truncated"/>: one that the state

@@ -35,8 +35,9 @@ internal sealed class AsOfRpc(PartitionId partition, StreamId stream, AggregateM
     {
         var (local, view) = await owner.LookAsync(new ReadRequest(stream, null), cancellationToken).ConfigureAwait(false);
         var past = await owner.Router.Closing.EndsAsync<AsOfPoint, PastState>(
-            (at, token) => new(local.Reads.FoldAsync(stream.Value, view, model, at, token)), point, cancellationToken)
-            .ConfigureAwait(false);
+            async (at, token) => (PastState)(await local.Reads.WatchAsync(async watch => await AsOfReader.Of(local)
+                .FoldAsync(stream.Value, view, model, at, watch, token).ConfigureAwait(false)).ConfigureAwait(false))!,
+            point, cancellationToken).ConfigureAwait(false);
         return past with { State = await owner.OpenAsync(local, stream, model, past.State, cancellationToken).ConfigureAwait(false) };
     }
 

@@ -28,7 +28,7 @@ internal sealed class DatedRecordsRpc(PartitionId partition, StreamId stream, As
     {
         var (local, view) = await owner.LookAsync(new ReadRequest(stream, null), cancellationToken).ConfigureAwait(false);
         return await owner.Router.Closing.EndsAsync<AsOfPoint, List<DatedRecord>>(
-            (at, token) => local.Reads.AsOf.ListAsync(stream.Value, view, at, token), point, cancellationToken).ConfigureAwait(false);
+            (at, token) => AsOfReader.Of(local).ListAsync(stream.Value, view, at, token), point, cancellationToken).ConfigureAwait(false);
     }
 
     public override List<DatedRecord> ReadResponse(ref RecordDecoder decoder)

@@ -29,12 +29,27 @@ internal sealed class StoredAsOf(StoredSource source, PartitionMap map)
         // A second replay shows the other parts of all transactions that the first has seen, as committed or as prepared.
         var later = streams.Length == 1 ? [] : await ReplayAsync(streams, cancellationToken).ConfigureAwait(false);
         var cut = new AsOfCut(streams.Length,
-            (i, point) => folded[i].Partition.AsOf.FoldAsync(
+            (i, point) => AsOfReader.Of(folded[i].Partition).FoldAsync(
                 streams[i].Value, folded[i].View, folded[i].Model, point, null, cancellationToken),
-            (i, point) => later[i]!.ListAsync(streams[i], point, cancellationToken));
+            (i, point) => ListAsync(later[i]!, streams[i], point, cancellationToken));
         var states = await cut.ReadAsync(AsOfPoint.At(time, TimeProvider.System.GetUtcNow())).ConfigureAwait(false);
         return new AsOfReport(time, [.. states.Select((past, i) =>
             new AsOfRow(streams[i].Value, past.Version, past.Present, TextOf(folded[i].Model, past.State)))]);
+    }
+
+    /// <summary>What <see cref="AsOfReader.ListAsync"/> finds, and after it what is only prepared for the stream.</summary>
+    private static async ValueTask<List<DatedRecord>> ListAsync(
+        StoredPartition partition, StreamId stream, AsOfPoint point, CancellationToken cancellationToken)
+    {
+        var view = await partition.ViewOfAsync(stream, cancellationToken).ConfigureAwait(false);
+        var records = await AsOfReader.Of(partition).ListAsync(stream.Value, view, point, cancellationToken).ConfigureAwait(false);
+        foreach (var prepared in partition.Prepared.Where(each => Array.Exists(each.Writes, write => write.Stream == stream)))
+        {
+            var entry = await new RecordReader(partition.Journal).EntryAsync(prepared.At, cancellationToken).ConfigureAwait(false);
+            var command = entry.RecordAt(prepared.At.Byte).Read().Command;
+            records.Add(new DatedRecord(long.MaxValue, command.Id, command.Ticks, entry.IsBelowLevel03 ? JournalClock.Tolerance.Ticks : 0));
+        }
+        return records;
     }
 
     private static string? TextOf(AggregateModel model, object? kept)

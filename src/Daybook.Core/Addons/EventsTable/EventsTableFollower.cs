@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
-using Daybook.Diagnostics;
+using Daybook.Jobs;
 using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -14,12 +14,8 @@ namespace Daybook.Core.Features;
 /// Keeps every build of the events table equal to the journals that are owned here, after expiry, truncation, redaction or the deletion of
 /// a tenant. All of these change the manifest, so it needs no notice of them, and also finds those that happened while it did not run.
 /// </summary>
-/// <param name="router">Finds the owners.</param>
-/// <param name="services">What the partitions share.</param>
-/// <param name="open">Waits until the sink is open and the projections run on a partition.</param>
-internal sealed partial class EventsTableFollower(
-    PartitionRouter router, PartitionServices services,
-    Func<PartitionId, CancellationToken, ValueTask<(ProjectionHost Host, IProjectionSink Sink)>> open) : IAsyncDisposable
+internal sealed partial class EventsTableFollower(PartitionServices services, BookProjections projections, EventRowDecoder decoder)
+    : IDataPlace
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
 
@@ -27,88 +23,85 @@ internal sealed partial class EventsTableFollower(
     private static readonly TimeSpan s_recheck = TimeSpan.FromMinutes(10);
 
     private readonly ILogger _logger = services.Logging.CreateLogger<ProjectionHost>();
-    private readonly EventRowDecoder _decoder = new(services.Models);
-    private readonly BackgroundPace _pace = new(services.Scheduler, services.Time);
-    private readonly ConditionLog<PartitionId> _failures = new(services.Time);
+    private readonly JobTurns _background = new(services.Scheduler);
     private readonly ConcurrentDictionary<PartitionId, AsyncLock> _turns = new();
     private readonly ConditionalWeakTable<IProjectionRunner, Followed> _followed = [];
-    private readonly CancellationTokenSource _closing = new();
-    private Task _running = Task.CompletedTask;
     private bool _hasNoTable;
 
-    public void Start() => _running = RunAsync();
+    public IPartitionJob JobOf(PartitionOwner owner) => new FollowingJob(this, owner);
+
+    /// <summary>The rows are made again from the journal, so it needs no editor.</summary>
+    public ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, Job job, CancellationToken cancellationToken) =>
+        PurgeAsync(owner, job.Progress.Heartbeat, cancellationToken);
 
     /// <summary>Returns when no build has a row that the partition's journal has lost or changed, and SQLite's files have no trace of one.
     /// It waits for builds that lag or are being filled.</summary>
     /// <exception cref="DaybookException">The table is parked, or its database has failed. Call it again.</exception>
-    public async ValueTask PurgeAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    public async ValueTask PurgeAsync(PartitionOwner owner, Action heartbeat, CancellationToken cancellationToken)
     {
-        var (host, sink) = await open(owner.Id, cancellationToken).ConfigureAwait(false);
+        var (host, sink) = await projections.OpenedAsync(owner.Id, cancellationToken).ConfigureAwait(false);
         if (sink is not IEventsTableSink tables)
             return;
         foreach (var build in host.WholeBuilds(EventsTable.Name, owner.Id))
         {
             var rows = tables.RowsOf(build.Writer);
-            await FollowAsync(owner, build.Runner, rows, static _ => default, cancellationToken).ConfigureAwait(false);
+            await CatchUpAsync(owner, build.Runner, heartbeat, cancellationToken).ConfigureAwait(false);
+            await FollowAsync(owner, build.Runner, rows, Beat, cancellationToken).ConfigureAwait(false);
             await rows.ScrubAsync(isThorough: true).ConfigureAwait(false);
         }
-    }
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_closing.IsCancellationRequested)
-            return;
-        await services.Scheduler.CancelAsync(_closing).ConfigureAwait(false);
-        await _running.ConfigureAwait(false);
-        _closing.Dispose();
-    }
-
-    private async Task RunAsync()
-    {
-        while (!_closing.IsCancellationRequested && !_hasNoTable)
+        ValueTask Beat(CancellationToken _)
         {
-            await services.Scheduler.DelayAsync(s_interval, services.Time, _closing.Token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            foreach (var owner in router.Owners.TakeWhile(_ => !_closing.IsCancellationRequested && !_hasNoTable))
-            {
-                try
-                {
-                    await LookAsync(owner, _closing.Token).ConfigureAwait(false);
-                    _failures.End(owner.Id, out _);
-                }
-                catch (Exception e) // a store may throw anything
-                {
-                    var isEnding = _closing.IsCancellationRequested || router.Closing.HasBegun || owner.Feed.IsStopped;
-                    if (!isEnding && e is not DaybookException { Code: ErrorCode.NotOwner } && _failures.Observe(owner.Id, out _))
-                        LogBehind(owner.Id, e.Message);
-                }
-            }
+            heartbeat();
+            return default;
         }
     }
 
-    private async ValueTask LookAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    private async ValueTask<NextRun> StepAsync(PartitionOwner owner, Job job, CancellationToken cancellationToken)
     {
-        var (host, sink) = await open(owner.Id, cancellationToken).ConfigureAwait(false);
+        if (projections.Models.Opening.Value is null)
+            return NextRun.After(s_interval);
+        var (host, sink) = await projections.OpenedAsync(owner.Id, cancellationToken).ConfigureAwait(false);
         if (sink is not IEventsTableSink tables)
         {
-            _hasNoTable = true;
-            if (owner.Journal.Reader.Store is not MemoryLedgerStore)
+            if (!Interlocked.Exchange(ref _hasNoTable, true) && owner.Journal.Reader.Store is not MemoryLedgerStore)
                 LogNoTable(sink.GetType().Name);
-            return;
+            return NextRun.Done;
         }
         var builds = host.WholeBuilds(EventsTable.Name, owner.Id);
         foreach (var build in builds.Where(each => each.Runner.Status.State == ProjectionState.Running))
         {
             var chain = TableRevisions.ChainOf(owner.Journal.Manifest);
-            var now = (chain, RuntimeHelpers.GetHashCode(_decoder.Bodies), build.Runner.Guard?.Rollbacks);
+            var now = (chain, RuntimeHelpers.GetHashCode(decoder.Bodies), build.Runner.Guard?.Rollbacks);
             if (_followed.TryGetValue(build.Runner, out var last) && last.State == now && services.Time.GetElapsedTime(last.At) < s_recheck)
                 continue;
-            var rows = tables.RowsOf(build.Writer);
-            _pace.Begin();
-            if (await FollowAsync(owner, build.Runner, rows, _pace.RestAsync, cancellationToken).ConfigureAwait(false))
-                await rows.ScrubAsync(isThorough: false).ConfigureAwait(false);
+            await ReviseAsync(owner, build.Runner, tables.RowsOf(build.Writer), job, cancellationToken).ConfigureAwait(false);
             _followed.AddOrUpdate(build.Runner, new Followed(now, services.Time.GetTimestamp()));
         }
+        return NextRun.After(s_interval);
+    }
+
+    private async ValueTask ReviseAsync(
+        PartitionOwner owner, IProjectionRunner runner, IEventRows rows, Job job, CancellationToken cancellationToken)
+    {
+        job.Progress.Begin("comparing the table with the journal");
+        await CatchUpAsync(owner, runner, job.Progress.Heartbeat, cancellationToken).ConfigureAwait(false);
+        await _background.RunAsync(job, async rest =>
+        {
+            if (await FollowAsync(owner, runner, rows, rest, cancellationToken).ConfigureAwait(false))
+                await rows.ScrubAsync(isThorough: false).ConfigureAwait(false);
+        }, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Filling a table may take hours. The runner reports itself if it is stuck.</summary>
+    private async ValueTask CatchUpAsync(PartitionOwner owner, IProjectionRunner runner, Action heartbeat, CancellationToken token)
+    {
+        if (owner.Feed.Head.Value == 0)
+            return;
+        var waiting = runner.WaitForAsync(new Position(owner.Id, owner.Feed.Head.Plus(-1)), token);
+        for (; !waiting.IsCompleted && !token.IsCancellationRequested; heartbeat())
+            await Task.WhenAny(waiting, services.Scheduler.DelayAsync(s_interval, services.Time, token)).ConfigureAwait(false);
+        await waiting.ConfigureAwait(false);
     }
 
     /// <summary>The runner may hold events that it has read before the journal changed, so it must first pass the present head.</summary>
@@ -133,8 +126,8 @@ internal sealed partial class EventsTableFollower(
             var uncached = new JournalReader(reader.Store, $"partition {owner.Id}", whole);
             var pass = new TableRevisions(rows, uncached, head, owner.Feed.Epoch, pace)
             {
-                RowOf = recorded => _decoder.Ignores(recorded) ? null : _decoder.RowOf(recorded),
-                IsExposed = mark => _decoder.Bodies.OmitsMore(mark.Name, mark.Value),
+                RowOf = recorded => decoder.Ignores(recorded) ? null : decoder.RowOf(recorded),
+                IsExposed = mark => decoder.Bodies.OmitsMore(mark.Name, mark.Value),
             };
             await pass.RunAsync(cancellationToken).ConfigureAwait(false);
             return pass.HasRevised;
@@ -148,4 +141,19 @@ internal sealed partial class EventsTableFollower(
     private partial void LogNoTable(string sink);
 
     private sealed record Followed((string Chain, int Model, int? Rollbacks) State, long At);
+
+    private sealed class FollowingJob(EventsTableFollower follower, PartitionOwner owner) : IPartitionJob
+    {
+        public JobOptions Options =>
+            new("events-table") { First = NextRun.After(s_interval), Backoff = new(s_interval, s_interval), LogFailure = LogFailure };
+
+        public ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken) =>
+            follower.StepAsync(owner, job, cancellationToken);
+
+        private void LogFailure(Exception error)
+        {
+            if (!owner.Feed.IsStopped && error is not DaybookException { Code: ErrorCode.NotOwner or ErrorCode.Closed })
+                follower.LogBehind(owner.Id, error.Message);
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Operations;
 
 namespace Daybook;
 
@@ -9,6 +10,11 @@ internal sealed class CommandFinder(ICommandJournals journals)
 
     /// <summary>The most records of one correlation that are taken from a partition.</summary>
     private const int MostCorrelated = 5000;
+
+    /// <summary>Searches a running book through its owners, and a stored one directly.</summary>
+    public static async Task<CommandFinder> OfAsync(IBookSource book, CancellationToken cancellationToken) => book is RunningBook running
+        ? new(new OwnerJournals(await running.ConnectedAsync(cancellationToken).ConfigureAwait(false)))
+        : new(new StoredJournals(book.Stored!, await book.Stored!.ReadMapAsync(cancellationToken).ConfigureAwait(false)));
 
     /// <summary>The name of a command's type; null if its record has only a fingerprint that this process does not know.</summary>
     public string? TypeOf(LoggedCommand command) =>

@@ -63,7 +63,7 @@ internal sealed record OutcomeReport(
     /// means.</summary>
     public static async Task<OutcomeReport> FindAsync(IBookSource book, CommandId id, CancellationToken cancellationToken)
     {
-        var finder = await book.CommandsAsync(cancellationToken).ConfigureAwait(false);
+        var finder = await CommandFinder.OfAsync(book, cancellationToken).ConfigureAwait(false);
         try
         {
             var found = await finder.FindAsync(id, null, cancellationToken).ConfigureAwait(false);

@@ -20,7 +20,7 @@ internal sealed record RejectionsReport(IReadOnlyList<OutcomeReport> Commands, b
         var stream = new StreamId(arguments.Required<string>("stream"));
         if (arguments.NonEmpty("tenant") is { } tenant && TenantScope.Named(tenant) is var scope && !scope.Contains(stream))
             stream = scope.Qualify(stream);
-        var finder = await book.CommandsAsync(cancellationToken).ConfigureAwait(false);
+        var finder = await CommandFinder.OfAsync(book, cancellationToken).ConfigureAwait(false);
         var (commands, hasMore, hasUnattributed) = await finder.RejectionsAsync(stream,
             arguments.Optional<int>("limit") ?? CommandFinder.DefaultLimit, arguments.Optional<DateTimeOffset>("until"),
             opensDetails: false, cancellationToken).ConfigureAwait(false);

@@ -26,7 +26,7 @@ internal sealed record TimelineReport(IReadOnlyList<OutcomeReport> Commands, boo
             "The correlation id is empty. The outcome of a command shows its correlation id, if it has one.");
         if (records < 1)
             throw new DaybookException(ErrorCode.InvalidArgument, $"'records' must be at least 1, but is {records}.");
-        var finder = await book.CommandsAsync(cancellationToken).ConfigureAwait(false);
+        var finder = await CommandFinder.OfAsync(book, cancellationToken).ConfigureAwait(false);
         var (commands, hasStopped, mayLackRecords) =
             await finder.CorrelatedAsync(correlation, records, cancellationToken).ConfigureAwait(false);
         commands.RemoveAll(command => tenant is not null && command.Header.Options.Tenant != tenant);

@@ -16,7 +16,7 @@ internal sealed class PartitionSteps(OffboardingBook book)
 
     private readonly ConcurrentDictionary<PartitionId, EventlessTenants> _eventless = new();
 
-    /// <inheritdoc cref="ITenantDesk.NamesAsync"/>
+    /// <inheritdoc cref="TenantManager.NamesAsync"/>
     public async ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionOwner owner, bool readsAll, CancellationToken cancellationToken)
     {
         var (tenants, next, reserved) = (new HashSet<string>(), default(ListCursor), book.Book.Models.Now.Codec.Reserved);
@@ -33,7 +33,7 @@ internal sealed class PartitionSteps(OffboardingBook book)
         return tenants;
     }
 
-    /// <inheritdoc cref="ITenantDesk.StepAsync"/>
+    /// <inheritdoc cref="TenantManager.StepAsync"/>
     public async ValueTask<long> TakeAsync(PartitionOwner owner, TenantStep step, TenantScope scope, CancellationToken cancellationToken)
     {
         await book.Records.RefreshAsync(book.Closed, cancellationToken).ConfigureAwait(false);
@@ -60,7 +60,7 @@ internal sealed class PartitionSteps(OffboardingBook book)
 
     private static ValueTask<bool> IsBusyAsync(PartitionOwner owner, TenantScope scope, CancellationToken cancellationToken)
     {
-        var request = new TenantWorkRequest(scope);
+        var request = new StreamWorkRequest(stream => scope.Contains(stream));
         owner.Post(request);
         return request.AnswerAsync(cancellationToken);
     }

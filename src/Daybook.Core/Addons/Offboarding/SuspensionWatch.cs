@@ -1,4 +1,4 @@
-using Daybook.Scheduling;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Features;
 
@@ -8,16 +8,14 @@ internal sealed class SuspensionWatch(OffboardingBook book)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
 
-    public async Task RunAsync(CancellationToken stopping)
+    public void Start(JobSupervisor jobs) =>
+        book.Closed.Changed += jobs.Start(new("suspended-tenants") { First = NextRun.WhenWoken }, StepAsync).Wake;
+
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
-        var changed = new Signal(book.Book.Scheduler);
-        book.Closed.Changed += changed.Raise;
-        while (true)
-        {
-            await changed.WaitForAsync(() => book.Closed.HasSuspended, stopping).ConfigureAwait(false);
-            await book.Book.Scheduler.DelayAsync(s_interval, book.Book.Time, stopping).ConfigureAwait(false);
-            // While the store is away, which its other users report, the tenants stay as they are.
-            await book.Records.RefreshAsync(book.Closed, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        if (!book.Closed.HasSuspended)
+            return NextRun.WhenWoken;
+        await book.Records.RefreshAsync(book.Closed, cancellationToken).ConfigureAwait(false);
+        return NextRun.After(s_interval);
     }
 }

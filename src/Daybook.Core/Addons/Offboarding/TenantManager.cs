@@ -3,22 +3,27 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Features;
 
 /// <summary>Takes the orders of operators about tenants, on the owner of the lead partition, and records them in the book.</summary>
-internal sealed class TenantDesk : ITenantDesk
+internal sealed class TenantManager
 {
     private readonly OffboardingBook _book;
     private readonly TenantDriver _driver;
     private readonly PartitionSteps _steps;
 
-    public TenantDesk(OffboardingBook book) => (_book, _driver, _steps) = (book, new TenantDriver(book), new PartitionSteps(book));
+    public TenantManager(OffboardingBook book, JobSupervisor jobs) =>
+        (_book, _driver, _steps) = (book, new TenantDriver(book, jobs), new PartitionSteps(book));
+
+    /// <summary>The partition whose owner takes the orders, and carries them out.</summary>
+    public static PartitionId Lead => default;
 
     /// <summary>A partition has a new owner in this process.</summary>
     public void Owned(PartitionOwner owner)
     {
-        if (owner.Id == ITenantDesk.Lead)
+        if (owner.Id == Lead)
             _driver.Continue(owner);
     }
 
@@ -26,15 +31,19 @@ internal sealed class TenantDesk : ITenantDesk
     public Removal RemovalFor(RemovalOrder order, RemovalContext context) =>
         new TenantRemoval(_book, JournalRemoval.NoticeOf(order), context);
 
+    /// <returns>A number that stays the same for as long as the partition accepts no command of the suspended tenant.</returns>
     public ValueTask<long> StepAsync(PartitionId partition, TenantStep step, string tenant, CancellationToken cancellationToken) =>
         _steps.TakeAsync(_book.Router.OwnerOf(partition), step, TenantScope.Named(tenant), cancellationToken);
 
+    /// <summary>The tenants that have streams or other records in a partition. Those without streams are sought at the end of its
+    /// journal, or in all of it.</summary>
     public ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, bool readsAll, CancellationToken cancellationToken) =>
         _steps.NamesAsync(_book.Router.OwnerOf(partition), readsAll, cancellationToken);
 
+    /// <summary>Records an order, and starts on it. Without a tenant, it lists all.</summary>
     public async ValueTask<IReadOnlyList<TenantStatus>> OrderAsync(TenantOrder order, string? tenant, CancellationToken cancellationToken)
     {
-        var (lead, seen) = (_book.Router.OwnerOf(ITenantDesk.Lead), _driver.Changes);
+        var (lead, seen) = (_book.Router.OwnerOf(Lead), _driver.Changes);
         if (tenant is not null)
             _book.Book.Models.Now.Codec.Reserved.Checked(TenantScope.Named(tenant));
         var found = await LookAsync(tenant, cancellationToken).ConfigureAwait(false);
@@ -49,7 +58,7 @@ internal sealed class TenantDesk : ITenantDesk
         {
             try
             {
-                return [await ChangeAsync(lead, order, tenant, cancellationToken).ConfigureAwait(false)];
+                return [await ChangeAsync(order, tenant, cancellationToken).ConfigureAwait(false)];
             }
             catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
             {
@@ -58,8 +67,10 @@ internal sealed class TenantDesk : ITenantDesk
         }
     }
 
-    private ValueTask<IReadOnlyList<TenantStatus>> LookAsync(string? tenant, CancellationToken cancellationToken) =>
-        _book.Records.DescribeAsync(tenant, readsAll => WithDataAsync(readsAll ? tenant : null, cancellationToken), cancellationToken);
+    private async ValueTask<IReadOnlyList<TenantStatus>> LookAsync(string? tenant, CancellationToken cancellationToken) =>
+        [.. (await _book.Records
+            .DescribeAsync(tenant, readsAll => WithDataAsync(readsAll ? tenant : null, cancellationToken), cancellationToken)
+            .ConfigureAwait(false)).Select(_driver.WithError)];
 
     /// <param name="sought">A tenant for which all records and keys are searched; null for none.</param>
     /// <param name="cancellationToken">Stops reading.</param>
@@ -78,23 +89,21 @@ internal sealed class TenantDesk : ITenantDesk
             .Concat(await _book.Storage.Value!.ListSubscribedTenantsAsync(cancellationToken).ConfigureAwait(false));
     }
 
-    private async ValueTask<TenantStatus> ChangeAsync(
-        PartitionOwner lead, TenantOrder order, string tenant, CancellationToken cancellationToken)
+    private async ValueTask<TenantStatus> ChangeAsync(TenantOrder order, string tenant, CancellationToken cancellationToken)
     {
         var record = await _book.Records.ReadAsync(tenant, cancellationToken).ConfigureAwait(false);
         return order switch
         {
             TenantOrder.Suspend or TenantOrder.Resume when record is { Deletes: true } => throw ClosedTenants.Deleted(),
-            TenantOrder.Suspend => await BeginAsync(lead, tenant, deletes: false, record, cancellationToken).ConfigureAwait(false),
-            TenantOrder.Delete => await BeginAsync(lead, tenant, deletes: true, record, cancellationToken).ConfigureAwait(false),
+            TenantOrder.Suspend => await BeginAsync(tenant, deletes: false, record, cancellationToken).ConfigureAwait(false),
+            TenantOrder.Delete => await BeginAsync(tenant, deletes: true, record, cancellationToken).ConfigureAwait(false),
             TenantOrder.Resume => await ResumeAsync(tenant, cancellationToken).ConfigureAwait(false),
             _ => throw new DaybookException(ErrorCode.InvalidArgument, $"This release of Daybook does not know the order {order}."),
         };
     }
 
     /// <summary>An order that is repeated continues at its step, or starts from the first if it had finished.</summary>
-    private async ValueTask<TenantStatus> BeginAsync(
-        PartitionOwner lead, string tenant, bool deletes, TenantRecord? found, CancellationToken cancellationToken)
+    private async ValueTask<TenantStatus> BeginAsync(string tenant, bool deletes, TenantRecord? found, CancellationToken cancellationToken)
     {
         var level = await _book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
         BookLevels.Require(level.Level, BookLevels.V03, deletes ? "Deleting a tenant" : "Suspending a tenant");
@@ -108,7 +117,7 @@ internal sealed class TenantDesk : ITenantDesk
         }
         finally
         {
-            _driver.Start(lead, tenant); // even a write that fails may have taken effect
+            _driver.Start(tenant); // even a write that fails may have taken effect
         }
         return record.ToStatus();
     }

@@ -1,11 +1,12 @@
 using System.Text.Json;
 using Daybook.Core.Common;
+using Daybook.Core.Features;
 
 namespace Daybook.Core.Rpc;
 
-/// <inheritdoc cref="ITenantDesk.OrderAsync"/>
+/// <inheritdoc cref="TenantManager.OrderAsync"/>
 internal sealed class TenantOrderQuery(TenantOrder order, string? tenant)
-    : RpcRequest<IReadOnlyList<TenantStatus>>(Number, ITenantDesk.Lead)
+    : RpcRequest<IReadOnlyList<TenantStatus>>(Number, TenantManager.Lead)
 {
     public const RpcKind Number = (RpcKind)110;
 
@@ -25,7 +26,8 @@ internal sealed class TenantOrderQuery(TenantOrder order, string? tenant)
     }
 
     public override ValueTask<IReadOnlyList<TenantStatus>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.Router.Closing.EndsAsync((name, token) => owner.Tenants.OrderAsync(order, name, token), tenant, cancellationToken);
+        owner.Router.Closing.EndsAsync(
+            (name, token) => owner.Features.Get<TenantManager>().OrderAsync(order, name, token), tenant, cancellationToken);
 
     public override IReadOnlyList<TenantStatus> ReadResponse(ref RecordDecoder decoder) =>
         JsonSerializer.Deserialize(decoder.ReadText(), TenantStatusJson.Default.IReadOnlyListTenantStatus)!;
@@ -54,14 +56,15 @@ internal sealed class TenantStepQuery(PartitionId partition, TenantStep step, st
     }
 
     public override ValueTask<long> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.Router.Closing.EndsAsync((name, token) => owner.Tenants.StepAsync(Partition, step, name, token), tenant, cancellationToken);
+        owner.Router.Closing.EndsAsync(
+            (name, token) => owner.Features.Get<TenantManager>().StepAsync(Partition, step, name, token), tenant, cancellationToken);
 
     public override long ReadResponse(ref RecordDecoder decoder) => decoder.ReadInt64();
 
     protected override void WriteResponse(RecordEncoder encoder, long response) => encoder.WriteInt64(response);
 }
 
-/// <inheritdoc cref="ITenantDesk.NamesAsync"/>
+/// <inheritdoc cref="TenantManager.NamesAsync"/>
 internal sealed class TenantNamesQuery(PartitionId partition, bool readsAll) : RpcRequest<IReadOnlyCollection<string>>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)112;
@@ -82,7 +85,8 @@ internal sealed class TenantNamesQuery(PartitionId partition, bool readsAll) : R
     }
 
     public override ValueTask<IReadOnlyCollection<string>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.Router.Closing.EndsAsync((id, token) => owner.Tenants.NamesAsync(id, readsAll, token), Partition, cancellationToken);
+        owner.Router.Closing.EndsAsync(
+            (id, token) => owner.Features.Get<TenantManager>().NamesAsync(id, readsAll, token), Partition, cancellationToken);
 
     public override IReadOnlyCollection<string> ReadResponse(ref RecordDecoder decoder) =>
         decoder.ReadText().Split('/', StringSplitOptions.RemoveEmptyEntries);

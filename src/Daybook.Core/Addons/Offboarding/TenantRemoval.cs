@@ -41,6 +41,9 @@ internal sealed class TenantRemoval : Removal
 
     public override HeadEdit EditHead(ReadOnlySpan<byte> stream) => _editor.Has(stream) ? HeadEdit.Drop : HeadEdit.Keep;
 
+    public override ValueTask<byte[]?> EditAsync(StreamId stream, byte[] json, CancellationToken cancellationToken) =>
+        new(_scope.Contains(stream) ? null : json);
+
     public override async ValueTask EndAsync(CancellationToken cancellationToken)
     {
         var owner = _context.Owner;

@@ -62,6 +62,14 @@ internal sealed class PartitionRedaction : Removal
 
     public override HeadEdit EditHead(ReadOnlySpan<byte> stream) => _scope.Has(stream) ? HeadEdit.DropState : HeadEdit.Keep;
 
+    public override async ValueTask<byte[]?> EditAsync(StreamId stream, byte[] json, CancellationToken cancellationToken)
+    {
+        if (!_scope.Covers(stream))
+            return json;
+        var reach = _plan.Streams.Contains(stream.Value) ? Reach.Long : Reach.Distinctive;
+        return await _scope.LoadedAsync(() => _scope.Mask(json, reach), cancellationToken).ConfigureAwait(false) ?? json;
+    }
+
     public override bool IsStale(string stream) => _plan.Streams.Contains(stream);
 
     public override ValueTask<StoredSnapshot> RenewAsync(

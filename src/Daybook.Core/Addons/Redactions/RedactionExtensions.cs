@@ -59,3 +59,12 @@ public static class RedactionExtensions
     private static string[] Local(IEnumerable<string> sentences, TenantScope scope) =>
         [.. sentences.Select(sentence => sentence.Replace(scope.Prefix, "", StringComparison.Ordinal))];
 }
+
+internal static class RedactionAccess
+{
+    extension(BookClient client)
+    {
+        public RedactionClient Redactions =>
+            new(client.Models, client.Partitions, client.Options.HandlerTimeout, client.Scheduler, client.Time);
+    }
+}

@@ -1,13 +1,25 @@
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Adds the record of redactions to a model.</summary>
-internal sealed class RedactionFeature : IModelFeature
+/// <summary>Replaces fields of stored events.</summary>
+internal sealed class RedactionFeature : BookFeature, IModelFeature
 {
+    public override IEnumerable<RequestType> Requests =>
+    [
+        new(OutcomePartitionQuery.Number, OutcomePartitionQuery.Read),
+        new(SurveyQuery.Number, SurveyQuery.Read),
+    ];
+
     public IJsonTypeInfoResolver Json => RedactedJson.Default;
+
+    public override IModelFeature NewModelPart() => this;
+
+    public override void Attach(Book book, FeatureParts parts) => book.Removals.Kinds.Add(
+        RedactionPlan.Kind, (order, context) => new PartitionRedaction(RedactionPlan.Parse(order.Content), context));
 
     public void Describe(ExaminedTypes types) => types.Add(typeof(EventRedacted), isIdentity: false);
 

@@ -1,11 +1,12 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Features;
 
 /// <summary>What an order of some kind removes from one partition. <see cref="RemovalRun"/> has the order of the steps. Each may be
 /// repeated, by this instance or by that of a later owner.</summary>
-internal abstract class Removal : IRecordEditor, IStaleStates
+internal abstract class Removal : IRecordEditor, IStaleStates, IDataEditor
 {
     /// <summary>The partitions with states from which commands can still copy the data. The others are edited after those states are
     /// replaced, or a transaction could store the data again in a partition that has finished.</summary>
@@ -25,6 +26,8 @@ internal abstract class Removal : IRecordEditor, IStaleStates
     /// <inheritdoc cref="HeadEditor"/>
     public virtual HeadEdit EditHead(ReadOnlySpan<byte> stream) => HeadEdit.Keep;
 
+    public abstract ValueTask<byte[]?> EditAsync(StreamId stream, byte[] json, CancellationToken cancellationToken);
+
     public virtual bool IsStale(string stream) => false;
 
     public virtual ValueTask<StoredSnapshot> RenewAsync(
@@ -32,4 +35,25 @@ internal abstract class Removal : IRecordEditor, IStaleStates
 
     /// <summary>Runs after all ledgers are edited, and before the stores are purged.</summary>
     public virtual ValueTask EndAsync(CancellationToken cancellationToken) => default;
+}
+
+/// <summary>Shows that a long rewrite of an index does not hang.</summary>
+internal sealed class ReportingEditor(Removal removal, JobProgress progress) : IRecordEditor
+{
+    public ValueTask PrepareAsync(JournalEntry entry, CancellationToken cancellationToken) =>
+        removal.PrepareAsync(entry, cancellationToken);
+
+    public ValueTask PrepareAsync(RunBlock outcomes, CancellationToken cancellationToken)
+    {
+        progress.Heartbeat();
+        return removal.PrepareAsync(outcomes, cancellationToken);
+    }
+
+    public bool TryEdit(in JournalRecord record, RecordEncoder edited) => removal.TryEdit(record, edited);
+
+    public HeadEdit EditHead(ReadOnlySpan<byte> stream)
+    {
+        progress.Heartbeat();
+        return removal.EditHead(stream);
+    }
 }

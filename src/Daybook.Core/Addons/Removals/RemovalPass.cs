@@ -1,24 +1,20 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
-using Daybook.Diagnostics;
 using Daybook.Ledgers;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
 
 /// <summary>Takes the partitions of this process as far as they get with an order. Used by one caller at a time.</summary>
 /// <param name="host">The book.</param>
 /// <param name="newRun">Starts an order in a partition.</param>
-internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, PartitionId, RemovalRun> newRun)
+internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, PartitionId, RemovalRun> newRun)
 {
     private const int MostErrorChars = 1000;
 
-    private readonly ILogger _logger = host.Services.Logging.CreateLogger(LogCategories.Partitions);
-    private readonly ConditionLog<PartitionId> _failures = new(host.Services.Time);
     private readonly Dictionary<PartitionId, RemovalRun> _runs = [];
 
     /// <summary>Why a partition made no progress in the last pass; null if all did.</summary>
-    public string? Trouble { get; set; }
+    public (RemovalOrder Order, PartitionId Partition, string Reason)? Failure { get; private set; }
 
     /// <returns>The progress of all partitions.</returns>
     public async ValueTask<RemovalProgress[]> RunAsync(RemovalStore store, RemovalOrder order, CancellationToken cancellationToken)
@@ -42,9 +38,10 @@ internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, P
         return progress;
     }
 
-    /// <summary>Drops what is kept for orders that are gone.</summary>
-    public void KeepOnly(List<RemovalOrder> orders)
+    /// <summary>Begins a pass, and drops what is kept for orders that are gone.</summary>
+    public void Begin(List<RemovalOrder> orders)
     {
+        Failure = null;
         foreach (var (partition, _) in _runs.Where(each => !orders.Contains(each.Value.Order)).ToList())
             Drop(partition);
     }
@@ -91,16 +88,13 @@ internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, P
         try
         {
             await work(cancellationToken).ConfigureAwait(false);
-            _failures.End(partition, out _);
             return null;
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested) // a store may throw anything
         {
             var reason = e is OperationCanceledException ? PartitionErrors.NoOwner(partition, null).Message : ExceptionText.Of(e);
             reason = reason.Length > MostErrorChars ? reason[..MostErrorChars] : reason;
-            Trouble = $"The {order.Kind} '{order.Id}' cannot continue in partition {partition}: {reason}";
-            if (_failures.Observe(partition, out _))
-                LogStuck(_logger, order.Kind, order.Id, partition, reason);
+            Failure ??= (order, partition, reason);
             return reason;
         }
     }
@@ -117,7 +111,4 @@ internal sealed partial class RemovalPass(RemovalHost host, Func<RemovalOrder, P
         if (_runs.Remove(partition, out var run))
             run.Dispose();
     }
-
-    [LoggerMessage(1371, LogLevel.Warning, "The {Kind} {Id} cannot continue in partition {Partition}, and is tried again: {Reason}")]
-    private static partial void LogStuck(ILogger logger, string kind, string id, PartitionId partition, string reason);
 }

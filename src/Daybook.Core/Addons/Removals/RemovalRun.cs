@@ -1,7 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
-using Daybook.Scheduling;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Features;
 
@@ -24,7 +24,6 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     private static readonly TimeSpan s_mergePause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_stretch = TimeSpan.FromMilliseconds(50);
 
-    private readonly BackgroundPace _pace = new(context.Host.Scheduler, context.Host.Time);
     private Epoch? _lastTrusting; // the last owner here that may have loaded stale states
     private long _rested;
     private int _failures;
@@ -38,11 +37,16 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     /// <summary>The last error, if several attempts in a row have failed.</summary>
     public string? WhyStuck { get; private set; }
 
-    /// <inheritdoc cref="RemovalWorker.AfterRewrite"/>
-    public required Func<PartitionOwner, CancellationToken, ValueTask> AfterRewrite { get; init; }
+    /// <summary>Receives the progress.</summary>
+    public required Job Job { get; init; }
+
+    /// <inheritdoc cref="FeatureParts.Places"/>
+    public required IReadOnlyList<IDataPlace> Places { get; init; }
 
     /// <summary>Whether it waits for the states of another partition.</summary>
     public bool IsWaiting { get; private set; }
+
+    private ReportingEditor Editor => new(removal, Job.Progress);
 
     /// <param name="all">The stored progress of all partitions.</param>
     /// <param name="cancellationToken">Stops it.</param>
@@ -121,10 +125,11 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
             await SaveAsync(Progress with { Step = RemovalStep.Journal, HasNewStates = true }, cancellationToken).ConfigureAwait(false);
             return;
         }
-        await owner.Index.EditOutcomesAsync(removal, cancellationToken).ConfigureAwait(false); // waits for a truncation
+        await owner.Index.EditOutcomesAsync(Editor, cancellationToken).ConfigureAwait(false); // waits for a truncation
         await new TimerLedgerEdit(owner.Journal, removal).RunAsync(cancellationToken).ConfigureAwait(false);
         await removal.EndAsync(cancellationToken).ConfigureAwait(false);
-        await AfterRewrite(owner, cancellationToken).ConfigureAwait(false);
+        foreach (var place in Places)
+            await place.EditAsync(owner, removal, Job, cancellationToken).ConfigureAwait(false);
         await owner.Journal.DeleteReplacedAsync(cancellationToken).ConfigureAwait(false); // fails if there is a later owner
         await SaveAsync(Progress with { Step = RemovalStep.Purge }, cancellationToken).ConfigureAwait(false);
     }
@@ -134,7 +139,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     {
         var ledgers = (await owner.Journal.Reader.WholeAsync(cancellationToken).ConfigureAwait(false)).Ledgers;
         var edit = new LedgerEdit(owner.Journal, removal, PaceAsync);
-        _pace.Begin();
+        Job.Pace.Begin();
         _rested = context.Host.Time.GetTimestamp();
         foreach (var (link, end) in ledgers.Zip(ledgers.Skip(1).Select(next => next.First)))
         {
@@ -152,7 +157,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
         var last = owner.Journal.Manifest.Heads?.Runs[^1].Last ?? 0;
         for (var next = 1L; next <= last && owner.Heads.Indexer.Open.Current.All.LastOrDefault(open => open.Run.Last >= next) is { } run;)
         {
-            if (await owner.Heads.TryEditAsync(run, removal.EditHead, cancellationToken).ConfigureAwait(false))
+            if (await owner.Heads.TryEditAsync(run, Editor.EditHead, cancellationToken).ConfigureAwait(false))
                 next = run.Run.Last + 1;
             else
                 await context.Host.Scheduler.DelayAsync(s_mergePause, context.Host.Time, cancellationToken).ConfigureAwait(false);
@@ -163,7 +168,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     {
         if (context.Host.Time.GetElapsedTime(_rested) < s_stretch)
             return;
-        await _pace.RestAsync(cancellationToken).ConfigureAwait(false);
+        await Job.Pace.RestAsync(cancellationToken).ConfigureAwait(false);
         _rested = context.Host.Time.GetTimestamp();
     }
 
@@ -171,5 +176,6 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     {
         await store.SaveAsync(order, context.Partition, progress with { Error = null }, cancellationToken).ConfigureAwait(false);
         Progress = progress with { Error = null };
+        Job.Progress.Advance(progress.Next, progress.End);
     }
 }

@@ -1,8 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
-using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -12,63 +11,65 @@ namespace Daybook.Core.Features;
 /// Carries out the unfinished orders in the background. It reads them after each takeover and when it is woken, and is idle while there are
 /// none. While it knows one, it keeps waking the owners in other processes, so an order never depends on the caller that placed it.
 /// </summary>
-internal sealed partial class RemovalWorker : IRemovals, IAsyncDisposable
+/// <remarks>It is one job for the process, because a removal itself restarts the ownerships that it works on.</remarks>
+internal sealed partial class RemovalWorker
 {
-    private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(5));
-    private static readonly TimeSpan s_afterTakeover = TimeSpan.FromSeconds(1);
+    private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
+    private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource _closing = new();
+    /// <summary>A store reports no progress while it purges.</summary>
+    private static readonly TimeSpan s_stuckAfter = TimeSpan.FromMinutes(2);
+
     private readonly RemovalHost _host;
     private readonly CurrentLevel _level;
     private readonly RemovalPass _pass;
-    private readonly Signal _signal;
     private readonly ILogger _logger;
-    private Task _running = Task.CompletedTask;
-    private Task _wakingOthers = Task.CompletedTask;
-    private List<RemovalOrder> _known = [];
-    private volatile bool _isWoken;
-    private volatile bool _hasTakenOver;
+    private readonly Job _job;
+    private readonly Job? _waking;
+    private volatile List<RemovalOrder> _known = [];
+    private List<RemovalProgress> _unfinished = [];
+    private int _waits;
+    private bool _isWoken, _hasTakenOver, _hasPaused;
 
-    /// <param name="host">The book.</param>
-    /// <param name="level">Its level.</param>
-    /// <param name="kinds">Creates what an order removes from a partition.</param>
-    public RemovalWorker(RemovalHost host, CurrentLevel level, Func<RemovalOrder, RemovalContext, Removal> kinds)
+    public RemovalWorker(RemovalHost host, CurrentLevel level, FeatureParts parts)
     {
-        (_host, _level, _signal) = (host, level, new Signal(host.Scheduler));
-        _logger = host.Services.Logging.CreateLogger(LogCategories.Partitions);
-        _pass = new RemovalPass(host, (order, partition) =>
+        (_host, _level, _logger) = (host, level, host.Services.Logging.CreateLogger(LogCategories.Partitions));
+        var options = new JobOptions("removals")
         {
-            var context = new RemovalContext(host, partition);
-            return new RemovalRun(order, kinds(order, context), context, Store) { AfterRewrite = AfterRewrite };
-        });
+            First = NextRun.WhenWoken, Time = host.Time, Backoff = s_pauses, StuckAfter = s_stuckAfter,
+        };
+        _pass = new RemovalPass(host, (order, partition) => NewRun(order, new RemovalContext(host, partition), parts.Places));
+        _job = parts.Jobs.Start(options with { LogFailure = LogFailure }, StepAsync);
+        if (host.Partitions is not LocalPartitionClient)
+            _waking = parts.Jobs.Start(options with { Name = "removal-notices" }, WakeOthersAsync);
     }
 
-    /// <summary>Is awaited after the last rewrite in a partition, for a read model that mirrors the journal. It may be called again.
-    /// </summary>
-    public Func<PartitionOwner, CancellationToken, ValueTask> AfterRewrite { get; set; } = static (_, _) => default;
+    /// <summary>Creates what an order removes from a partition, by the order's kind.</summary>
+    public Dictionary<string, Func<RemovalOrder, RemovalContext, Removal>> Kinds { get; } = new(StringComparer.Ordinal);
 
     public RemovalHost Host => _host;
 
-    /// <summary>Why an order makes no progress here; null if none is stuck.</summary>
-    public string? Trouble { get; private set; }
+    /// <summary>Why an order makes no progress here; null if none has failed.</summary>
+    public string? Trouble => _known.Count > 0 && _job.Status() is { State: JobState.Failing } status ? status.Reason : null;
 
     private RemovalStore Store => field ??= new(_host.Storage.Value!.Coordinator, _host.Partitions.Map);
-
-    public void Start() => _running = RunAsync(_closing.Token);
 
     /// <summary>Notes a new owner in this process.</summary>
     public void Owned()
     {
-        _hasTakenOver = true;
-        _signal.Raise();
+        if (!Interlocked.Exchange(ref _hasTakenOver, true))
+            _job.Wake();
     }
 
+    /// <summary>Has the stored orders read again.</summary>
     public void Wake()
     {
-        _isWoken = true;
-        _signal.Raise();
+        Volatile.Write(ref _isWoken, true);
+        _job.RunNow();
     }
 
+    /// <summary>Stores an order and starts it.</summary>
+    /// <returns>False if an unfinished order with other content has its id.</returns>
     public async ValueTask<bool> TryPlaceAsync(RemovalOrder order, CancellationToken cancellationToken)
     {
         var stored = await _level.RefreshAsync(cancellationToken).ConfigureAwait(false);
@@ -93,84 +94,76 @@ internal sealed partial class RemovalWorker : IRemovals, IAsyncDisposable
         return await Task.WhenAll(orders.Select(order => Store.StatusAsync(order, cancellationToken).AsTask())).ConfigureAwait(false);
     }
 
-    public async ValueTask DisposeAsync()
+    private RemovalRun NewRun(RemovalOrder order, RemovalContext context, List<IDataPlace> places) =>
+        Kinds.TryGetValue(order.Kind, out var create)
+            ? new RemovalRun(order, create(order, context), context, Store) { Job = _job, Places = places }
+            : throw new DaybookException(ErrorCode.NewerFormat,
+                $"This version does not know removals of the kind '{order.Kind}'. Run the version that started it.");
+
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
-        if (_closing.IsCancellationRequested)
-            return;
-        await _host.Scheduler.CancelAsync(_closing).ConfigureAwait(false);
-        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _closing.Dispose();
+        if (_host.Storage.Value is null)
+            return NextRun.WhenWoken;
+        _hasPaused = !Interlocked.Exchange(ref _isWoken, false) && !_hasPaused && Volatile.Read(ref _hasTakenOver)
+            && job.Status().State == JobState.Running && _known.Count == 0;
+        if (_hasPaused)
+            return NextRun.After(s_second); // one read serves the takeovers of all partitions
+        Interlocked.Exchange(ref _hasTakenOver, false);
+        var (before, orders) = (_known, await Store.ListAsync(cancellationToken).ConfigureAwait(false));
+        _pass.Begin(_known = orders);
+        if (before.Except(orders).Any())
+            (_host.Partitions as RoutedPartitions)?.Remote.Folds.Forget();
+        if (orders.Except(before).Any())
+            _waking?.Wake();
+        return orders.Count == 0 ? NextRun.WhenWoken : await ContinueAsync(orders, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task RunAsync(CancellationToken closing)
+    private async ValueTask<NextRun> ContinueAsync(List<RemovalOrder> orders, CancellationToken cancellationToken)
     {
-        AmbientTenant.LeaveAll();
-        while (true)
+        var unfinished = new List<RemovalProgress>();
+        foreach (var order in orders)
         {
-            await _signal.WaitForAsync(() => _isWoken || _hasTakenOver, closing).ConfigureAwait(false);
-            await PauseAsync(s_afterTakeover, closing).ConfigureAwait(false); // one read serves the takeovers of all partitions
-            for (var passes = 1; await TryPassAsync(closing).ConfigureAwait(false); passes++)
-            {
-                await _host.Scheduler.DelayAsync(s_pauses.After(1), _host.Time, closing).ConfigureAwait(false);
-                await PauseAsync(s_pauses.After(passes), closing).ConfigureAwait(false);
-            }
+            _job.Progress.Begin($"carrying out the {order.Kind} '{order.Id}'");
+            var progress = await _pass.RunAsync(Store, order, cancellationToken).ConfigureAwait(false);
+            unfinished.AddRange(progress.Where(each => each.Step != RemovalStep.Done).Select(each => each with { Error = null }));
+            if (!Array.TrueForAll(progress, each => each.Step == RemovalStep.Done))
+                continue;
+            await Store.CompleteAsync(order, cancellationToken).ConfigureAwait(false);
+            LogDone(_logger, order.Kind, order.Id);
         }
+        if (_pass.Failure is { } failure)
+            throw new DaybookException(ErrorCode.StoreFailed,
+                $"The {failure.Order.Kind} '{failure.Order.Id}' cannot continue in partition {failure.Partition}: {failure.Reason}");
+        (_waits, _unfinished) = (unfinished.SequenceEqual(_unfinished) ? _waits + 1 : 1, unfinished);
+        if (_waits == 1)
+            _job.Progress.Advance();
+        return unfinished.Count == 0 ? NextRun.Now
+            : NextRun.Blocked("It waits for partitions that this process does not own.", s_pauses.After(_waits));
     }
 
-    private async Task PauseAsync(TimeSpan pause, CancellationToken closing)
+    private async ValueTask<NextRun> WakeOthersAsync(Job job, CancellationToken cancellationToken)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(closing);
-        var woken = _signal.WaitForAsync(() => _isWoken, over.Token).AsTask();
-        await Task.WhenAny(woken, _host.Scheduler.DelayAsync(pause, _host.Time, over.Token)).ConfigureAwait(false);
-        await _host.Scheduler.CancelAsync(over).ConfigureAwait(false);
-        closing.ThrowIfCancellationRequested();
+        if (_known.Count == 0)
+            return NextRun.WhenWoken;
+        await Task.WhenAll(_host.Partitions.Map.All.Where(partition => !_host.Local.Router.Owns(partition)).Select(async partition =>
+            await _host.Partitions.QueryAsync(new PlaceRemovalQuery(partition, null), cancellationToken).ConfigureAwait(false)))
+            .ConfigureAwait(false);
+        return NextRun.After(s_second);
     }
 
-    /// <returns>Whether there may be work left.</returns>
-    private async ValueTask<bool> TryPassAsync(CancellationToken closing)
+    private void LogFailure(Exception error)
     {
-        (_isWoken, _hasTakenOver, _pass.Trouble) = (false, false, null);
-        try
-        {
-            var orders = await Store.ListAsync(closing).ConfigureAwait(false);
-            if (_known.Except(orders).Any())
-                (_host.Partitions as RoutedPartitions)?.Remote.Folds.Forget();
-            _pass.KeepOnly(_known = orders);
-            foreach (var order in orders)
-                await ContinueAsync(order, closing).ConfigureAwait(false);
-            Trouble = _pass.Trouble;
-            return orders.Count > 0;
-        }
-        catch (Exception e) when (!closing.IsCancellationRequested) // a store may throw anything
-        {
-            var isLasting = _known.Count > 0 || e is DaybookException { Code: ErrorCode.Corrupted or ErrorCode.NewerFormat };
-            Trouble = isLasting ? $"The records of removals cannot be read or written: {ExceptionText.Of(e)}" : null;
-            return true;
-        }
+        if (_pass.Failure is { } failure)
+            LogStuck(_logger, failure.Order.Kind, failure.Order.Id, failure.Partition, failure.Reason);
+        else if (error is not DaybookException { IsTransient: true })
+            LogUnreadable(_logger, error.Message);
     }
 
-    private async ValueTask ContinueAsync(RemovalOrder order, CancellationToken closing)
-    {
-        if (_wakingOthers.IsCompleted)
-            _wakingOthers = WakeOthersAsync(closing);
-        var progress = await _pass.RunAsync(Store, order, closing).ConfigureAwait(false);
-        if (!Array.TrueForAll(progress, each => each.Step == RemovalStep.Done))
-            return;
-        await Store.CompleteAsync(order, closing).ConfigureAwait(false);
-        LogDone(_logger, order.Kind, order.Id);
-    }
+    [LoggerMessage(1371, LogLevel.Warning, "The {Kind} {Id} cannot continue in partition {Partition}, and is tried again: {Reason}")]
+    private static partial void LogStuck(ILogger logger, string kind, string id, PartitionId partition, string reason);
 
-    /// <summary>It ends with a pause, so that two processes do not keep waking each other.</summary>
-    private async Task WakeOthersAsync(CancellationToken closing)
-    {
-        var others = _host.Partitions.Map.All.Where(partition => !_host.Local.Router.Owns(partition)).ToList();
-        if (others.Count == 0 || _host.Partitions is LocalPartitionClient)
-            return;
-        Task waking = Task.WhenAll(others.Select(async partition =>
-            await _host.Partitions.QueryAsync(new PlaceRemovalQuery(partition, null), closing).ConfigureAwait(false)));
-        await waking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _host.Scheduler.DelayAsync(s_afterTakeover, _host.Time, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
+    [LoggerMessage(1810, LogLevel.Warning, "Unfinished redactions and deletions cannot be continued: {Reason}")]
+    private static partial void LogUnreadable(ILogger logger, string reason);
 
     [LoggerMessage(1370, LogLevel.Information, "The {Kind} {Id} is complete")]
     private static partial void LogDone(ILogger logger, string kind, string id);

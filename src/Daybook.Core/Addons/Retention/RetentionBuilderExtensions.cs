@@ -16,7 +16,7 @@ public static class RetentionBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(choose);
-        choose(builder.Retention ??= new RetentionPolicies());
+        choose(builder.Retention ?? builder.Settings.Add(new RetentionPolicies()));
         return builder;
     }
 }

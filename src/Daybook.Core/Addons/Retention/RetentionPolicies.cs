@@ -5,7 +5,7 @@ namespace Daybook;
 
 /// <summary>Which events of a book expire, by the category of their aggregates; see
 /// <see cref="RetentionBuilderExtensions.WithRetention"/>.</summary>
-public sealed class RetentionPolicies
+public sealed class RetentionPolicies : IPeriodicSettings
 {
     private readonly Dictionary<Type, Retention> _policies = [];
 
@@ -30,6 +30,8 @@ public sealed class RetentionPolicies
 
     /// <summary>Looks for expired events more often, for simulations, which last seconds.</summary>
     internal TimeSpan Every { get; set; } = TimeSpan.FromMinutes(1);
+
+    void IPeriodicSettings.SetInterval(TimeSpan interval) => Every = interval;
 
     /// <summary>The policies as the owners of partitions apply them; null when nothing expires.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a policy is for something that is no aggregate of the

@@ -8,7 +8,7 @@ namespace Daybook.Core.Features;
 /// <summary>The policies of a book by category; those that keep everything are left out.</summary>
 /// <param name="policies">The policies.</param>
 /// <param name="every">How often to look for expired events.</param>
-internal sealed class RetentionRules(IReadOnlyDictionary<string, Retention> policies, TimeSpan every)
+internal sealed class RetentionRules(IReadOnlyDictionary<string, Retention> policies, TimeSpan every) : IExpiresEvents
 {
     private readonly FrozenDictionary<string, Retention> _policies = policies.ToFrozenDictionary(StringComparer.Ordinal);
 

@@ -16,6 +16,9 @@ internal sealed record BookSeams
     /// <summary>Wraps the steps of all jobs, for tests that inject faults.</summary>
     public Func<Job, JobStep, JobStep>? Steps { get; init; }
 
+    /// <summary>The features that attach to the book. A test may add its own.</summary>
+    public IReadOnlyList<BookFeature> Features { get; init; } = BookFeatures.All;
+
     /// <summary>Reaches partitions that other processes own. Null where one process owns the whole book.</summary>
     public IPartitionNetwork? Network { get; init; }
 

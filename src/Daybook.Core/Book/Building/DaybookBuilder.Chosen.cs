@@ -71,8 +71,8 @@ public sealed partial class DaybookBuilder
     /// <summary>Whether the book may open with a key store that has none of its keys.</summary>
     internal bool AllowsMissingKeys { get; set; }
 
-    /// <summary>Which events expire; null for none.</summary>
-    internal RetentionPolicies? Retention { get; set; }
+    /// <summary>The settings of features.</summary>
+    internal FeatureServices Settings { get; } = new();
 
     internal DaybookBuilder Register(Action<BookModelBuilder> registration)
     {
@@ -109,7 +109,6 @@ public sealed partial class DaybookBuilder
             Names = [.. projections.Names.Select(each => each.Name)],
             Reactions = projections.Starts,
             SendsTimers = projections.SendsTimers,
-            HasEventsTable = projections.HasEventsTable,
             Decoder = decoder,
             Scheduler = scheduler,
         };

@@ -315,7 +315,6 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             KeyNaming = _keyNaming,
             AllowsMissingKeys = AllowsMissingKeys,
             HasOutlets = HasOutlets,
-            Retention = Retention?.For(models.First),
             ReadModels = PlanOf(Projections, new CodecDecoder(models), services),
             Models = models,
             Options = Options,
@@ -325,6 +324,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             Seams = seams,
             Agree = Setup.Extension is null ? null : Setup.Extension.AgreeAsync,
         };
+        foreach (var feature in seams.Features)
+            feature.Prepare(this, plan);
         return BookFactory.Start(plan, book => CreateObjects(book, models, hasContainer: services is not null));
     }
 

@@ -25,7 +25,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     public RecordedOutcomes Recorded => field ??= new(models, partitions);
 
     /// <summary>Reads several aggregates at one moment.</summary>
-    public MomentReads Moments => field ??= new(models, partitions, Keys, maxStreams, Time);
+    public MomentReads Moments => field ??= new(models, partitions, Keys, maxStreams);
 
     /// <summary>The same calls in the scope of the calling code. Those of this class take stored names.</summary>
     public ScopedClient Scoped => field ??= new(this);
@@ -47,10 +47,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <summary>Opens readers by transaction.</summary>
     public required TransactionReaders Transactions { get; init; }
 
-    /// <summary>Has stored bytes removed.</summary>
-    public required RemovalClient Removals { get; init; }
+    public required Scheduler Scheduler { get; init; }
 
-    public required RedactionClient Redactions { get; init; }
+    public required DaybookOptions Options { get; init; }
 
     /// <summary>Makes what a process of the book offers to its callers.</summary>
     /// <param name="models">What is registered.</param>
@@ -78,8 +77,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry);
         return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry)
         {
-            Transactions = transactions, Time = time, Removals = new RemovalClient(partitions, scheduler, time),
-            Redactions = new RedactionClient(models, partitions, options.HandlerTimeout, scheduler, time),
+            Transactions = transactions, Time = time, Scheduler = scheduler, Options = options,
         };
     }
 

@@ -1,17 +1,15 @@
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 
 namespace Daybook;
 
-/// <summary>Reads several aggregates at one moment, now or in the past: finds their streams, and asks for each of them once.</summary>
+/// <summary>Reads several aggregates at one moment: finds their streams, and asks for each of them once.</summary>
 /// <param name="models">Knows the state types.</param>
 /// <param name="partitions">Where the read goes.</param>
 /// <param name="keys">Finds the streams of keys.</param>
 /// <param name="maxStreams">The most aggregates that a read may name.</param>
-/// <param name="clock">Tells which times are in the future.</param>
-internal sealed class MomentReads(CurrentModel models, IPartitionClient partitions, KeyedStreams keys, int maxStreams, TimeProvider clock)
+internal sealed class MomentReads(CurrentModel models, IPartitionClient partitions, KeyedStreams keys, int maxStreams)
 {
     /// <inheritdoc cref="IDaybook.ReadTogetherAsync"/>
     public async ValueTask<IReadOnlyList<Aggregate<object>>> ReadAsync(
@@ -23,27 +21,10 @@ internal sealed class MomentReads(CurrentModel models, IPartitionClient partitio
         return [.. named.Zip(states, (target, found) => Result(target, found.Version, found.State, scope))];
     }
 
-    /// <inheritdoc cref="IDaybook.ReadTogetherAsOfAsync"/>
-    public async ValueTask<IReadOnlyList<Aggregate<object>>> ReadAsOfAsync(
-        IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, TenantScope scope, CancellationToken cancellationToken)
-    {
-        var named = await TargetsAsync(aggregates, scope, cancellationToken).ConfigureAwait(false);
-        var states = await ReadAsOfAsync(named, time, cancellationToken).ConfigureAwait(false);
-        return [.. named.Zip(states, (target, found) => Result(target, found.Version, found.State, scope))];
-    }
-
-    /// <summary>Reads streams by their stored names as of a time.</summary>
-    public ValueTask<PastState[]> ReadAsOfAsync(Target[] named, DateTimeOffset time, CancellationToken cancellationToken) =>
-        ReadEachOnceAsync(named, targets => new AsOfCut(targets.Length,
-            (i, point) => partitions.ReadAsOfAsync(targets[i].Stream, targets[i].Model, point, cancellationToken),
-            (i, point) => partitions.QueryAsync(
-                new DatedRecordsRpc(partitions.Map.Of(targets[i].Stream), targets[i].Stream, point), cancellationToken))
-            .ReadAsync(AsOfPoint.At(time, clock.GetUtcNow())));
-
-    private static Aggregate<object> Result(in Target target, long version, object? state, TenantScope scope) =>
+    public static Aggregate<object> Result(in Target target, long version, object? state, TenantScope scope) =>
         new(scope.Local(target.Stream), new StreamVersion(version), state);
 
-    private async ValueTask<Target[]> TargetsAsync(
+    public async ValueTask<Target[]> TargetsAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, TenantScope scope, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(aggregates);
@@ -59,7 +40,7 @@ internal sealed class MomentReads(CurrentModel models, IPartitionClient partitio
         return named;
     }
 
-    private async ValueTask<T[]> ReadEachOnceAsync<T>(Target[] named, Func<Target[], ValueTask<T[]>> read)
+    public async ValueTask<T[]> ReadEachOnceAsync<T>(Target[] named, Func<Target[], ValueTask<T[]>> read)
     {
         if (named is [])
             return [];
@@ -86,4 +67,11 @@ internal sealed class MomentReads(CurrentModel models, IPartitionClient partitio
         }
         return ([.. targets], places);
     }
+}
+
+/// <summary>The feature behind <see cref="IDaybook.ReadTogetherAsOfAsync"/>.</summary>
+internal interface IAsOfReads
+{
+    ValueTask<IReadOnlyList<Aggregate<object>>> ReadAsync(BookClient client,
+        IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, TenantScope scope, CancellationToken cancellationToken);
 }

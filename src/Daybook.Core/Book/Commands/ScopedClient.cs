@@ -39,7 +39,7 @@ internal sealed class ScopedClient(BookClient client)
 
     public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken) =>
-        client.Moments.ReadAsOfAsync(aggregates, time, _ambient.Scope, cancellationToken);
+        BookFeatures.Implementing<IAsOfReads>().ReadAsync(client, aggregates, time, _ambient.Scope, cancellationToken);
 
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
     {

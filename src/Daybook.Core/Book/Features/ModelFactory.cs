@@ -2,12 +2,11 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Creates models that have the engine's features. A new <see cref="IModelFeature"/> is listed here.</summary>
+/// <summary>Creates models that have the engine's features.</summary>
 internal static class ModelFactory
 {
     public static BookModelBuilder NewBuilder() =>
-        new(new TagsFeature(), new TimersFeature(), new PersonalDataFeature(), new UniqueValuesFeature(), new RedactionFeature(),
-            new OffboardingFeature());
+        new([.. BookFeatures.All.Select(feature => feature.NewModelPart()).OfType<IModelFeature>()]);
 
     /// <summary>Builds a model from registrations.</summary>
     /// <exception cref="DaybookException">One is wrong, or they do not fit together; the message names type, member or method.</exception>

@@ -16,8 +16,8 @@ internal sealed class BookSimulation
     public BookSimulation(DaybookBuilder builder, Random random)
     {
         _builder = builder;
-        if (builder.Retention is { } retention)
-            retention.Every = TimeSpan.FromMilliseconds(20);
+        foreach (var settings in builder.Settings.OfType<IPeriodicSettings>())
+            settings.SetInterval(TimeSpan.FromMilliseconds(20));
         var (snapshots, points, ledger, flying) = (random.Next(2, 8), random.Next(10, 60), random.Next(2_000, 20_000), random.Next(1, 5));
         _limits = limits => KeepsLimits ? limits : limits with
         {

@@ -55,9 +55,7 @@ internal sealed class HostedStorage : IAsyncDisposable
     public async Task StopAsync()
     {
         _isStopped = true;
-        if (_book.Expiry is { } expiry)
-            await expiry.DisposeAsync().ConfigureAwait(false); // it would go on to exchange ledgers
-        await _book.Removals.DisposeAsync().ConfigureAwait(false);
+        await _book.Features.DisposeAsync().ConfigureAwait(false); // their jobs would continue to replace ledgers
         await EachAsync(partition => new(_book.Node.SettleAsync(partition))).ConfigureAwait(false);
         await EachAsync(_book.Node.StopAsync).ConfigureAwait(false);
         await RecordProgressAsync(CancellationToken.None).ConfigureAwait(false);

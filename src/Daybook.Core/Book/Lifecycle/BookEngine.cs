@@ -4,8 +4,8 @@ using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
-using Daybook.Reactions;
 using Daybook.Projections;
+using Daybook.Reactions;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -39,11 +39,15 @@ internal sealed class BookEngine
             plan.Logging));
         _atomic = new AtomicSource(options.Partitions);
         Projections = Parts.Own(
-            new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
+            new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing)
+            {
+                OtherStatus = plan.Features.Status,
+            });
         Services = NewServices(new HeadMemory(Plan.Memory, Plan.Scheduler));
         Leaks = new LeakSweeper(Storage, Services);
-        Router = Parts.Own(new PartitionRouter(Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned + Leaks.Owned
-            + (_ => TookOver?.Invoke()) + (owner => Tenants?.Owned(owner))));
+        Router = Parts.Own(new PartitionRouter(Services,
+            (Action<PartitionOwner>)TellFeatures + Projections.Attach + Upgrade.Owned + Leaks.Owned));
+        Parts.Own(plan.Features);
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
@@ -51,7 +55,7 @@ internal sealed class BookEngine
             new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time),
                 new SubscriptionHistory(plan.Logger, time)))
         {
-            DeadLetters = DeadLetters, Parked = DeadLetters.Parked, Pause = new RequestPause(scheduler),
+            DeadLetters = DeadLetters, Parked = DeadLetters.Parked, Pause = new RequestPause(scheduler), Features = Services.Features,
         };
         Feeds = new BookFeeds(Storage, _closing, plan.Map, Router.FeedOf, scheduler, time);
         var remote = Network is null ? null
@@ -88,16 +92,10 @@ internal sealed class BookEngine
 
     public LeakSweeper Leaks { get; }
 
-    /// <summary>Is called for each new owner in this process.</summary>
-    public Action? TookOver { get; set; }
-
     /// <summary>Reaches the partitions that this process owns.</summary>
     public LocalPartitionClient Local { get; }
 
     public LocalDeadLetters DeadLetters { get; }
-
-    /// <summary>Set before the book starts.</summary>
-    public TenantDesk? Tenants { get; set; }
 
     public BookFeeds Feeds { get; }
 
@@ -142,16 +140,19 @@ internal sealed class BookEngine
         Time = Plan.Time,
         Scheduler = Plan.Scheduler,
         Jobs = Plan.Jobs,
+        Features = Plan.Features.Services,
         Transport = Plan.Seams.Transport(new NetworkTransport(_codec, Send, Plan.Seams.Carry)),
         Logging = Plan.Logging,
         Pace = Plan.Options.WarmStandby ? new StandbyPace(Plan.Scheduler, Plan.Time) : null,
         Consumers = Plan.ReadModels.Names,
         Arriving = (partition, epoch, end, token) => Task.WhenAll(
             Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
-            new TenantRecords(Storage.Value!.Coordinator).RefreshAsync(Plan.Models.Tenants, token)),
+            Task.WhenAll(Plan.Features.Arriving.Select(arrive => arrive(token)))),
         Replayed = Upgrade.ReplayedAsync,
         Leaving = Progress.LeaveAsync,
     };
+
+    private void TellFeatures(PartitionOwner owner) => Plan.Features.Owned.ForEach(owned => owned(owner));
 
     private IBookOwnership NewOwnership() => Network switch
     {

@@ -2,6 +2,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Upgrade;
 using Daybook.Ledgers;
+using Daybook.Reactions;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -19,12 +20,13 @@ internal static partial class BookFactory
             LogModelWarning(plan.Logger, $"The placement rule names the category '{category}', which no aggregate has.");
         var engine = new BookEngine(plan, token => OpenStorageAsync(plan, token));
         var book = new Book(engine);
-        BookFeatures.Attach(book, engine);
+        book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
         if (plan.Seams.ObservedAs is { } name)
             engine.Parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status, engine.Router));
         made(book);
-        book.Start(engine.NewStart(BookFeatures.StartChecks(book, engine)));
-        BookFeatures.Started(book);
+        foreach (var feature in plan.Seams.Features)
+            feature.Attach(book, plan.Features);
+        book.Start(engine.NewStart(BookChecks.StartChecks(book, engine)));
         engine.Parts.Own(engine.Node.Serving).Start();
         var jobs = engine.Parts.Own(plan.Jobs.NewScope());
         new EndedBook(engine.Storage, engine.Router, engine.Services.Ownership).Start(jobs);
@@ -37,20 +39,21 @@ internal static partial class BookFactory
 
     private static async ValueTask<StoredBook> OpenStorageAsync(BookPlan plan, CancellationToken cancellationToken)
     {
+        var expires = plan.Features.Services.OfType<IExpiresEvents>().Any();
         var storage = await StoredBook.OpenAsync(
             async token => plan.Jobs.IncludeJobsOf(await plan.Ledgers(token).ConfigureAwait(false)),
             async token => plan.Jobs.IncludeJobsOf(await plan.Coordinator(token).ConfigureAwait(false)),
             plan.Tiers is not { } tiers ? null : (ledgers, records) =>
                 plan.Jobs.IncludeJobsOf(tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, plan.Time, plan.Logging)),
             ledgers => Check(plan.Limits, ledgers), plan.Map, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken,
-            book => DeletedEventsWarning.RunAsync(book, plan.Retention is not null, plan.Logger, cancellationToken)).ConfigureAwait(false);
+            book => DeletedEventsWarning.RunAsync(book, expires, plan.Logger, cancellationToken)).ConfigureAwait(false);
         try
         {
             if (plan.Seams.Network?.ListensAt is { } address)
                 storage.Advertise(address);
             if (plan.Seams.Network is { HasOneOwner: false })
                 await MixedCluster.RefuseAsync(storage, cancellationToken).ConfigureAwait(false);
-            await BookFeatures.AdmitAsync(storage, plan, cancellationToken).ConfigureAwait(false);
+            await BookChecks.AdmitAsync(storage, plan, cancellationToken).ConfigureAwait(false);
         }
         catch
         {

@@ -1,5 +1,4 @@
 using Daybook.Coordination;
-using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
@@ -18,8 +17,6 @@ internal sealed record BookPlan
     public required Func<CancellationToken, ValueTask<ICoordinator>> Coordinator { get; init; }
 
     public TierFactory? Tiers { get; init; }
-
-    public RetentionRules? Retention { get; init; }
 
     /// <summary>The naming that the application has chosen; null to leave it to the book.</summary>
     public KeyNaming? KeyNaming { get; init; }
@@ -74,6 +71,8 @@ internal sealed record BookPlan
     {
         Interceptor = Seams.Steps,
     };
+
+    public FeatureParts Features => field ??= new(Jobs);
 
     /// <summary>The log of the book as a whole.</summary>
     public ILogger Logger => field ??= Logging.CreateLogger(LogCategories.Book);

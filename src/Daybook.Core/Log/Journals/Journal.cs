@@ -39,6 +39,10 @@ internal sealed class Journal(
     /// <summary>Writes and deletes the ledgers beside the chain.</summary>
     public SideLedgers Side => LazyInitializer.EnsureInitialized(ref _side, () => new(this, ledgers, identity));
 
+    /// <summary>Ends the ownership. It is called when the stored manifest turns out to have another version, because there is a later
+    /// owner (invariant J2) or a write of unknown outcome has taken effect. The next takeover reads it again.</summary>
+    public Action<DaybookException>? Outdated { get; set; }
+
     /// <summary>Appends a sealed entry. The bytes belong to the ledger until the task completes.</summary>
     public Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry) => writer.AppendAsync(entry);
 
@@ -173,7 +177,15 @@ internal sealed class Journal(
         if (before is { Level: not null, HasAllHeads: true } && !changed.HasAllHeads) // it was planned before a damaged run was dropped
             throw new DaybookException(ErrorCode.Unavailable,
                 $"The stream index of partition {identity.Partition} must be rebuilt before its journal can be changed; try again.");
-        (Reader.Manifest, _version) = await record.WriteAsync(changed, _version, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            (Reader.Manifest, _version) = await record.WriteAsync(changed, _version, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+        {
+            Outdated?.Invoke(e);
+            throw;
+        }
         await record.SweepAsync(before, Manifest, cancellationToken).ConfigureAwait(false);
     }
 

@@ -8,6 +8,9 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal static class RemovedRecord
 {
+    /// <summary>Whether an error comes from reading the outcome of such a record.</summary>
+    public static bool HasCaused(DaybookException error) => error.Code == ErrorCode.TenantDeleted;
+
     /// <summary>Writes the kind and the body that replace a record.</summary>
     public static void Write(RecordEncoder encoder, in JournalRecord record)
     {

@@ -24,8 +24,9 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
     /// <summary>Reads and folds single streams.</summary>
     public EventStreamReader Reader { get; }
 
-    /// <summary>Reads single streams as of a time.</summary>
-    public AsOfReader AsOf => field ??= new(Id, _journal, Reader, this, new DeletionTime(_journal, TimeProvider.System.GetUtcNow()));
+    public JournalReader Journal => _journal;
+
+    public DeletionTime Deleted => field ??= new(_journal, TimeProvider.System.GetUtcNow());
 
     /// <summary>The transactions that it voted yes for and has not resolved, oldest first.</summary>
     public IReadOnlyCollection<PreparedTransaction> Prepared => _state.Prepared.Values;
@@ -69,20 +70,6 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
         var head = replayed.IsComplete || !_state.Streams.IsPartial ? replayed
             : replayed.Over(await _heads.FindAsync(stream.Value, cancellationToken).ConfigureAwait(false));
         return head.View with { Times = head.Times };
-    }
-
-    /// <summary>What <see cref="AsOfReader.ListAsync"/> finds, and after it what is only prepared for the stream.</summary>
-    public async ValueTask<List<DatedRecord>> ListAsync(StreamId stream, AsOfPoint point, CancellationToken cancellationToken)
-    {
-        var view = await ViewOfAsync(stream, cancellationToken).ConfigureAwait(false);
-        var records = await AsOf.ListAsync(stream.Value, view, point, cancellationToken).ConfigureAwait(false);
-        foreach (var prepared in Prepared.Where(each => Array.Exists(each.Writes, write => write.Stream == stream)))
-        {
-            var entry = await new RecordReader(_journal).EntryAsync(prepared.At, cancellationToken).ConfigureAwait(false);
-            var command = entry.RecordAt(prepared.At.Byte).Read().Command;
-            records.Add(new DatedRecord(long.MaxValue, command.Id, command.Ticks, entry.IsBelowLevel03 ? JournalClock.Tolerance.Ticks : 0));
-        }
-        return records;
     }
 
     /// <summary>Its own replay notes no milestones, so a journal without runs has none.</summary>

@@ -54,6 +54,8 @@ internal static class BookKeys
     public const string Incomplete = "incomplete";
     public const string Removals = "removals";
     public const string RemovalProgress = "removal-progress";
+    public const string Features = "features";
+    public const string FeatureCaches = "feature-caches";
     public const string FormerRoots = "former-roots";
     public const string RetentionChecks = "checks/retention";
     public const string TimerChecks = "checks/timers";
@@ -74,7 +76,7 @@ internal static class BookKeys
     /// <summary>
     /// What each kind of copy does with each record. A rebuilt record is written from the copy's own ledgers and id. A record that is not
     /// listed stays behind: <see cref="UnderStore"/>, <see cref="FormerRoots"/>, <see cref="Offloaded"/>, <see cref="Placements"/>,
-    /// <see cref="Handovers"/>, <see cref="Attempts"/>, and the checks, which must run again on a copy.
+    /// <see cref="Handovers"/>, <see cref="Attempts"/>, <see cref="FeatureCaches"/>, and the checks, which must run again on a copy.
     /// </summary>
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [
@@ -92,6 +94,8 @@ internal static class BookKeys
         (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
         (SideEffectsOff, false, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
         (Removals, true, CopyKind.Backup | CopyKind.Promotion | CopyKind.Repartition), // without their progress: a copy starts over
+        // After the orders of removals: a copy must not lack an order while it has the data from before it.
+        (Features, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
         (Incomplete, true, CopyKind.Promotion), // every other copy builds its read models again
         (Journals, true, CopyKind.Rebuilt),

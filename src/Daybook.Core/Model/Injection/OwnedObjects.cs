@@ -1,3 +1,4 @@
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Model;
@@ -18,6 +19,7 @@ internal sealed partial class OwnedObjects(ILogger logger, TimeProvider time) : 
     public bool IsDisposed => Volatile.Read(ref _owned) is null;
 
     /// <summary>Takes ownership. An object that comes too late is disposed at once.</summary>
+    [Unsupervised("An object that arrives after its owner has closed is disposed at once, and a failure is logged.")]
     public T Own<T>(T created)
         where T : notnull
     {

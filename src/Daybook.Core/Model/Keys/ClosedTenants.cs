@@ -7,7 +7,7 @@ namespace Daybook.Core.Model;
 /// The tenants that are suspended or deleted, as this process last read them. It is current in a process that owns a partition: an owner
 /// reads them before it accepts work, and again whenever an operator changes one. Thread-safe.
 /// </summary>
-internal sealed class ClosedTenants
+internal sealed class ClosedTenants : StreamGate
 {
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<string, long> _admitted = new(StringComparer.Ordinal);
@@ -44,25 +44,30 @@ internal sealed class ClosedTenants
             if (isDeleted.Count == (_isDeleted?.Count ?? 0) && isDeleted.All(each => Find(each.Key) == each.Value))
                 return;
             _isDeleted = isDeleted.Count == 0 ? null : isDeleted.ToFrozenDictionary(StringComparer.Ordinal);
+            Restrict(isDeleted.Count > 0);
         }
         Changed?.Invoke();
     }
 
     /// <summary>Whether a stream belongs to a deleted tenant.</summary>
-    public bool IsDeleted(StreamId stream) => HasDeleted(stream.Value);
-
-    /// <inheritdoc cref="IsDeleted(StreamId)"/>
-    public bool HasDeleted(string stream) => _isDeleted is not null && Find(TenantOf(stream)) == true;
+    public bool IsDeleted(StreamId stream) => Hides(stream.Value);
 
     public bool IsDeleted(string? tenant) => Find(tenant) == true;
 
     public bool IsSuspended(string? tenant) => Find(tenant) == false;
 
+    /// <summary>A number that changes whenever this process lets a command of a suspended tenant pass.</summary>
+    public long Admitted(string tenant) => _admitted.GetValueOrDefault(tenant);
+
+    public override DaybookException HiddenError() => Deleted();
+
+    protected override bool IsHidden(string stream) => Find(TenantOf(stream)) == true;
+
     /// <summary>Decides about a new command. A suspended tenant accepts those of reactions, so that work in progress can finish.</summary>
     /// <returns>Why it is refused; null if it may be decided.</returns>
-    public DaybookException? Refuse(StreamId stream, CommandOptions options)
+    protected override DaybookException? RefuseCommand(StreamId stream, CommandOptions options)
     {
-        if (_isDeleted is null || Find(TenantOf(stream.Value)) is not { } isDeleted)
+        if (Find(TenantOf(stream.Value)) is not { } isDeleted)
             return null;
         if (isDeleted)
             return Deleted();
@@ -72,9 +77,6 @@ internal sealed class ClosedTenants
         _admitted.AddOrUpdate(TenantOf(stream.Value).ToString(), 1, static (_, count) => count + 1);
         return null;
     }
-
-    /// <summary>A number that changes whenever this process lets a command of a suspended tenant pass.</summary>
-    public long Admitted(string tenant) => _admitted.GetValueOrDefault(tenant);
 
     private static ReadOnlySpan<char> TenantOf(string stream) =>
         TenantScope.KeyOf(stream) is var key && TenantScope.IsMarked(key) && key.IndexOf('/') is var end and > 0

@@ -19,6 +19,7 @@ internal sealed class FoldWatch(Scheduler scheduler, TimeSpan limit)
     /// <param name="fold">Marks its user code by <see cref="Enter"/> and <see cref="Leave"/>.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.HandlerFailed"/>: user code did not return; the message names the event or
     /// stream. And what the fold throws.</exception>
+    [Unsupervised("The caller gets the result, the error, or a timeout.")]
     public static async Task<object?> RunAsync(
         Scheduler scheduler, TimeProvider time, TimeSpan limit, Func<FoldWatch, ValueTask<object?>> fold)
     {

@@ -11,7 +11,7 @@ using Daybook.Projections;
 namespace Daybook.Core.Operations;
 
 /// <summary>Runs queries on a node of a book, and reads the reports that it returns. The node may be of an older release.</summary>
-internal sealed class NodeOperations(NodeClient node) : BookOperations
+internal sealed partial class NodeOperations(NodeClient node) : BookOperations
 {
     private const int MaxConcurrentRequests = 16;
 
@@ -85,13 +85,6 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
             return JsonElement.Parse(state.State ?? "null");
         });
     }
-
-    [RequiresUnreferencedCode(TypeReflection.Needed)]
-    [RequiresDynamicCode(TypeReflection.Needed)]
-    protected override Task<AsOfReport> AsOfAsync(
-        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
-        CancellationToken cancellationToken) =>
-        RunAsync(AsOfQuery.States, [("streams", string.Join('\n', streams)), ("time", $"{time:O}")], cancellationToken);
 
     public override async Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken)
     {

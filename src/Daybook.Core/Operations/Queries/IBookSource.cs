@@ -14,9 +14,6 @@ internal interface IBookSource
     /// <returns>Null if no partition remembers the command.</returns>
     Task<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken);
 
-    /// <summary>Searches the records of commands.</summary>
-    Task<CommandFinder> CommandsAsync(CancellationToken cancellationToken);
-
     /// <summary>The partitions that may have transactions in doubt, and those about which nothing is known.</summary>
     Task<(IReadOnlyList<PartitionId> Candidates, IReadOnlyList<PartitionId> Silent)> FindInDoubtAsync(CancellationToken cancellationToken);
 
@@ -28,9 +25,6 @@ internal interface IBookSource
 
     /// <summary>The reactions that run or have recorded progress, named with their prefix; null if the book cannot tell.</summary>
     Task<IEnumerable<string>?> ReactionsAsync(CancellationToken cancellationToken);
-
-    /// <summary>The status of one tenant, or of all if the name is null.</summary>
-    ValueTask<IReadOnlyList<TenantStatus>> TenantsAsync(string? tenant, CancellationToken cancellationToken);
 
     /// <inheritdoc cref="BookAdmin.GetUpgradeStatusAsync"/>
     Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken);

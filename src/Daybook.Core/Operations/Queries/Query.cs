@@ -43,3 +43,9 @@ internal sealed class Query<TReport>(
 
     public TReport Read(ReadOnlySpan<byte> response) => JsonSerializer.Deserialize(response, json)!;
 }
+
+/// <summary>A <see cref="BookFeature"/> that adds queries to the <see cref="Catalog"/>.</summary>
+internal interface IHasQueries
+{
+    IEnumerable<Query> Queries { get; }
+}

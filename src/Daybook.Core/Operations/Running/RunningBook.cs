@@ -86,9 +86,6 @@ internal sealed class RunningBook : IBookSource, IDisposable
         return await client.OutcomeOfAsync(command, null, cancellationToken).ConfigureAwait(false);
     }
 
-    public async Task<CommandFinder> CommandsAsync(CancellationToken cancellationToken) =>
-        new(new OwnerJournals(await ConnectedAsync(cancellationToken).ConfigureAwait(false)));
-
     /// <summary>The status of an owner says whether it is in doubt, so the others need not be asked.</summary>
     public async Task<(IReadOnlyList<PartitionId> Candidates, IReadOnlyList<PartitionId> Silent)> FindInDoubtAsync(
         CancellationToken cancellationToken)
@@ -122,9 +119,6 @@ internal sealed class RunningBook : IBookSource, IDisposable
     }
 
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => Admin.AreSideEffectsOffAsync(cancellationToken);
-
-    public ValueTask<IReadOnlyList<TenantStatus>> TenantsAsync(string? tenant, CancellationToken cancellationToken) =>
-        Admin.OrderAsync(TenantOrder.Look, tenant, cancellationToken);
 
     public Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken) =>
         Admin.GetUpgradeStatusAsync(cancellationToken).AsTask();

@@ -9,7 +9,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Operations;
 
 /// <summary>Runs queries on the ledgers and records of a book. It takes nothing over, and its queries write nothing.</summary>
-internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<CancellationToken, ValueTask> explainMissingLedger)
+internal sealed partial class StoredOperations(StoredBook book, KeySource keys, Func<CancellationToken, ValueTask> explainMissingLedger)
     : BookOperations
 {
     private readonly StoredSource _source = new(book);
@@ -60,30 +60,6 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
         var partition = await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false);
         var code = ApplicationModel.Load(path, load, new StoredKeys(book, partition, keys));
         return await code.FoldAsync(book, partition, stream, cancellationToken).ConfigureAwait(false);
-    }
-
-    [RequiresUnreferencedCode(TypeReflection.Needed)]
-    [RequiresDynamicCode(TypeReflection.Needed)]
-    protected override async Task<AsOfReport> AsOfAsync(
-        StreamId[] streams, DateTimeOffset time, string? application, Func<string, Assembly> load, Action<string> warn,
-        CancellationToken cancellationToken)
-    {
-        var path = PathOf(application);
-        var reader = new StoredAsOf(_source, await book.ReadMapAsync(cancellationToken).ConfigureAwait(false));
-        var partitions = await reader.ReplayAsync(streams, cancellationToken).ConfigureAwait(false);
-        var (folded, warned) = (new (StoredPartition, StreamView, AggregateModel)[streams.Length], new HashSet<string>());
-        foreach (var together in Enumerable.Range(0, streams.Length).GroupBy(i => partitions[i]))
-        {
-            var code = ApplicationModel.Load(path, load, new StoredKeys(book, together.Key, keys));
-            foreach (var i in together)
-            {
-                var (view, model, warnings) = await code.FindAsync(book, together.Key, streams[i], cancellationToken).ConfigureAwait(false);
-                folded[i] = (together.Key!, view, model);
-                foreach (var warning in warnings.Where(warned.Add))
-                    warn(warning);
-            }
-        }
-        return await reader.ReadAsync(streams, folded, time, cancellationToken).ConfigureAwait(false);
     }
 
     public override Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken) => throw new DaybookException(

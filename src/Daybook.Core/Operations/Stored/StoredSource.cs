@@ -4,7 +4,6 @@ using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Upgrade;
 using Daybook.Reactions;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Operations;
 
@@ -44,9 +43,6 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
         return null;
     }
 
-    public async Task<CommandFinder> CommandsAsync(CancellationToken cancellationToken) =>
-        new(new StoredJournals(book, await book.ReadMapAsync(cancellationToken).ConfigureAwait(false)));
-
     public async Task<(IReadOnlyList<PartitionId> Candidates, IReadOnlyList<PartitionId> Silent)> FindInDoubtAsync(
         CancellationToken cancellationToken) =>
         (await ListPartitionsAsync(cancellationToken).ConfigureAwait(false), []);
@@ -73,27 +69,8 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
 
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => book.AreSideEffectsOffAsync(cancellationToken);
 
-    public ValueTask<IReadOnlyList<TenantStatus>> TenantsAsync(string? tenant, CancellationToken cancellationToken) =>
-        new TenantRecords(book.Coordinator)
-            .DescribeAsync(tenant, readsAll => TenantNamesAsync(readsAll, cancellationToken), cancellationToken);
-
     public Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken) =>
         UpgradeSteps.ReadStatusAsync(book, cancellationToken);
-
-    private async Task<IEnumerable<string>> TenantNamesAsync(bool readsAll, CancellationToken cancellationToken)
-    {
-        var names = (await book.ListSubscribedTenantsAsync(cancellationToken).ConfigureAwait(false)).ToHashSet();
-        await foreach (var partition in ReplayAllAsync(cancellationToken).ConfigureAwait(false))
-            names.UnionWith(await partition.TenantsAsync(cancellationToken).ToHashSetAsync(null, cancellationToken).ConfigureAwait(false));
-        await foreach (var journal in book.ReadJournalsAsync(cancellationToken).Where(each => each.HasLedgers).ConfigureAwait(false))
-        {
-            var feed = await LedgerFeed.OpenAsync(journal.Partition, book.Ledgers, book.Coordinator, Scheduler.ThreadPool,
-                TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            var end = (await feed.RangeAsync(cancellationToken).ConfigureAwait(false)).End;
-            names.UnionWith(await new EventlessTenants().FindAsync(feed.Reader, end, readsAll, cancellationToken).ConfigureAwait(false));
-        }
-        return names;
-    }
 
     private async Task<PartitionId[]> ListPartitionsAsync(CancellationToken cancellationToken) =>
         [.. Enumerable.Range(0, await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).Select(i => new PartitionId(i))];

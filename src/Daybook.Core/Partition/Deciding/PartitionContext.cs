@@ -37,8 +37,8 @@ internal sealed class PartitionContext
     /// <summary>How the book spells the keys that events hold.</summary>
     public BookNaming Naming { get; init; } = BookNaming.Exact;
 
-    /// <summary>The tenants whose commands are refused.</summary>
-    public ClosedTenants Tenants { get; init; } = new();
+    /// <summary>Decides which streams may be used.</summary>
+    public StreamGate Gate { get; init; } = StreamGate.Open;
 
     public HandlerWatch Watch { get; }
 

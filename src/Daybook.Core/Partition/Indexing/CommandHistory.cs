@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
@@ -33,12 +32,12 @@ internal sealed class CommandHistory(PartitionContext context)
     /// <summary>The requests that wait for a load outside the queue of a stream.</summary>
     public IEnumerable<Request> Parked => _loads.Values.Where(load => load.IsParked).Select(load => load.Request);
 
-    /// <summary>Answers a retry, or refuses a command whose tenant is closed or for which there is no room.</summary>
+    /// <summary>Answers a retry, or refuses a command that the gate stops or for which there is no room.</summary>
     public IdCheck Check(WriteRequest request)
     {
-        if (context.Tenants.IsDeleted(request.First.Stream)) // its outcomes are deleted too
+        if (context.Gate.Hides(request.First.Stream.Value))
         {
-            Fail(request, ClosedTenants.Deleted());
+            Fail(request, context.Gate.HiddenError());
             return IdCheck.Answered;
         }
         if (AnswerFromWindow(request))
@@ -53,7 +52,7 @@ internal sealed class CommandHistory(PartitionContext context)
         }
         if (request is RetryProbe)
             return IdCheck.New;
-        var refusal = context.Tenants.Refuse(request.First.Stream, request.Options)
+        var refusal = context.Gate.Refuse(request.First.Stream, request.Options)
             ?? (_window.Held < (long)_window.Capacity + context.Limits.MaxIndexLag ? null : PartitionErrors.IndexLags(context.Id));
         if (refusal is null)
             return IdCheck.New;

@@ -7,8 +7,8 @@ namespace Daybook.Core.Partition;
 /// <summary>Reads that combine an owner's table with its runs. The table is asked first, so a flush in between hides nothing.</summary>
 /// <param name="worker">Has the runs.</param>
 /// <param name="post">Gives the owner a request.</param>
-/// <param name="tenants">The streams of deleted tenants are not listed, even while the runs still have them.</param>
-internal sealed class OwnerHeads(HeadWorker worker, Action<Request> post, ClosedTenants tenants) : IStreamPlaces
+/// <param name="gate">The streams that it hides are not listed, even while the runs still have them.</param>
+internal sealed class OwnerHeads(HeadWorker worker, Action<Request> post, StreamGate gate) : IStreamPlaces
 {
     /// <summary>One page of the streams. It has a cursor for the next.</summary>
     public async ValueTask<(List<NamedHead> Streams, ListCursor Next)> ListAsync(ListRequest request, CancellationToken cancellationToken)
@@ -20,7 +20,7 @@ internal sealed class OwnerHeads(HeadWorker worker, Action<Request> post, Closed
         var streams = await worker.ReadAsync(newer, (runs, heads, token) => runs.ListAsync(request.Range, heads, token), cancellationToken)
             .ConfigureAwait(false);
         var after = streams.Count < request.Range.Most ? default : new ListCursor(0, streams[^1].Name);
-        streams.RemoveAll(stream => tenants.HasDeleted(stream.Name));
+        streams.RemoveAll(stream => gate.Hides(stream.Name));
         return (streams, after);
     }
 

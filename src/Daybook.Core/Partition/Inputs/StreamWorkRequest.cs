@@ -1,10 +1,8 @@
-using Daybook.Core.Model;
-
 namespace Daybook.Core.Partition;
 
-/// <summary>Asks whether a tenant has a transaction in flight, or a stream locked. Only a sure owner answers, once all that it has decided
-/// is durable.</summary>
-internal sealed class TenantWorkRequest(TenantScope scope) : Request<bool>
+/// <summary>Asks whether any of some streams is locked or has a transaction in flight. Only an owner that is sure of its lease responds,
+/// once all that it has decided is durable.</summary>
+internal sealed class StreamWorkRequest(Func<StreamId, bool> includes) : Request<bool>
 {
-    public TenantScope Scope => scope;
+    public bool Includes(StreamId stream) => includes(stream);
 }

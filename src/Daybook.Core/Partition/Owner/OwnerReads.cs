@@ -16,27 +16,26 @@ internal sealed class OwnerReads(
     PartitionId partition, Journal journal, OpenRuns runs, HeadWorker heads, PartitionServices services, Action<PartitionInput> post,
     CancellationToken ended)
 {
-    private readonly DeletionTime _deleted = new(journal.Reader, services.Time.GetUtcNow());
     private StateLoader? _states;
 
     /// <summary>Lists the streams.</summary>
-    public OwnerHeads Heads { get; } = new(heads, post, services.Models.Tenants);
+    public OwnerHeads Heads { get; } = new(heads, post, services.Gate);
 
     /// <summary>The events of single streams.</summary>
     public EventStreamReader Streams { get; } = new(partition, journal.Reader)
     {
-        Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post, services.Models.Tenants),
+        Outdated = new OutdatedSnapshots(services, post), Places = new OwnerHeads(heads, post, services.Gate),
         Stale = () => services.Stale.GetValueOrDefault(partition),
     };
 
-    /// <summary>Single streams as of a time.</summary>
-    public AsOfReader AsOf => field ??= new(partition, journal.Reader, Streams, new OwnerMilestones(heads, post), _deleted);
+    /// <summary>Finds snapshots by their time.</summary>
+    public IMilestones Milestones => field ??= new OwnerMilestones(heads, post);
 
-    /// <inheritdoc cref="AsOfReader.FoldAsync(string, StreamView, AggregateModel, AsOfPoint, FoldWatch?, CancellationToken)"/>
-    public async Task<PastState> FoldAsync(
-        string stream, StreamView view, AggregateModel model, AsOfPoint point, CancellationToken cancellationToken) =>
-        (PastState)(await WatchAsync(async watch =>
-            await AsOf.FoldAsync(stream, view, model, point, watch, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false))!;
+    public DeletionTime Deleted { get; } = new(journal.Reader, services.Time.GetUtcNow());
+
+    /// <summary>Runs a fold, and fails if the application's code does not return.</summary>
+    public Task<object?> WatchAsync(Func<FoldWatch, ValueTask<object?>> fold) =>
+        FoldWatch.RunAsync(services.Scheduler, services.Time, services.Limits.HandlerTimeout, fold);
 
     /// <summary>The state of a stream after a number of events, in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">An event cannot be read or folded, or the code for that does not return; the message names
@@ -97,7 +96,7 @@ internal sealed class OwnerReads(
                     $"Partition {partition} lost its owner while the command's record was read."))
                 : new Reply(lookup.Request, PartitionErrors.NoOwner(partition, null));
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted)
+        catch (DaybookException e) when (RemovedRecord.HasCaused(e))
         {
             return (Request)lookup.Request is OutcomeRequest asked ? asked.ReplyWith(null) : new Reply(lookup.Request, e);
         }
@@ -131,7 +130,7 @@ internal sealed class OwnerReads(
         {
             // A run has kept it.
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted)
+        catch (DaybookException e) when (RemovedRecord.HasCaused(e))
         {
             return null;
         }
@@ -162,7 +161,4 @@ internal sealed class OwnerReads(
 
     private async ValueTask<FoundCommand> OpenAsync(FoundCommand found) =>
         found with { Outcome = await services.Models.Now.Codec.Transform.OpenAsync(found.Outcome, ended).ConfigureAwait(false) };
-
-    private Task<object?> WatchAsync(Func<FoldWatch, ValueTask<object?>> fold) =>
-        FoldWatch.RunAsync(services.Scheduler, services.Time, services.Limits.HandlerTimeout, fold);
 }

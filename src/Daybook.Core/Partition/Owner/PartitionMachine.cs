@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
@@ -147,7 +146,7 @@ internal sealed class PartitionMachine
             case TransactionMessage message: Receive(message); break;
             case EntryDurable: _outbox.OnEntryDurable(); _context.Cache.Durable = _context.Batches.Durable; break;
             case ReadRequest read: Read(read); break;
-            case MomentRequest read when _context.Tenants.IsDeleted(read.Targets[0].Stream): Refuse(read); break;
+            case MomentRequest read when _context.Gate.Hides(read.Targets[0].Stream.Value): Refuse(read); break;
             case MomentRequest read: _coordinator.Begin(read); break;
             case ConfirmRequest request: _coordinator.Confirm(request); break;
             case StateLoaded loaded: Loaded(loaded); break;
@@ -157,7 +156,7 @@ internal sealed class PartitionMachine
             case UnindexedRequest request: _context.History.Plan(request); break;
             case OutcomeRequest request: _context.History.Find(request); break;
             case ResolutionRequest request: Find(request); break;
-            case SnapshotRequest snapshot when _context.Tenants.IsDeleted(snapshot.Stream): Refuse(snapshot); break;
+            case SnapshotRequest snapshot when _context.Gate.Hides(snapshot.Stream.Value): Refuse(snapshot); break;
             case SnapshotRequest snapshot: _requests.Begin(snapshot, _context.HeadOf(snapshot.Stream)); break;
             case CaptureRequest capture: _maintenance.Capture(capture); break;
             case TruncationRequest truncation: _maintenance.Plan(truncation); break;
@@ -167,7 +166,7 @@ internal sealed class PartitionMachine
             case PlacesRequest places: _heads.Find(places); break;
             case MilestonesRequest milestones: _heads.Find(milestones); break;
             case ListRequest list: _heads.List(list); break;
-            case TenantWorkRequest request: Find(request); break;
+            case StreamWorkRequest request: Find(request); break;
             case IInspection inspection: inspection.Run(new PartitionInspector(_context, _coordinator, _participant), _outbox); break;
             case PeerUp up: _coordinator.PeerUp(up.Peer, up.Epoch); _participant.PeerUp(up.Peer, up.Epoch); break;
             case PeerDown down: _coordinator.PeerDown(down.Peer, down.Ended); _participant.PeerDown(down.Peer, down.Ended); break;
@@ -193,7 +192,7 @@ internal sealed class PartitionMachine
             _requests.Begin(write, _context.HeadOf(write.First.Stream));
     }
 
-    private void Refuse(Request ofDeletedTenant) => _outbox.Fail(ofDeletedTenant, ClosedTenants.Deleted());
+    private void Refuse(Request ofHiddenStream) => _outbox.Fail(ofHiddenStream, _context.Gate.HiddenError());
 
     private void Redecide(WriteRequest request, StreamHead? held)
     {
@@ -228,7 +227,7 @@ internal sealed class PartitionMachine
     private void Read(ReadRequest read)
     {
         var head = _context.State.Streams.Find(read.Stream.Value);
-        if ((head is null && !_context.State.Heads.MayContain(read.Stream.Value)) || _context.Tenants.IsDeleted(read.Stream))
+        if ((head is null && !_context.State.Heads.MayContain(read.Stream.Value)) || _context.Gate.Hides(read.Stream.Value))
             _outbox.ReplyFromMemory(read, StreamView.Empty);
         else if (read.SkipsLock && head is { IsResolved: true }) // whoever holds a lock and needs this read has resolved the head
             _outbox.ReplyWhenDurable(read, head.ViewWith(null));
@@ -244,10 +243,10 @@ internal sealed class PartitionMachine
             _outbox.ReplyWhenDurable(request, _context.Batches.Open.Entry.Next.Plus(-1));
     }
 
-    private void Find(TenantWorkRequest request)
+    private void Find(StreamWorkRequest request)
     {
-        var isBusy = _coordinator.Undecided.OfType<WriteRequest>().Any(write => request.Scope.Contains(write.First.Stream))
-            || _context.Cache.Hot.Any(head => head.IsLocked && request.Scope.Contains(new StreamId(head.Name)));
+        var isBusy = _coordinator.Undecided.OfType<WriteRequest>().Any(write => request.Includes(write.First.Stream))
+            || _context.Cache.Hot.Any(head => head.IsLocked && request.Includes(new StreamId(head.Name)));
         _outbox.ReplyFromMemory(request, isBusy, _context.Batches.Last?.Number ?? 0);
     }
 

@@ -62,7 +62,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _watch = new HandlerWatch();
         _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)
         {
-            Naming = services.Models.Naming ?? BookNaming.Exact, Tenants = services.Models.Tenants,
+            Naming = services.Models.Naming ?? BookNaming.Exact, Gate = services.Gate,
         });
         _recoveryPoints = new RecoveryPointWriter(
             journal, services.Limits, Post, Stop, services.Jobs, services.Logging.CreateLogger(LogCategories.Partitions), Ended)
@@ -74,6 +74,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));
         _deadlines = new CommandDeadlines(id, services, () => Post(new Tick()));
         _mailbox.Post(new OwnershipBegan());
+        journal.Outdated = Stop;
     }
 
     public PartitionId Id { get; }

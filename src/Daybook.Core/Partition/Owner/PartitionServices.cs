@@ -48,6 +48,11 @@ internal sealed record PartitionServices
 
     public required ILoggerFactory Logging { get; init; }
 
+    /// <summary>What the features of the book provide.</summary>
+    public FeatureServices Features { get; init; } = new();
+
+    public StreamGate Gate => Features.Find<StreamGate>() ?? StreamGate.Open;
+
     /// <summary>Paces the partitions while another process owns the book; null if they do not follow its journals.</summary>
     public StandbyPace? Pace { get; init; }
 

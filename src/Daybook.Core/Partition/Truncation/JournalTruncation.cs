@@ -21,9 +21,6 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
 
     private readonly ConcurrentDictionary<PartitionId, AsyncLock> _cutting = new();
 
-    /// <summary>Saves the timers that are pending at the cut. Set by a feature before the book starts.</summary>
-    public Func<PartitionOwner, TruncationPlan, CancellationToken, ValueTask<CarriedTimers>> Carry { get; set; } = null!;
-
     /// <summary>Throws unless this program can write a snapshot of every kind of aggregate in the book.</summary>
     public required Func<CancellationToken, ValueTask> RequireStates { get; init; }
 
@@ -36,16 +33,7 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
         RequestCheck.Partition(partition, router.Map.Count);
         if (before.Value < 0)
             throw new DaybookException(ErrorCode.InvalidArgument, $"Offset {before} is negative; a journal starts at 0.");
-        var owner = router.OwnerOf(partition);
-        try
-        {
-            return await RunAsync(owner, before, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch)
-        {
-            owner.Stop(e); // a lost compare-and-set shows that there is a later owner (invariant J2)
-            throw;
-        }
+        return await RunAsync(router.OwnerOf(partition), before, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<JournalOffset> RunAsync(PartitionOwner owner, JournalOffset before, CancellationToken cancellationToken)
@@ -69,7 +57,8 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
 
         async ValueTask<JournalOffset> CutAsync()
         {
-            var timers = await Carry(owner, plan, cancellationToken).ConfigureAwait(false); // after this there is no way back
+            var carry = services.Features.Get<CarryTimers>();
+            var timers = await carry(owner, plan, cancellationToken).ConfigureAwait(false); // after this there is no way back
             return await owner.Journal.TruncateAsync(plan.Start, owner.Feed.Head, CancellationToken.None, timers).ConfigureAwait(false);
         }
     }
@@ -104,3 +93,6 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
         await KeptState.KeepAsync(owner, stream, model, stays ? snapshot : Location.None).ConfigureAwait(false);
     }
 }
+
+/// <summary>Saves the timers that are pending at the cut.</summary>
+internal delegate ValueTask<CarriedTimers> CarryTimers(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken);

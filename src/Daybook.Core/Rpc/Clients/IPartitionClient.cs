@@ -52,10 +52,6 @@ internal interface IPartitionClient : ISubscriptionRecords
     /// <returns>The states to be used, in the order of the targets.</returns>
     ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken);
 
-    /// <summary>The state of an aggregate as of a time, to be used.</summary>
-    ValueTask<PastState> ReadAsOfAsync(StreamId stream, AggregateModel model, AsOfPoint point, CancellationToken cancellationToken) =>
-        QueryAsync(new AsOfRpc(Map.Of(stream), stream, model, point), cancellationToken);
-
     /// <summary>Waits until a projection shows everything up to an event.</summary>
     async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)
     {

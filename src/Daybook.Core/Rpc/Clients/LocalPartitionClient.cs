@@ -35,14 +35,11 @@ internal sealed class LocalPartitionClient(
 
     public required RequestPause Pause { get; init; }
 
-    /// <summary>Set by a feature before the book starts.</summary>
-    public IRemovals Removals { get; set; } = null!;
+    /// <summary>Has the handlers for the requests of features.</summary>
+    public required FeatureServices Features { get; init; }
 
     /// <inheritdoc cref="AdmissionLimit.IsEmpty"/>
     public bool IsIdle => admission.IsEmpty;
-
-    /// <summary>Set before the book starts.</summary>
-    public ITenantDesk Tenants { get; set; } = null!;
 
     public JournalTruncation Truncation => truncation;
 

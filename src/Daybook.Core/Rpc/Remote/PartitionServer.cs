@@ -146,8 +146,6 @@ internal sealed class PartitionServer(
         RpcKind.Resolution => ResolutionRpc.Read(ref decoder),
         RpcKind.State => StateRpc.Read(ref decoder, model),
         RpcKind.Moment => MomentRpc.Read(ref decoder, model),
-        RpcKind.AsOf => AsOfRpc.Read(ref decoder, model),
-        RpcKind.DatedRecords => DatedRecordsRpc.Read(ref decoder),
         RpcKind.Events => EventsRpc.Read(ref decoder),
         RpcKind.Atomic => AtomicRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),
@@ -162,7 +160,7 @@ internal sealed class PartitionServer(
         RpcKind.InDoubt => InDoubtQuery.Read(ref decoder),
         RpcKind.Naming => NamingRpc.Read(ref decoder),
         RpcKind.History => HistoryRpc.Read(ref decoder),
-        _ => OwnerQueries.Read(kind, ref decoder) ?? throw Damaged($"its kind is {(byte)kind}"),
+        _ => OwnerQueries.Read(kind, ref decoder, model) ?? throw Damaged($"its kind is {(byte)kind}"),
     };
 
     private static DaybookException Damaged(string what) =>

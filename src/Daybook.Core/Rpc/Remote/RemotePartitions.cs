@@ -68,23 +68,6 @@ internal sealed class RemotePartitions(
         return states;
     }
 
-    public async ValueTask<PastState> ReadAsOfAsync(
-        StreamId stream, AggregateModel model, AsOfPoint point, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var past = await QueryAsync(new AsOfRpc(Map.Of(stream), stream, model, point), cancellationToken).ConfigureAwait(false);
-            return past.State is ForeignState sent
-                ? past with { State = await Folds.ReadAsync(stream, model, past.Version, sent, cancellationToken).ConfigureAwait(false) }
-                : past;
-        }
-        catch (DaybookException e) when (AsOfRpc.IsUnknownToOwner(e))
-        {
-            throw new DaybookException(ErrorCode.Unavailable, $"The owner of '{stream}' runs Daybook 0.2.0, which cannot read a state as " +
-                "of a time. Try again when all processes are upgraded.", e);
-        }
-    }
-
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
         QueryAsync(new NamingRpc(partition), cancellationToken);
 

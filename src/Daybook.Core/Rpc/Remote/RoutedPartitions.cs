@@ -26,10 +26,6 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
     public ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken) =>
         AskAsync(Map.Of(targets[0].Stream), client => client.ReadStatesAsync(targets, cancellationToken));
 
-    public ValueTask<PastState> ReadAsOfAsync(
-        StreamId stream, AggregateModel model, AsOfPoint point, CancellationToken cancellationToken) =>
-        AskAsync(Map.Of(stream), client => client.ReadAsOfAsync(stream, model, point, cancellationToken));
-
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
         here.NamingAsync(partition, cancellationToken);
 

@@ -26,7 +26,7 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
     }
 
     public override ValueTask<List<Finding>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.Router.Closing.EndsAsync(SurveyAsync, new RemovalContext(((RemovalWorker)owner.Removals).Host, Partition), cancellationToken);
+        owner.Router.Closing.EndsAsync(SurveyAsync, new RemovalContext(owner.Removals.Host, Partition), cancellationToken);
 
     public override List<Finding> ReadResponse(ref RecordDecoder decoder)
     {

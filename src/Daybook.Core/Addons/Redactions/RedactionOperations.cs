@@ -1,0 +1,44 @@
+using System.Text.Json.Nodes;
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Operations;
+
+internal abstract partial class BookOperations
+{
+    /// <inheritdoc cref="HostedOperations.RedactAsync"/>
+    /// <returns>The report as text; null if the fields already have the new values.</returns>
+    public Task<string?> RedactAsync(RedactionRequest request, string? tenant, bool isDryRun, CancellationToken cancellationToken) =>
+        ActAsync("redact", new()
+        {
+            ["stream"] = request.Stream.Value, ["versions"] = new JsonArray([.. request.Versions.Select(each => (JsonNode)each)]),
+            ["fields"] = new JsonArray(
+                [.. request.Fields.Select(each => new JsonObject { ["path"] = each.Path, ["replacement"] = each.Replacement })]),
+            ["reason"] = request.Reason, ["tenant"] = tenant, ["dryRun"] = isDryRun,
+        }, cancellationToken);
+
+    /// <summary>How far an unfinished redaction is; null if there is none.</summary>
+    public async Task<(int Partitions, int Done, string? Error)?> RedactionProgressAsync(CancellationToken cancellationToken) =>
+        Array.Find(await QueryAsync<RemovalStatus[]>(cancellationToken).ConfigureAwait(false), each => each.Kind == RedactionPlan.Kind)
+            is { } status ? (status.Partitions, status.PartitionsDone, status.Error) : null;
+}
+
+internal sealed partial class HostedOperations
+{
+    /// <summary>Checks a redaction, and starts it unless this is a dry run. A request that is refused is not recorded.</summary>
+    /// <param name="request">The redaction, with its user.</param>
+    /// <param name="tenant">The tenant whose plain key the stream has; null for a stored name.</param>
+    /// <param name="isDryRun">Whether to change nothing.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task<RedactionReport> RedactAsync(
+        RedactionRequest request, string? tenant, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var redactions = (await _book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Redactions;
+        request = tenant is null ? request : request with { Stream = TenantScope.Named(tenant).Qualify(request.Stream) };
+        if (isDryRun)
+            return await redactions.PreviewAsync(request, cancellationToken).ConfigureAwait(false);
+        return await redactions.StartAsync(request, () => RecordAsync(new(request.User!, "redact"), cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+    }
+}

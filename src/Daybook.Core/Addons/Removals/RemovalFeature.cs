@@ -1,0 +1,45 @@
+using Daybook.Core.Features;
+using Daybook.Core.Operations;
+using Daybook.Core.Rpc;
+
+namespace Daybook;
+
+/// <summary>Carries out orders to remove stored bytes. Other features add the <see cref="RemovalWorker.Kinds"/> of orders.</summary>
+internal sealed class RemovalFeature : BookFeature, IHasQueries
+{
+    public override IEnumerable<RequestType> Requests =>
+    [
+        new(PlaceRemovalQuery.Number, PlaceRemovalQuery.Read),
+        new(RemovalsQuery.Number, RemovalsQuery.Read),
+    ];
+
+    public IEnumerable<Query> Queries => [RemovalQuery.Unfinished];
+
+    public override void Attach(Book book, FeatureParts parts)
+    {
+        var engine = book.Engine;
+        var host = new RemovalHost(engine.Storage, engine.Services, engine.Local, engine.Client.Partitions, book,
+            engine.Plan.ReadModels.SendsTimers ? () => book.ReadModels.Opened().Sink : null);
+        var worker = parts.Services.Add(new RemovalWorker(host, engine.Level, parts));
+        parts.Owned.Add(_ => worker.Owned());
+        book.Findings.Report("removals", () => worker.Trouble);
+    }
+}
+
+internal static class RemovalAccess
+{
+    extension(Book book)
+    {
+        public RemovalWorker Removals => book.Engine.Local.Removals;
+    }
+
+    extension(LocalPartitionClient local)
+    {
+        public RemovalWorker Removals => local.Features.Get<RemovalWorker>();
+    }
+
+    extension(BookClient client)
+    {
+        public RemovalClient Removals => new(client.Partitions, client.Scheduler, client.Time);
+    }
+}

@@ -1,0 +1,32 @@
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Upgrade;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Attaches timers to a book. One that sends none still carries them past a truncation, and reports them.</summary>
+internal sealed class TimerHosting : BookFeature
+{
+    public override IModelFeature NewModelPart() => new TimersFeature();
+
+    public override void Attach(Book book, FeatureParts parts)
+    {
+        var engine = book.Engine;
+        var (models, sendsTimers) = (engine.Plan.Models, engine.Plan.ReadModels.SendsTimers);
+        var carrier = new TimerCarrier(models, engine.Storage, sendsTimers)
+        {
+            NotUpgraded = new CutBeforeImport(models, sendsTimers).CarryAsync,
+        };
+        parts.Services.Add<CarryTimers>(carrier.CarryAsync);
+        if (sendsTimers)
+        {
+            var recovery = new TimerRecovery(
+                models, () => book.ReadModels.Opened().Sink, (table, token) => engine.Upgrade.TimersStartingAsync(book, table, token));
+            parts.Owned.Add(recovery.Attach);
+            return;
+        }
+        var unsent = new UnsentTimers(engine.Storage, engine.Services, engine.Plan.Logger);
+        parts.Owned.Add(unsent.Watch);
+        parts.Status.Add(() => unsent.Status);
+    }
+}

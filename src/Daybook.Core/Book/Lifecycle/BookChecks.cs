@@ -1,0 +1,43 @@
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+
+namespace Daybook;
+
+/// <summary>Checks what a book has stored against the program that opens it.</summary>
+internal static class BookChecks
+{
+    private static readonly TimeSpan s_longestChecks = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The book is about to start. Its checks run once it owns partitions.</summary>
+    /// <returns>What a process that owns all partitions waits for before it is ready.</returns>
+    public static Func<Task> StartChecks(Book book, BookEngine engine)
+    {
+        var plan = engine.Plan;
+        if (!plan.Seams.IsChecked)
+            return () => Task.CompletedTask;
+        var checks = engine.Parts.Own(OpeningChecks.For(book.Checked, plan.AllowsMissingKeys, plan.Logger, book.Closing));
+        checks.Start(
+            plan.Jobs, token => plan.Seams.Network is null ? engine.Router.Owned.WaitAsync(token) : FirstOwnedAsync(book, token));
+        return () => checks.WaitAsync(TimeSpan.FromTicks(Math.Min(s_longestChecks.Ticks, plan.Options.OwnershipTimeout.Ticks / 4)));
+    }
+
+    /// <summary>The stores are open, and no partition is owned yet. An exception closes them again.</summary>
+    public static async ValueTask AdmitAsync(StoredBook storage, BookPlan plan, CancellationToken cancellationToken)
+    {
+        var model = plan.Models.Now;
+        var check = new ShapeCheck(storage, model.Shapes)
+        {
+            SendsCommands = plan.Seams.Network is not null, Snapshots = new(storage, model),
+        };
+        await check.AdmitAsync(plan.Logger, records: true, cancellationToken).ConfigureAwait(false);
+        await FoldChanges.AdmitAsync(storage, model, check.Earlier, plan.Logger, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>A silo has joined its cluster by then, so it can reach the other partitions.</summary>
+    private static async Task FirstOwnedAsync(Book book, CancellationToken cancellationToken)
+    {
+        while (!book.Partitions.Any(partition => partition.IsOwned))
+            await book.Scheduler.DelayAsync(s_pollInterval, book.Time, cancellationToken).ConfigureAwait(false);
+    }
+}
