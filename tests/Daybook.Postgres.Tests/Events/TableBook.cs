@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using Daybook.Core.Features;
 using Daybook.Embedded;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Servers;
@@ -71,7 +72,7 @@ internal sealed class TableBook(string? database) : IAsyncDisposable
     public async Task PurgeAsync()
     {
         foreach (var status in Book.Partitions)
-            await Book.Removals.AfterRewrite(Book.OwnerOf(status.Partition), Limit);
+            await Book.Features.Services.Get<EventsTableFollower>().PurgeAsync(Book.OwnerOf(status.Partition), () => { }, Limit);
     }
 
     /// <summary>Waits until the table has every event.</summary>

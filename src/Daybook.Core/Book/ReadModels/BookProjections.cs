@@ -28,7 +28,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     public IReadOnlyList<ProjectionId> Registered => [.. _sets.SelectMany(set => set.Host?.Registered ?? [])];
 
     public IReadOnlyList<ProjectionStatus> Status =>
-        [.. _sets.SelectMany(set => set.Host?.Status ?? []).Select(DeadLetters.Annotate), .. Unsent?.Status ?? []];
+        [.. _sets.SelectMany(set => set.Host?.Status ?? []).Select(DeadLetters.Annotate), .. OtherStatus.SelectMany(rows => rows())];
 
     /// <summary>Set before the book starts.</summary>
     public LocalDeadLetters DeadLetters { get; set; } = null!;
@@ -36,11 +36,8 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Reaches the process that runs the atomic projections. Set before the book starts.</summary>
     public IPartitionClient Owners { get; set; } = null!;
 
-    /// <summary>Reports pending timers in a book that sends none; null in one that does.</summary>
-    public UnsentTimers? Unsent { get; set; }
-
-    /// <summary>Refills the timer table of a truncated book; null in a book that sends no timers.</summary>
-    public TimerRecovery? Timers { get; set; }
+    /// <inheritdoc cref="FeatureParts.Status"/>
+    public required IReadOnlyList<Func<IEnumerable<ProjectionStatus>>> OtherStatus { get; init; }
 
     /// <summary>Why some read models cannot be read; null when all can.</summary>
     public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);
@@ -126,8 +123,6 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>
     public void Attach(PartitionOwner owner)
     {
-        Unsent?.Watch(owner);
-        Timers?.Attach(owner);
         DeadLetters.CountSoon();
         lock (_lock)
         {

@@ -28,9 +28,6 @@ internal sealed record ReadModelPlan
     /// <summary>Whether the commands of timers are sent.</summary>
     public bool SendsTimers { get; init; }
 
-    /// <summary>Whether the events table was added.</summary>
-    public bool HasEventsTable { get; init; }
-
     /// <summary>Whether this process may come to run them. A client of silos only reads their documents.</summary>
     public bool MayRun { get; init; } = true;
 
