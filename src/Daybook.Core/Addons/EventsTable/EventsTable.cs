@@ -1,3 +1,4 @@
+using Daybook.Core.Operations;
 using Daybook.Projections;
 
 namespace Daybook.Core.Features;
@@ -7,7 +8,7 @@ namespace Daybook.Core.Features;
 /// journal loses or changes events later, <see cref="EventsTableFollower"/> makes the rows equal to it again.
 /// </summary>
 [Projection(Name)]
-internal sealed class EventsTable
+internal sealed class EventsTable : ITakesAnyEvent
 {
     public const string Name = "events";
 }

@@ -15,7 +15,7 @@ internal static class ReleaseCheck
         DaybookBuilder builder, Func<string, StreamId, StreamVersion, string, T> failure, IProgress<long>? progress,
         CancellationToken cancellationToken)
     {
-        var isProjected = builder.Projections.Classes.Count > (builder.Projections.HasEventsTable ? 1 : 0); // it takes any event
+        var isProjected = builder.Projections.Classes.Any(type => !type.IsAssignableTo(typeof(ITakesAnyEvent)));
         builder.Register(model => model.IsTrial = true);
         var book = await builder.WithoutProjections().AllowMissingSubjectKeys().OpenAsync(cancellationToken: cancellationToken)
             .ConfigureAwait(false);
@@ -64,3 +64,6 @@ internal static class ReleaseCheck
 
 /// <summary>A stored event that a release cannot read or fold, and why.</summary>
 internal sealed record ReleaseFailure(string EventType, StreamId Stream, StreamVersion Version, string Error);
+
+/// <summary>Marks a projection that needs no registered event types.</summary>
+internal interface ITakesAnyEvent;
