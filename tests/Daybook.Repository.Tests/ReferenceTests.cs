@@ -17,6 +17,7 @@ public sealed class ReferenceTests
         ["Daybook"] = ["Daybook.Abstractions", "Daybook.Core", "Daybook.Embedded", "Daybook.Hosting"],
         ["Daybook.Abstractions"] = ["Daybook.Analyzers"], // inside of its package
         ["Daybook.Analyzers"] = [],
+        ["Daybook.Analyzers.Internal"] = [],
         ["Daybook.Templates"] = [],
         ["Daybook.Core"] = ["Daybook.Abstractions"],
         ["Daybook.Embedded"] = ["Daybook.Abstractions", "Daybook.Core"],

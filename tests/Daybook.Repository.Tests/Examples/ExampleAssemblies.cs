@@ -13,7 +13,7 @@ internal sealed class ExampleAssemblies
 {
     private const string Analyzers = "Daybook.Analyzers.dll";
     private static readonly string[] s_notLibraries =
-        ["Daybook", "Daybook.Analyzers", "Daybook.Bookie", "Daybook.Cli", "Daybook.Templates"];
+        ["Daybook", "Daybook.Analyzers", "Daybook.Analyzers.Internal", "Daybook.Bookie", "Daybook.Cli", "Daybook.Templates"];
 
     private readonly Dictionary<string, string> _files;
     private readonly List<MetadataReference> _references;
