@@ -23,6 +23,9 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
 
     public bool IsIdle => _state == JobState.Idle && !IsActive;
 
+    /// <inheritdoc cref="JobOptions.StuckAfter"/>
+    public TimeSpan StuckAfter { get; set; } = options.StuckAfter;
+
     /// <summary>Changes with every report.</summary>
     public long Reports => Volatile.Read(ref _reports);
 
@@ -114,7 +117,7 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
             return new(options.Name, options.Instance, options.Partition?.Value, hasWork && _state == default ? JobState.Running : _state)
             {
                 Activity = _activity, Reason = _reason, Done = _count.Done, Total = _count.Total,
-                StalledFor = stalled, IsStuck = stalled > options.StuckAfter, IsCritical = options.IsCritical,
+                StalledFor = stalled, IsStuck = stalled > StuckAfter, IsCritical = options.IsCritical,
                 LastSuccess = _succeeded, Failures = _failures,
                 LastError = _state == JobState.Failing ? _reason : _error?.Kind, LastErrorAt = _error?.At,
             };
