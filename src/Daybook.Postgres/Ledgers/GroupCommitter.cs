@@ -1,3 +1,4 @@
+using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Store;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -13,6 +14,7 @@ internal sealed partial class GroupCommitter(StoreDatabase database, KnownLedger
     private static readonly Backoff s_pause = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(250));
 
     private readonly StoreConnection _connection = database.NewConnection();
+    private readonly StoreConnection _pooled = database.NewConnection(ConnectionUse.Store);
     private readonly string _sql = $"select {ServerFacts.Guard(database.Schema, 12)} " +
         $"from {database.Schema}.append_entries($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)";
 
@@ -24,6 +26,7 @@ internal sealed partial class GroupCommitter(StoreDatabase database, KnownLedger
     public async ValueTask<DaybookException?> CommitAsync(AppendGroup group)
     {
         var (time, isInDoubt) = (database.Options.Time, false);
+        var connection = group.Appends.All(static append => append.Writer.IsTrial) ? _pooled : _connection;
         var started = time.GetTimestamp();
         DaybookException? fullDisk = null; // a server whose WAL has no room says so once, and then stops
         for (var failures = 1; ; failures++)
@@ -32,7 +35,7 @@ internal sealed partial class GroupCommitter(StoreDatabase database, KnownLedger
             try
             {
                 var statement = new Statement<bool>(_sql, static _ => true, group.ToArguments()) { Writes = true, CallsGuard = true };
-                await _connection.RunAsync(statement, _ => group.LastEntry(), closing).ConfigureAwait(false);
+                await connection.RunAsync(statement, _ => group.LastEntry(), closing).ConfigureAwait(false);
                 return null;
             }
             catch (Exception e)

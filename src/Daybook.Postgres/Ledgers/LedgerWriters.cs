@@ -13,7 +13,7 @@ internal sealed class LedgerWriters(GroupCommitter committer, LedgerChanges chan
     private readonly Signal _released = new(options.Scheduler);
     private AppendLane _lane = new(committer, options.Scheduler, options.Linger);
 
-    public bool HasAny => !_writers.IsEmpty;
+    public bool HasAny => _writers.Any(static each => !each.Value.IsTrial);
 
     /// <param name="insert">Creates the ledger's row.</param>
     /// <param name="isRelocated"><see cref="PostgresLedgerWriter.IsRelocated"/>.</param>

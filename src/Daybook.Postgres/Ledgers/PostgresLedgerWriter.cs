@@ -6,7 +6,7 @@ namespace Daybook.Postgres.Ledgers;
 /// <summary>Numbers the entries of one ledger, and hands them to the lane in which the ledger was created.</summary>
 [Unsupervised("The commit path: appends and the next creation of a ledger get the errors.")]
 internal sealed class PostgresLedgerWriter(LedgerState ledger, AppendLane lane, LedgerWriters writers, Scheduler scheduler)
-    : ILedgerWriter, IDeferringWriter
+    : ILedgerWriter, ITrialWriter, IDeferringWriter
 {
     private readonly Lock _lock = new();
     private Func<LedgerId, DaybookException>? _stopped;
@@ -22,6 +22,8 @@ internal sealed class PostgresLedgerWriter(LedgerState ledger, AppendLane lane, 
 
     /// <summary>Whether its id is beyond the counter of ids, which then cannot tell a deleted ledger from a lost one.</summary>
     public bool IsRelocated { get; init; }
+
+    public bool IsTrial { get; set; }
 
     public EntryId LastAddConfirmed => new(Volatile.Read(ref _confirmed));
 

@@ -27,6 +27,7 @@ internal static class StoreRehearsal
         ILedgerStore ledgers, Func<ILedgerStore, ILedgerWriter, CancellationToken, ValueTask> end, CancellationToken cancellationToken)
     {
         var writer = await ledgers.CreateAsync(default, cancellationToken).ConfigureAwait(false);
+        (writer as ITrialWriter)?.IsTrial = true;
         try
         {
             await using (writer.ConfigureAwait(false))
