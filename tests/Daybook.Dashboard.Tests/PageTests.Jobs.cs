@@ -24,7 +24,7 @@ public sealed partial class PageTests
         await job.PausedAsync();
 
         var page = await browser.OpenAsync(shop.Address);
-        await Expect(page.Locator(".troubles")).ToContainTextAsync("while copying ledger 7: Access <b>denied</b>.");
+        await Expect(page.Locator("main")).ToContainTextAsync("while copying ledger 7: Access <b>denied</b>.");
         await FollowAsync(page, "Jobs");
         await Expect(page.Locator(".jobs tbody tr").First).ToHaveTextAsync("upload–failing, stuckcopying ledger 7–Access <b>denied</b>.");
         await Expect(page.Locator(".jobs tr", new() { HasText = "levels" })).ToContainTextAsync(["2 partitionsidle"]);

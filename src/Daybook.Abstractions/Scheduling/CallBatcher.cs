@@ -9,6 +9,7 @@ namespace Daybook.Scheduling;
 /// <param name="mostBatches">How many batches may be in flight.</param>
 /// <param name="run">Settles every call of a batch. If it throws, those that are left fail with its exception. Its token is cancelled
 /// when all callers have cancelled theirs.</param>
+[Unsupervised("Each caller gets its result or error.")]
 internal sealed class CallBatcher<TRequest, TResult>(
     Scheduler scheduler, int mostCalls, int mostBatches, Func<List<BatchedCall<TRequest, TResult>>, CancellationToken, Task> run)
     : IThreadPoolWorkItem

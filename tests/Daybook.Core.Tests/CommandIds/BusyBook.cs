@@ -128,7 +128,7 @@ internal sealed class BusyBook : IAsyncDisposable
             return;
         var owner = Owner;
         await _book.DisposeAsync();
-        await Wait.UntilAsync(() => !owner.Index.IsRunning, "the index has stopped");
+        await owner.Index.IdleAsync();
         _book = null;
     }
 }

@@ -49,7 +49,8 @@ internal sealed class CardBook : IAsyncDisposable
         for (var i = 0; i < 5; i++)
             Assert.IsType<Outcome.Accepted>(await book.SendAsync(new ShowCard("ann"), Books.NewId()));
         Assert.IsType<Outcome.Rejected>(await book.SendAsync(new BlockCard("ann"), Books.NewId()));
-        await Wait.UntilAsync(async () => (await Book.DeadLetters.ListAsync()).Count > 0, "the reaction has given up");
+        await Book.IdleAsync();
+        Assert.NotEmpty(await Book.DeadLetters.ListAsync());
         foreach (var status in Book.Partitions)
             await Book.OwnerOf(status.Partition).Heads.FlushAsync();
         return id;

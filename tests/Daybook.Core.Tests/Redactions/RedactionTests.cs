@@ -181,7 +181,8 @@ public sealed class RedactionTests
         await using var cards = await new CardBook().OpenAsync();
         var huge = string.Concat(Enumerable.Repeat(Card, 3000));
         await cards.Book.Send(new ChargeCard("ann", "inn", huge, FraudCheck.Suspicious));
-        await Wait.UntilAsync(async () => (await cards.Book.DeadLetters.ListAsync()).Count > 0, "the reaction has given up");
+        await cards.Book.IdleAsync();
+        Assert.NotEmpty(await cards.Book.DeadLetters.ListAsync());
 
         await cards.Book.Admin.RedactAsync(Request);
 

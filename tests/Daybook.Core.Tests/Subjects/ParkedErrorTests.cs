@@ -12,7 +12,8 @@ public sealed class ParkedErrorTests
     {
         await using var book = await new Shop().OpenAsync(builder => builder.AddProjection<Picky, Addressee>());
         await book.Send(new Register("ann", "Annabel", "Bonn"));
-        await Wait.UntilAsync(() => book.Projections.Status.Any(status => status.State == ProjectionState.Parked), "it is parked");
+        await book.JobsSettledAsync();
+        Assert.Contains(book.Projections.Status, status => status.State == ProjectionState.Parked);
 
         var error = book.Projections.Status.Single(status => status.State == ProjectionState.Parked).Error;
         Assert.Contains("Nobody is called *** in ***", error, StringComparison.Ordinal);

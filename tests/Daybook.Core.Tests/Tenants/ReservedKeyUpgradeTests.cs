@@ -52,7 +52,8 @@ public sealed class ReservedKeyUpgradeTests
         }
 
         await using var book = await stored.Builder().OpenAsync(time: new NextWeek());
-        await Wait.UntilAsync(async () => (await book.ReadAsync<Member>(Old + "ann")).State!.Points > 0, "the timer has fired");
+        await book.IdleAsync();
+        Assert.True((await book.ReadAsync<Member>(Old + "ann")).State!.Points > 0, "the timer has fired");
 
         Assert.Equal([100], await ClubBook.PointsAsync(Old + "ann", book));
     }

@@ -12,7 +12,8 @@ public sealed class PreparedTimerTests
 
         Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Sign("flat"), new CommandId(Guid.NewGuid())));
 
-        await Wait.UntilAsync(async () => (await book.ReadAsync<Lease>("flat")).State!.Paid == 7, "the rent was charged");
+        await book.IdleAsync();
+        Assert.Equal(7, (await book.ReadAsync<Lease>("flat")).State!.Paid);
     }
 
     public sealed record Sign(string Lease);

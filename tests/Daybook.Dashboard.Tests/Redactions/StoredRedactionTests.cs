@@ -76,7 +76,8 @@ public sealed class StoredRedactionTests : IDisposable
         for (var i = 0; i < 3; i++)
             await book.SendAsync(new ShowCard("ann"), new CommandId(Guid.NewGuid()));
         await book.SendAsync(new BlockCard("ann"), new CommandId(Guid.NewGuid()));
-        await Wait.UntilAsync(async () => (await book.DeadLetters.ListAsync()).Count > 0, "the reaction has given up");
+        await book.IdleAsync();
+        Assert.NotEmpty(await book.DeadLetters.ListAsync());
         await book.Projections.WaitForAsync("daybook_timers", ((Outcome.Accepted)charged).Position);
     }
 

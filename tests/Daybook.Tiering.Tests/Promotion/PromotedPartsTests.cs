@@ -127,7 +127,8 @@ public sealed class PromotedPartsTests : IDisposable
         Taste.Waits.SetResult();
         await using var promoted = await _books.Book("larger").UseSqliteProjections(_books.Folder["book/read-models.db"])
             .AddReaction<Taste>().OpenAsync();
-        await Wait.UntilAsync(() => Taste.Tasted >= JarBooks.Jars, "the promoted book had reacted to every jar");
+        await promoted.IdleAsync();
+        Assert.True(Taste.Tasted >= JarBooks.Jars, "the promoted book had reacted to every jar");
     }
 
     [Fact, Soak]

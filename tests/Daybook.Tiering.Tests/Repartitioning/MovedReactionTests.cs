@@ -24,14 +24,16 @@ public sealed class MovedReactionTests : IDisposable
         {
             for (var i = 1; i < Rounds; i++)
                 await JarBooks.FillAsync(book, 1);
-            await Wait.UntilAsync(() => Nibble.Nibbled.Count >= total - JarBooks.Jars, "the reaction has caught up");
+            await book.IdleAsync();
+            Assert.True(Nibble.Nibbled.Count >= total - JarBooks.Jars, "the reaction has caught up");
             await JarBooks.FillAsync(book, Nibble.Late);
             await book.RepartitionAsync(_books.Book("new"), 3);
             last = Nibble.Nibbled.Count;
         }
         Nibble.Waits.SetResult();
         await using var repartitioned = await _books.Book("new").Configure(o => o.Partitions = 3).AddReaction<Nibble>().OpenAsync();
-        await Wait.UntilAsync(() => Nibble.Nibbled.Distinct().Count() >= total, "the reaction has seen all events");
+        await repartitioned.IdleAsync();
+        Assert.True(Nibble.Nibbled.Distinct().Count() >= total, "the reaction has seen all events");
         Assert.Equal(total - JarBooks.Jars, last);
         Assert.InRange(Nibble.Nibbled.Count, total, total + (total / 2)); // those since the last mark came again
     }

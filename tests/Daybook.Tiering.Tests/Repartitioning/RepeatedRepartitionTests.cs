@@ -59,7 +59,8 @@ public sealed class RepeatedRepartitionTests : IAsyncLifetime
         }
         await _drips.SendAsync(new Fill("low", 5));
         await MoveAsync(("tenant", 3));
-        await Wait.UntilAsync(async () => await _drips.AmountOfAsync("low") == 0, "the failed timer was sent again");
+        await _drips.Book.IdleAsync();
+        Assert.Equal(0, await _drips.AmountOfAsync("low"));
 
         IEnumerable<ProjectionStatus> Runs() => _drips.Book.Projections.Status.Where(status => status.Projection == FailedTimers.Id);
 

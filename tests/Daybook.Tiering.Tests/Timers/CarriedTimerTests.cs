@@ -78,7 +78,8 @@ public sealed class CarriedTimerTests : IAsyncLifetime
         Assert.Contains("failed timer", refused.Message, StringComparison.Ordinal);
         await _drips.SendAsync(new Fill("cancelled", 5));
         await _drips.OpenAsync();
-        await Wait.UntilAsync(async () => await _drips.AmountOfAsync("cancelled") == 0, "the failed timer was sent again");
+        await _drips.Book.IdleAsync();
+        Assert.Equal(0, await _drips.AmountOfAsync("cancelled"));
     }
 
     [Fact]

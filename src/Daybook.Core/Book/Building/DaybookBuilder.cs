@@ -330,6 +330,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     }
 
     /// <summary>If one object cannot be created, the book does not start, so the others are disposed here.</summary>
+    [Unsupervised("The caller gets the error that matters. A failed disposal is logged.")]
     private void CreateObjects(Book book, CurrentModel models, bool hasContainer)
     {
         try

@@ -1,6 +1,9 @@
+using Daybook.Scheduling;
+
 namespace Daybook;
 
 // The life cycle of a host: it starts once, at its turn or at the first call, and every stop and disposal waits for the same closing.
+[Unsupervised("Those who start or stop the host await it.")]
 internal abstract partial class BookHost : IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);

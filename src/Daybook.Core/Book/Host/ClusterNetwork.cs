@@ -9,6 +9,7 @@ namespace Daybook;
 /// A subclass names the other processes and carries frames, which it may lose, repeat and reorder. A peer is any value that identifies one
 /// run of a process.
 /// </summary>
+[Unsupervised("The commit path: failed sends are logged, and the route repeats or times out their requests.")]
 internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposable
 {
     private readonly Route _route;

@@ -1,4 +1,5 @@
 using Daybook.Diagnostics;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 using CopyStatus = (bool IsWell, string Description, System.Collections.Generic.Dictionary<string, object> Bookies);
 
@@ -8,6 +9,7 @@ namespace Daybook;
 /// Reports copies that are missing among the ledgers of the partitions owned here. Finding them takes requests for every ledger, so a
 /// probe starts an audit only if the last one is old, and gets the last result if the new one takes long.
 /// </summary>
+[Unsupervised("The progress check starts the audit, and reports its result or error.")]
 internal sealed partial class CopyWatch(TimeProvider time, ILogger logger)
 {
     /// <summary>The pause after an audit is this many times as long as the audit, plus <see cref="s_fresh"/>.</summary>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Model;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -8,6 +9,7 @@ namespace Daybook;
 /// A book that starts and stops with its host. Starting waits briefly for it, so that permanent errors fail the start; a slower book
 /// continues to open in the background. Calls wait up to half a minute for that, unless the process is a standby.
 /// </summary>
+[Unsupervised("It only logs the start and warms the process up. The ready check reports the start itself.")]
 internal sealed partial class LocalBookHost(
     DaybookBuilder builder, IServiceProvider services, TimeProvider time, ILoggerFactory logging, ILogger logger)
     : BookHost, IBookStatus, IPersonalData

@@ -1,4 +1,5 @@
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -71,7 +72,7 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
 
     /// <summary>The jobs that have work and make no progress, with what each is doing and why.</summary>
     public static IEnumerable<KeyValuePair<string, object>> StuckJobs(Book book, bool critical) => book.Jobs.Status()
-        .Where(job => job.IsStuck).OrderByDescending(job => job.IsCritical).DistinctBy(job => job.Title())
+        .Where(job => job.IsStuck && !IsHalted(book, job)).OrderByDescending(job => job.IsCritical).DistinctBy(job => job.Title())
         .Where(job => job.IsCritical == critical).Select(job => KeyValuePair.Create($"job {job.Title()}", (object)job.Problem()));
 
     /// <summary>Why only a restart can help; null if that is not so.</summary>
@@ -115,6 +116,14 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
         ? "This node has not joined its cluster yet, or is leaving it."
         : book.Node.WhyNotReady ?? book.Beginning.Refusal?.Message ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
 
+    /// <summary>A consumer that has halted is reported at once from its own status, and must not count twice.</summary>
+    private static bool IsHalted(Book book, JobStatus job) => job is { IsCritical: true, State: JobState.Waiting or JobState.Failing }
+        && book.Projections.Status.Any(status => status.Partition.Value == job.Partition && IsHalted(status)
+            && status.Projection.Name == (job.Name == "projection" ? job.Instance : ProjectionId.ReactionPrefix + job.Instance));
+
+    private static bool IsHalted(ProjectionStatus status) =>
+        status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue;
+
     private static void AddUnanswered(Dictionary<string, object> found, RemotePartitions remote)
     {
         for (var number = 0; number < remote.Map.Count; number++)
@@ -147,7 +156,7 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
 
     private string? WhyStuck(ProjectionStatus status)
     {
-        if (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue)
+        if (IsHalted(status))
             return $"{status.State}: {status.Error}";
         if (status.IsIncomplete)
             return $"Incomplete: {status.Error}";

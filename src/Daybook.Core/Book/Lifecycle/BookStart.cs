@@ -6,6 +6,7 @@ using Daybook.Scheduling;
 namespace Daybook;
 
 /// <summary>The start of a book: everything begins at the same time, nothing waits for what lies outside of the process.</summary>
+[Unsupervised("The opener of the book awaits it, and the ready check reports it.")]
 internal sealed class BookStart(
     Opening<StoredBook> storage, Opening<OpenProjections> sink, PartitionRouter router, bool isWhole,
     BookProjections projections, BookReadiness readiness, BookAgreement agreement, Func<Task> checkedAsync)

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Scheduling;
 
 namespace Daybook;
 
@@ -9,6 +10,7 @@ namespace Daybook;
 /// <param name="ask">Requests the status of a member.</param>
 /// <param name="calls">Limits the time of each request.</param>
 /// <param name="time">The clock.</param>
+[Unsupervised("Each call is bounded, and the placement job reads its result.")]
 internal sealed class MemberSurvey<TNode>(
     BookNode book, Func<TNode, KnownNode<TNode>> meet, Func<KnownNode<TNode>, Task<NodeStatus>> ask, BoundedCall calls, TimeProvider time)
     where TNode : notnull

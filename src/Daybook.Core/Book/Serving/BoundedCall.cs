@@ -4,6 +4,7 @@ namespace Daybook;
 
 /// <summary>Calls something that may hang. The caller continues after <see cref="ServingTimes.Response"/>, even if the call ignores its
 /// token or blocks when it is cancelled.</summary>
+[Unsupervised("The caller gets the error or a timeout.")]
 internal sealed class BoundedCall(Scheduler scheduler, TimeProvider time)
 {
     /// <returns>Null if the call succeeded in time; otherwise its error, or a <see cref="TimeoutException"/>.</returns>

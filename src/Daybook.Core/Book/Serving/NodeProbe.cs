@@ -2,6 +2,7 @@ using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Projections;
+using Daybook.Scheduling;
 
 namespace Daybook;
 
@@ -26,6 +27,7 @@ internal sealed class NodeProbe(
     public string? SinkLocation { get; private set; }
 
     /// <returns>The first problem found; null if there is none.</returns>
+    [Unsupervised("The call is bounded and awaited. Its task is kept only for the cleanup.")]
     public async Task<NodeProblem?> RunAsync(StoredBook book, CancellationToken stopping)
     {
         if ((services.Stop() ?? await calls.TryAsync(token => ReadAsync(book, token), stopping).ConfigureAwait(false)) is { } records)

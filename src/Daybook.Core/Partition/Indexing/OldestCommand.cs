@@ -1,11 +1,13 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
 
 /// <summary>Finds the age of the oldest command that a partition remembers, apart from those that it remembers for ever.</summary>
 /// <param name="owner">The owner of the partition.</param>
 /// <param name="time">The clock.</param>
+[Unsupervised("One read for a gauge, which keeps its last value.")]
 internal sealed class OldestCommand(PartitionOwner owner, TimeProvider time)
 {
     private Task _reading = Task.CompletedTask;

@@ -6,6 +6,7 @@ namespace Daybook.Core.Partition;
 /// <summary>Whether this process competes for partitions. While it has withdrawn, it holds no lease and waits for none.</summary>
 /// <remarks>One caller at a time may withdraw or resume.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and partitions may still use its token.")]
+[Unsupervised("Only runs the callbacks of a cancellation.")]
 internal sealed class Candidacy(Scheduler scheduler)
 {
     private readonly Signal _resumed = new(scheduler);

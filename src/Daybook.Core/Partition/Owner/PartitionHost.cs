@@ -16,6 +16,7 @@ namespace Daybook.Core.Partition;
 /// <param name="send">Carries messages to other partitions.</param>
 /// <param name="up">Receives every new owner.</param>
 /// <param name="down">Receives the epoch of an owner that has failed, once there is none.</param>
+[Unsupervised("The commit path: the health checks report a partition without an owner, or one that stalls.")]
 internal sealed partial class PartitionHost(
     PartitionId id, PartitionServices services, Action<TransactionMessage> send, Action<PartitionOwner> up,
     Action<PartitionId, Epoch> down)

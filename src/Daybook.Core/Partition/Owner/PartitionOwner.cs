@@ -3,6 +3,7 @@ using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
 
@@ -11,6 +12,7 @@ namespace Daybook.Core.Partition;
 /// carries out its output. Ends with the first failure; a new ownership follows (<see cref="PartitionHost"/>).
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and late loads may still look at it.")]
+[Unsupervised("The commit path: each result or error is posted to the machine.")]
 internal sealed class PartitionOwner : IThreadPoolWorkItem
 {
     /// <summary>The most inputs of one turn: a millisecond or two of work. The threads serve other partitions too.</summary>

@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
 
@@ -10,6 +11,7 @@ namespace Daybook.Core.Partition;
 /// <param name="services">What the partitions share.</param>
 /// <param name="post">Gives the owner a result.</param>
 /// <param name="ended">Cancelled with the ownership.</param>
+[Unsupervised("The commit path: each result or error is posted to the machine.")]
 internal sealed class StateLoader(
     HeadWorker heads, EventStreamReader streams, PartitionServices services, Action<PartitionInput> post, CancellationToken ended)
 {

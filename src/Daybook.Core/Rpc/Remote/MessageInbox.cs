@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Common;
 using Daybook.Core.Partition;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Rpc;
 
@@ -13,6 +14,7 @@ namespace Daybook.Core.Rpc;
 /// <param name="log">Logs those that are refused.</param>
 /// <param name="send">Reaches their senders; null in a book that one process owns.</param>
 /// <param name="folds">Folds states of another shape; null in such a book.</param>
+[Unsupervised("The commit path: a transaction repeats its messages, and is reported if it stays in doubt.")]
 internal sealed class MessageInbox(
     PartitionRouter router, MessageCodec codec, RemoteLog log, Action<PartitionId, byte[]>? send, ForeignFolds? folds)
 {

@@ -1,3 +1,5 @@
+using Daybook.Scheduling;
+
 namespace Daybook.Core.Rpc;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Daybook.Core.Rpc;
 /// </summary>
 /// <param name="answer">Runs a request, and never throws.</param>
 /// <param name="send">Sends a response.</param>
+[Unsupervised("The sender of the request gets the response, the error or a timeout.")]
 internal sealed class Responder(Func<byte[], ValueTask<byte[]>> answer, Action<Letter> send)
 {
     /// <summary>The inquiry about a lost response comes within 0.1 s, in which a busy process gives some hundreds. With ten times as many,

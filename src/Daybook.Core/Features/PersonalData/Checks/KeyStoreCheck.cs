@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Scheduling;
 using Daybook.Subjects;
 using Microsoft.Extensions.Logging;
 
@@ -16,6 +17,7 @@ namespace Daybook.Core.Features;
 /// <param name="mayLackKeys">Whether the book may be used although the store has none of its keys.</param>
 /// <param name="logger">Where findings go.</param>
 /// <param name="closing">Cancelled when the book is closed.</param>
+[Unsupervised("The commands and the job that share a check await it.")]
 internal sealed partial class KeyStoreCheck(
     CheckedBook book, SubjectKeyRing keys, bool mayLackKeys, ILogger logger, CancellationToken closing)
     : IOpeningCheck, IAsyncDisposable
