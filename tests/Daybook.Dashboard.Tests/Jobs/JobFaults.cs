@@ -31,9 +31,15 @@ internal sealed class JobFaults(JobFault fault)
     public void AddTo(DaybookBuilder book) => book.Setup.Adjust(seams => seams with { Steps = Intercept });
 
     /// <summary>Ends faults while some work runs, which can only finish if the jobs continue afterwards.</summary>
-    public async Task<T> DuringAsync<T>(Task<T> work)
+    public async Task DuringAsync(Task work)
     {
         await UntilAsync(() => work.IsCompleted, "the work is done");
+        await work;
+    }
+
+    public async Task<T> DuringAsync<T>(Task<T> work)
+    {
+        await DuringAsync((Task)work);
         return await work;
     }
 
@@ -46,7 +52,7 @@ internal sealed class JobFaults(JobFault fault)
             left.FindAll(job => !_broken.ContainsKey(job)).ForEach(job => job.RunNow());
             return left.Count == 0;
         }, "each job was named");
-        await DuringAsync(Task.WhenAny(Book.Jobs.IdleAsync().AsTask()));
+        await DuringAsync(Book.Jobs.IdleAsync().AsTask());
         await Wait.UntilAsync(async () => (await ProgressAsync()).Status == HealthStatus.Healthy, "the progress check passes");
     }
 
@@ -81,7 +87,7 @@ internal sealed class JobFaults(JobFault fault)
     {
         try
         {
-            await Wait.UntilAsync(async () => await EndNamedFaultsAsync() & holds(), what, 2 * Wait.Limit);
+            await Wait.UntilAsync(async () => await EndNamedFaultsAsync() & holds(), what);
         }
         catch (TimeoutException e)
         {
@@ -125,5 +131,5 @@ internal sealed class JobFaults(JobFault fault)
 
     private async Task<HealthReportEntry> ProgressAsync() =>
         (await Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains("progress")))
-        .Entries.Values.Single();
+        .Entries["daybook-progress"];
 }

@@ -30,6 +30,9 @@ internal sealed class MemoryReplicas : IAsyncDisposable
     /// <summary>Adds to the book of each replica.</summary>
     public Func<DaybookBuilder, DaybookBuilder> Register { get; init; } = book => book;
 
+    /// <summary>Gets each replica before it starts.</summary>
+    public Action<IHost>? Built { get; set; }
+
     public ClusterLog Log { get; } = new();
 
     public static async Task<MemoryReplicas> AtOldLevelAsync()
@@ -48,6 +51,7 @@ internal sealed class MemoryReplicas : IAsyncDisposable
             .Configure(options => options.RequestTimeout = options.HandlerTimeout = Wait.Limit).AddHandlers(typeof(PurseHandlers)));
         services?.Invoke(builder.Services);
         var host = builder.Build();
+        Built?.Invoke(host);
         try
         {
             using var limit = new CancellationTokenSource(Wait.Limit);

@@ -33,6 +33,36 @@ public sealed class ReplicaJobTests(ITestOutputHelper output) : ClusterTest(outp
         Assert.True(log.WasCalled);
     }
 
+    [Theory, Soak]
+    [InlineData(JobFault.Throw, false), InlineData(JobFault.Hang, false), InlineData(JobFault.LoseReply, false)]
+    [InlineData(JobFault.Throw, true), InlineData(JobFault.LosePartition, true), InlineData(JobFault.LoseReply, true)]
+    public async Task Broken_job_is_named_by_the_health_check_and_finishes_when_the_fault_ends(JobFault fault, bool spreads)
+    {
+        using var folder = new PluginFolder();
+        JobFaults? faults = null;
+        await using var replicas = new MemoryReplicas
+        {
+            Register = book =>
+            {
+                faults?.AddTo(book);
+                return book.AddPlugins(folder.Root);
+            },
+        };
+        var first = await replicas.AddAsync(spreads);
+        await MemoryReplicas.OwnsAllAsync(first);
+
+        faults = new JobFaults(fault);
+        replicas.Built = host => faults.Services = host.Services;
+        var second = await faults.DuringAsync(replicas.AddAsync(spreads));
+        await faults.FinishAsync();
+        await faults.DuringAsync(replicas.RemoveAsync(first));
+        await faults.DuringAsync(MemoryReplicas.OwnsAllAsync(second));
+        await faults.FinishAsync();
+
+        Assert.Contains(spreads ? "placement" : "replica-watch", faults.Named);
+        Assert.IsType<Outcome.Accepted>(await BookOf(second).SendAsync(new Fill("a", 10), CommandId.From("fill", "1")));
+    }
+
     [Fact]
     public async Task Damaged_secret_shows_until_it_is_deleted()
     {
