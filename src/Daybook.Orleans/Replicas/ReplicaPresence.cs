@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Jobs;
 using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;

@@ -44,7 +44,7 @@ public sealed class EveryJobTests(ITestOutputHelper output)
         output.WriteLine(string.Join(", ", faults.Named));
         Assert.Equal(TenantState.Deleted, left);
         Assert.Equal(new Stock(100, Orders: 2), (await shop.Book.ReadAsync<Stock>("ink")).State);
-        Assert.Equal(new Level(100), await shop.Book.ReadModel<Level>().GetAsync("stock/ink"));
+        Assert.Equal(new Level(100), await IBookHost.Of(shop.Book)!.Local!.ReadModel<Level>().GetAsync("stock/ink"));
         Assert.Superset(new HashSet<string> { "projection", "reaction", "timers", "retention", "offload" }, faults.Named.ToHashSet());
     }
 

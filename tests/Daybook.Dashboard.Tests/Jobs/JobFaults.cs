@@ -77,7 +77,7 @@ internal sealed class JobFaults(JobFault fault)
     {
         var cut = CancellationTokenSource.CreateLinkedTokenSource(token); // not disposed: what the step opens may keep the token
         Task running = step(job, cut.Token).AsTask();
-        await Wait.UntilAsync(() => running.IsCompleted || !job.Progress.IsActive, "the step pauses");
+        await Wait.UntilAsync(() => running.IsCompleted || !job.Progress.IsActive, "the step pauses", null, CancellationToken.None);
         if (!running.IsCompleted)
             await cut.CancelAsync();
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -31,7 +31,7 @@ public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest
 
         await Wait.UntilAsync(async () => (await OverviewAsync(client)).Parked.Length == MemoryCluster.Map.Count,
             "a parked projection on each partition");
-        Assert.Contains((await client.GetAsync("api/jobs")).Json.GetProperty("jobs").EnumerateArray(),
+        Assert.Contains((await client.GetAsync("api/jobs")).Body.GetProperty("jobs").EnumerateArray(),
             job => $"{job.GetProperty("instance")} {job.GetProperty("state")}" == "thirteens waiting");
         s_isMended = true;
         await Wait.UntilAsync(async () =>
