@@ -182,7 +182,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
             .ConfigureAwait(false), host.Options) with { Ledger = plugin.Ledger };
 
     /// <summary>Looks at the record now and then: a silo that owns no partition is not asked.</summary>
-    private void StartJob(StoredBook storage) => host.Book.Jobs.Start(
+    private void StartJob(StoredBook storage) => IBookHost.Of(host.Book).Node.Jobs.Start(
         new("plugins") { First = NextRun.After(s_pause), Backoff = new(s_pause, s_pause), LogFailure = e => LogNotServed(e.Message) },
         async (_, token) =>
         {

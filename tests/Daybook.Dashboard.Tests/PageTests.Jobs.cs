@@ -10,7 +10,7 @@ namespace Daybook.Dashboard.Tests;
 
 public sealed partial class PageTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Stuck_job_shows_in_the_pages_the_tool_and_the_health_checks()
     {
         var browser = await shared.BlankAsync();

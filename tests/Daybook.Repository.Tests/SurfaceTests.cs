@@ -28,6 +28,7 @@ public sealed class SurfaceTests
     public void They_are_declared_in_the_log_the_operations_or_the_host_interface()
     {
         var offered = Doors.SelectMany(door => Repository.Files(door, ".cs"))
+            .Concat(Repository.Files("src/Daybook.Core/Addons", "Report.cs")) // the results of a feature's operations
             .SelectMany(file => FolderUses.TypeNamesIn(CSharpSyntaxTree.ParseText(Repository.Read(file)))).ToHashSet();
 
         Repository.ExpectNone(

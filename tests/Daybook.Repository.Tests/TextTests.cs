@@ -12,12 +12,14 @@ public sealed partial class TextTests
         "Directory.Packages.props", "Directory.Solution.targets", "global.json", "nuget.config", "LICENSE", "CHANGELOG.md", "SECURITY.md",
     ];
 
-    /// <summary>What makes threads, or has one of its own.</summary>
+    /// <summary>What wraps a banned member, or has threads of its own.</summary>
     private static readonly string[] Threads =
     [
         "src/Daybook.Abstractions/Scheduling/Promise.cs", "src/Daybook.Abstractions/Scheduling/Scheduler.cs",
         "src/Daybook.Embedded/Store/EmbeddedLedgerStore.cs", "src/Daybook.Embedded/Store/Log/LogQueue.cs",
         "src/Daybook.Testing/Simulation/SimulatedScheduler.cs", "src/Daybook.Testing/Simulation/SimulatedThread.cs",
+        "src/Daybook.Core/Consumers/Projections/Supervision/SpareThreads.cs", "src/Daybook.Abstractions/Diagnostics/SafeMeter.cs",
+        "src/Daybook.Abstractions/Diagnostics/SafeActivitySource.cs", "src/Daybook.Abstractions/Diagnostics/SafeLoggerFactory.cs",
     ];
 
     private static readonly string[] Banned =

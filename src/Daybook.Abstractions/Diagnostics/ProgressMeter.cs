@@ -1,4 +1,3 @@
-using Daybook.Jobs;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Diagnostics;
@@ -41,7 +40,6 @@ internal sealed partial class ProgressMeter
     {
         var done = Interlocked.Add(ref _done, count);
         Observer?.ReportSafely(done);
-        Job.Heartbeat();
         if (_log is not var (logger, time, operation, unit))
             return;
         var (logged, now) = (Volatile.Read(ref _logged), time.GetTimestamp());

@@ -55,6 +55,10 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
     /// calls it, so that a long scan never looks like a hang.</summary>
     public static void Heartbeat() => s_current.Value?.Value?.Heartbeat();
 
+    /// <summary>Keeps that step from counting as hung while it waits for another job, which reports itself, or for local work that cannot
+    /// be interrupted.</summary>
+    public static IDisposable? SuspendWatch() => s_current.Value?.Value?.SuspendWatch();
+
     public JobStatus Status() =>
         _hang.IgnoresCancellation ? Progress.Status() with { IsStuck = true, NeedsRestart = true } : Progress.Status();
 
@@ -122,7 +126,8 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
     /// <summary>Is called at each tick of the supervisor's watchdog.</summary>
     internal void Inspect()
     {
-        if (Options.CancelsHungSteps && _hang.Tick(_isRunning && Progress.IsActive, Progress.Reports) is { } silent)
+        if (Options.CancelsHungSteps && _hang.Tick(_isRunning && Progress is { IsActive: true, IsWatched: true }, Progress.Reports)
+            is { } silent)
             Interrupt(new TimeoutException($"The step was cancelled after {silent.TotalMinutes:F0} minutes without progress."));
         _log.Inspected(Status());
     }
@@ -193,7 +198,7 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
             else if (continues)
                 Progress.Advance();
             else
-                Progress.Idle();
+                Progress.Idle(hasSucceeded: true);
             _isRunning = continues;
             if (!continues)
                 return;

@@ -7,9 +7,10 @@ namespace Daybook.Jobs;
 internal sealed class JobProgress(JobOptions options, TimeProvider time, Action changed)
 {
     private readonly Lock _lock = new();
+    private readonly StallClock _stall = new(time);
     private JobState _state;
     private bool _isActive;
-    private long? _stalledSince;
+    private int _suspensions;
     private long _reports;
     private long _failures;
     private string? _activity;
@@ -20,6 +21,8 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
 
     /// <summary>Whether the job is working or about to, as opposed to pausing until a time or an event.</summary>
     public bool IsActive => Volatile.Read(ref _isActive) || (_state == JobState.Idle && HasUnseenWork());
+
+    public bool IsWatched => Volatile.Read(ref _suspensions) == 0;
 
     public bool IsIdle => _state == JobState.Idle && !IsActive;
 
@@ -46,7 +49,8 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
     {
         lock (_lock)
         {
-            (_count, _stalledSince, _succeeded) = (done is null ? _count : (done, total), null, time.GetUtcNow());
+            (_count, _succeeded) = (done is null ? _count : (done, total), time.GetUtcNow());
+            _stall.Reset();
             Set(JobState.Running, isActive: true, null);
         }
         changed();
@@ -58,16 +62,26 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
         lock (_lock)
         {
             _reports++;
-            if (_state == JobState.Running)
-                _stalledSince = time.GetTimestamp();
+            if (_isActive)
+                _stall.Beat(isRetry: _state != JobState.Running);
         }
+    }
+
+    /// <summary>Until it is disposed, the step does not count as hung.</summary>
+    public IDisposable SuspendWatch()
+    {
+        Interlocked.Increment(ref _suspensions);
+        return new Suspension(this);
     }
 
     /// <summary>The work cannot continue yet.</summary>
     public void Block(string reason, bool isRetrying = false)
     {
         lock (_lock)
+        {
+            _stall.EndAttempt(options.StuckAfter);
             Set(JobState.Waiting, isActive: isRetrying, reason);
+        }
         changed();
     }
 
@@ -78,19 +92,25 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
         lock (_lock)
         {
             (_error, _failures) = ((kind, time.GetUtcNow()), _failures + 1);
+            _stall.EndAttempt(options.StuckAfter);
             Set(JobState.Failing, isActive: false, text);
         }
         changed();
     }
 
     /// <summary>All work is done. A step calls it before it waits for more.</summary>
-    public void Idle()
+    /// <param name="hasSucceeded">Whether it has just finished a step or a batch without an error.</param>
+    public void Idle(bool hasSucceeded = false)
     {
         lock (_lock)
         {
-            _succeeded = _state == JobState.Idle ? _succeeded : time.GetUtcNow();
+            var wasFailing = _state == JobState.Failing && !hasSucceeded;
+            _succeeded = _state == JobState.Idle || wasFailing ? _succeeded : time.GetUtcNow();
             Set(JobState.Idle, isActive: false, null);
-            (_activity, _count, _stalledSince) = (null, default, null);
+            (_activity, _count) = (null, default);
+            _stall.Pause(wasFailing);
+            if (hasSucceeded)
+                _stall.Reset();
         }
         changed();
     }
@@ -111,9 +131,11 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
         var hasWork = HasUnseenWork();
         lock (_lock)
         {
-            if (_state == JobState.Idle)
-                _stalledSince = hasWork ? _stalledSince ?? time.GetTimestamp() : null;
-            var stalled = _stalledSince is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
+            if (hasWork)
+                _stall.Start();
+            else if (_state == JobState.Idle)
+                _stall.Pause(wasFailing: false);
+            var stalled = IsWatched || _state != JobState.Running ? _stall.Elapsed : TimeSpan.Zero;
             return new(options.Name, options.Instance, options.Partition?.Value, hasWork && _state == default ? JobState.Running : _state)
             {
                 Activity = _activity, Reason = _reason, Done = _count.Done, Total = _count.Total,
@@ -127,7 +149,7 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
     private void Set(JobState state, bool isActive, string? reason)
     {
         (_state, _isActive, _reason, _reports) = (state, isActive, reason, _reports + 1);
-        _stalledSince ??= time.GetTimestamp();
+        _stall.Start();
     }
 
     private bool HasUnseenWork()
@@ -139,6 +161,15 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
         catch (Exception)
         {
             return true; // unknown, so it must not look idle
+        }
+    }
+
+    private sealed class Suspension(JobProgress progress) : IDisposable
+    {
+        public void Dispose()
+        {
+            progress.Heartbeat();
+            Interlocked.Decrement(ref progress._suspensions);
         }
     }
 }

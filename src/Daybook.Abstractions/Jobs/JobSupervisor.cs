@@ -16,6 +16,7 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
     private readonly Lock _lock = new();
     private readonly Signal _changed = new(scheduler);
     private ImmutableArray<Job> _jobs = [];
+    private ImmutableArray<Job> _ending = [];
     private ImmutableArray<JobSupervisor> _children = [];
     private ImmutableArray<JobSupervisor> _parents = [];
     private ITimer? _watchdog;
@@ -34,6 +35,9 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
         get => field ?? (_parents is [var parent, ..] ? parent.Interceptor : null);
         set;
     }
+
+    /// <summary>Whether disposing it also waits for the steps of jobs that were stopped before.</summary>
+    public bool IsScope { private get; init; }
 
     /// <summary>The jobs of this tree. Several parts may include one supervisor.</summary>
     public IEnumerable<Job> All => _jobs.Concat(_children.SelectMany(child => child.All)).Distinct();
@@ -69,7 +73,7 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
         lifetime);
 
     /// <summary>Creates a child, for jobs that stop together. The caller disposes it.</summary>
-    public JobSupervisor NewScope() => Include(new JobSupervisor(scheduler, time, Logger));
+    public JobSupervisor NewScope() => Include(new JobSupervisor(scheduler, time, Logger) { IsScope = true });
 
     /// <summary>Adds another supervisor to this tree, until either is disposed.</summary>
     public JobSupervisor Include(JobSupervisor child)
@@ -103,7 +107,7 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
     {
         lock (_lock)
             _isDisposed = true;
-        await Task.WhenAll(_jobs.Reverse().Select(job => job.DisposeAsync().AsTask())).ConfigureAwait(false);
+        await Task.WhenAll(_jobs.Reverse().Union(_ending).Select(job => job.DisposeAsync().AsTask())).ConfigureAwait(false);
         foreach (var parent in _parents)
             ImmutableInterlocked.Update(ref parent._children, children => children.Remove(this));
         foreach (var child in _children)
@@ -124,6 +128,7 @@ internal sealed class JobSupervisor(Scheduler scheduler, TimeProvider time, ILog
     {
         lock (_lock)
         {
+            _ending = IsScope ? _ending.Add(job).RemoveAll(each => !each.IsRunning) : [];
             _jobs = _jobs.Remove(job);
             if (_jobs.IsEmpty)
                 Interlocked.Exchange(ref _watchdog, null)?.Dispose();

@@ -185,9 +185,9 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>Its options.</summary>
     internal DaybookOptions Options => _engine.Plan.Options;
 
-    /// <summary>Its threads.</summary>
     internal JobSupervisor Jobs => _engine.Plan.Jobs;
 
+    /// <summary>Its threads.</summary>
     internal Scheduler Scheduler => _engine.Plan.Scheduler;
 
     /// <summary>Its clock.</summary>

@@ -1,3 +1,4 @@
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Data.Sqlite;
 
@@ -50,6 +51,7 @@ internal sealed class SqliteWriteQueue
     /// <summary>Acts when no transaction is open.</summary>
     internal async ValueTask WhenIdleAsync(Action act)
     {
+        using var unwatched = Job.SuspendWatch(); // it waits for a projection, and may rewrite the whole file
         using var turn = await _groups.Turn.EnterAsync().ConfigureAwait(false);
         act();
     }

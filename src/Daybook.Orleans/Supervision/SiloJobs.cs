@@ -36,6 +36,6 @@ internal sealed class SiloJobs(ILoggerFactory logging) : IDisposable
     internal sealed class BookLink(SiloJobs jobs, IBookHost host) : ILifecycleParticipant<ISiloLifecycle>
     {
         public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
-            nameof(SiloJobs), ServiceLifecycleStage.RuntimeInitialize, _ => Task.FromResult(host.Local!.Jobs.Include(jobs._all)));
+            nameof(SiloJobs), ServiceLifecycleStage.RuntimeInitialize, _ => Task.FromResult(host.Node.Jobs.Include(jobs._all)));
     }
 }

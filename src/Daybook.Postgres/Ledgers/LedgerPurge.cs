@@ -35,7 +35,7 @@ internal sealed partial class LedgerPurge
         while (true)
         {
             while (await RemoveSliceAsync(cancellationToken).ConfigureAwait(false))
-                cancellationToken.ThrowIfCancellationRequested();
+                Job.Heartbeat();
             if (await _database.WriteAsync(left, row => row.GetBoolean(0), cancellationToken).ConfigureAwait(false) is [false])
                 return;
             await _database.Options.Scheduler.DelayAsync(s_pause, _database.Options.Time, cancellationToken).ConfigureAwait(false);

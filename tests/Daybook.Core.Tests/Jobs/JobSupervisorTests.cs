@@ -133,6 +133,64 @@ public sealed class JobSupervisorTests
         await idle.ConfigureAwait(false);
     });
 
+    [Fact]
+    public void Job_that_reports_idleness_before_each_failure_is_still_stuck() => Run(async jobs =>
+    {
+        var job = jobs.Start(s_work, (job, _) =>
+        {
+            job.Progress.Idle();
+            throw new IOException();
+        });
+
+        await PassAsync(jobs, seconds: 40).ConfigureAwait(false);
+
+        Assert.True(job.Status().IsStuck);
+    });
+
+    [Fact]
+    public void Retry_that_gets_much_further_than_the_failed_attempt_is_not_stuck() => Run(async jobs =>
+    {
+        var attempts = 0;
+        var job = jobs.StartOnce(s_work, async (_, token) =>
+        {
+            for (var parts = ++attempts == 1 ? 3 : 200; parts > 0; parts--, Job.Heartbeat())
+                await PassAsync(jobs, seconds: 1, token).ConfigureAwait(false);
+            throw new IOException();
+        });
+
+        await PassAsync(jobs, seconds: 150).ConfigureAwait(false);
+        Assert.False(job.Status().IsStuck);
+        await PassAsync(jobs, seconds: 300).ConfigureAwait(false);
+        Assert.True(job.Status().IsStuck);
+    });
+
+    [Fact]
+    public void Step_that_waits_for_another_job_is_neither_stuck_nor_cancelled() => Run(async jobs =>
+    {
+        var job = jobs.StartOnce(s_work, async (_, token) =>
+        {
+            using var unwatched = Job.SuspendWatch();
+            await PassAsync(jobs, seconds: 1000, token).ConfigureAwait(false);
+        });
+
+        await PassAsync(jobs, seconds: 900).ConfigureAwait(false);
+
+        Assert.True(job.Status() is { State: JobState.Running, IsStuck: false, Failures: 0 });
+    });
+
+    [Fact]
+    public void Scope_waits_for_the_step_of_a_job_that_was_stopped_before() => Run(async jobs =>
+    {
+        var scope = jobs.NewScope();
+        var job = scope.StartOnce(s_work, (_, _) => PassAsync(jobs, seconds: 5, CancellationToken.None));
+        await PassAsync(jobs, seconds: 1).ConfigureAwait(false);
+
+        job.Stop();
+        await scope.DisposeAsync().ConfigureAwait(false);
+
+        Assert.False(job.IsRunning);
+    });
+
     private static Task PassAsync(JobSupervisor jobs, int seconds, CancellationToken token = default) =>
         jobs.Scheduler.DelayAsync(TimeSpan.FromSeconds(seconds), jobs.Time, token);
 

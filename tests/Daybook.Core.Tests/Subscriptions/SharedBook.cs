@@ -2,6 +2,7 @@ using Daybook.Coordination;
 using Daybook.Core.Tests.Journals;
 using Daybook.Core.Tests.Reading;
 using Daybook.Memory;
+using Daybook.Testing.Faults;
 using Daybook.Testing.Simulation;
 
 namespace Daybook.Core.Tests.Subscriptions;
@@ -20,6 +21,9 @@ internal sealed class SharedBook
         (_scheduler, Random) = (new SimulatedScheduler(seed), new Random(seed));
         (_ledgers, _coordinator) = (new MemoryLedgerStore { Scheduler = _scheduler }, new MemoryCoordinator { Scheduler = _scheduler });
     }
+
+    /// <summary>Whether books that open from now on cannot read entries, for as long as it stays set.</summary>
+    public bool FailsReads { get; set; }
 
     public TimeProvider Time => _scheduler.Time;
 
@@ -75,7 +79,11 @@ internal sealed class SharedBook
     }
 
     private DaybookBuilder Builder(ICoordinator coordinator) => new DaybookBuilder().UseScheduler(_scheduler)
-        .UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(coordinator)).Configure(o => o.Partitions = Partitions);
+        .UseLedgers(_ => new(!FailsReads ? _ledgers : new FaultyLedgerStore(_ledgers, _scheduler)
+        {
+            ThrowFromReads = _ => FailsReads ? new DaybookException(ErrorCode.Unavailable, "The store is away.") : null,
+        }))
+        .UseCoordinator(_ => new(coordinator)).Configure(o => o.Partitions = Partitions);
 }
 
 /// <summary>A loop over the events of <c>mails</c>.</summary>

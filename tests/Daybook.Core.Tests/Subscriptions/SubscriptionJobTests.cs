@@ -45,6 +45,34 @@ public sealed class SubscriptionJobTests
         Assert.DoesNotContain(shared.Owner.Jobs.Status(), job => job.Instance == "mails");
     }, seeds: 2);
 
+    [Fact]
+    public void Subscription_that_cannot_read_is_stuck_until_it_can() => SharedBook.Run(async shared =>
+    {
+        shared.FailsReads = true;
+        await using var standby = shared.StandBy().Book;
+        var mailer = new Mailer(standby, _ => Task.CompletedTask);
+        await shared.WaitAsync(5);
+        await shared.FillAsync(1);
+
+        await shared.WaitAsync(150);
+        Assert.Contains(standby.Jobs.Status(), job => job is { IsStuck: true, Instance: "mails" });
+
+        shared.FailsReads = false;
+        await shared.UntilAsync(() => mailer.Count == 1 && !standby.Jobs.Status().Any(job => job.IsStuck), "it has caught up");
+        await mailer.StopAsync();
+    }, seeds: 1);
+
+    [Fact]
+    public void Partitions_that_wait_for_their_turn_in_a_slow_loop_are_not_stuck() => SharedBook.Run(async shared =>
+    {
+        await shared.FillAsync(20);
+        var mailer = new Mailer(shared.Owner, _ => shared.WaitAsync(25));
+
+        for (; mailer.Count < 10; await shared.WaitAsync(5))
+            Assert.DoesNotContain(shared.Owner.Jobs.Status(), job => job.IsStuck);
+        await mailer.StopAsync();
+    }, seeds: 1);
+
     private static async Task ExpectParkedAsync(SharedBook shared, Book book)
     {
         await shared.WaitAsync(120);

@@ -38,9 +38,13 @@ public sealed class EveryJobTests(ITestOutputHelper output)
                 .WithRetention(retention => retention.Category<Stock>(Retention.For(TimeSpan.FromDays(400))))
                 .WithTiers(tiers => tiers.Offload(Under.Folder(under.Path), TimeSpan.Zero)))));
 
+        using var done = new CancellationTokenSource();
+        var reading = shop.Book.Streams.SubscribeAsync("audit").CountAsync(done.Token).AsTask();
         var left = await faults.DuringAsync(WorkAsync(shop.Book));
         await faults.FinishAsync();
 
+        await done.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => reading);
         output.WriteLine(string.Join(", ", faults.Named));
         Assert.Equal(TenantState.Deleted, left);
         Assert.Equal(new Stock(100, Orders: 2), (await shop.Book.ReadAsync<Stock>("ink")).State);

@@ -45,7 +45,7 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
         foreach (var build in host.WholeBuilds(EventsTable.Name, owner.Id))
         {
             var rows = tables.RowsOf(build.Writer);
-            await CatchUpAsync(owner, build.Runner, heartbeat, cancellationToken).ConfigureAwait(false);
+            await CatchUpAsync(owner, build.Runner, cancellationToken).ConfigureAwait(false);
             await FollowAsync(owner, build.Runner, rows, Beat, cancellationToken).ConfigureAwait(false);
             await rows.ScrubAsync(isThorough: true).ConfigureAwait(false);
         }
@@ -85,7 +85,7 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
         PartitionOwner owner, IProjectionRunner runner, IEventRows rows, Job job, CancellationToken cancellationToken)
     {
         job.Progress.Begin("comparing the table with the journal");
-        await CatchUpAsync(owner, runner, job.Progress.Heartbeat, cancellationToken).ConfigureAwait(false);
+        await CatchUpAsync(owner, runner, cancellationToken).ConfigureAwait(false);
         await _background.RunAsync(job, async rest =>
         {
             if (await FollowAsync(owner, runner, rows, rest, cancellationToken).ConfigureAwait(false))
@@ -93,16 +93,8 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
         }, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Filling a table may take hours. The runner reports itself if it is stuck.</summary>
-    private async ValueTask CatchUpAsync(PartitionOwner owner, IProjectionRunner runner, Action heartbeat, CancellationToken token)
-    {
-        if (owner.Feed.Head.Value == 0)
-            return;
-        var waiting = runner.WaitForAsync(new Position(owner.Id, owner.Feed.Head.Plus(-1)), token);
-        for (; !waiting.IsCompleted && !token.IsCancellationRequested; heartbeat())
-            await Task.WhenAny(waiting, services.Scheduler.DelayAsync(s_interval, services.Time, token)).ConfigureAwait(false);
-        await waiting.ConfigureAwait(false);
-    }
+    private static Task CatchUpAsync(PartitionOwner owner, IProjectionRunner runner, CancellationToken token) =>
+        owner.Feed.Head.Value == 0 ? Task.CompletedTask : runner.WaitForAsync(new Position(owner.Id, owner.Feed.Head.Plus(-1)), token);
 
     /// <summary>The runner may hold events that it has read before the journal changed, so it must first pass the present head.</summary>
     /// <returns>Whether anything was written.</returns>

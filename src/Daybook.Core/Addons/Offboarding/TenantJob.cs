@@ -60,11 +60,14 @@ internal sealed partial class TenantJob(OffboardingBook book, JournalRemoval jou
         {
             if (error is not null && record.Error is null)
                 LogStuck(book.Book.Logger, tenant, _step, error);
+            var isUnchanged = record.Percent == percent && record.Error is null && progress.Status().State == JobState.Running;
             record = await SaveAsync(record, record with { Percent = percent, Error = error }, stop).ConfigureAwait(false);
-            if (error is null)
-                progress.Advance(percent, 100);
-            else
+            if (error is not null)
                 progress.Block(error);
+            else if (isUnchanged)
+                progress.Heartbeat(); // the job of removals reports a rewrite that hangs
+            else
+                progress.Advance(percent, 100);
         }
     }
 

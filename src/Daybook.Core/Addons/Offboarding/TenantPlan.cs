@@ -1,6 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Features;
 
@@ -52,6 +53,7 @@ internal sealed class TenantPlan(OffboardingBook book, JournalRemoval journals, 
 
     private async Task SettleAsync(CancellationToken stop)
     {
+        using var unwatched = Job.SuspendWatch(); // it waits for reactions
         long[] last = [];
         for (var equal = 0; equal < EqualRounds;)
         {

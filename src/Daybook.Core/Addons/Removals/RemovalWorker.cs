@@ -138,6 +138,7 @@ internal sealed partial class RemovalWorker
         if (_waits == 1)
             _job.Progress.Advance();
         return unfinished.Count == 0 ? NextRun.Now
+            : _waking is not null ? NextRun.After(s_pauses.After(_waits)) // the other owners report their own parts
             : NextRun.Blocked("It waits for partitions that this process does not own.", s_pauses.After(_waits));
     }
 

@@ -3,6 +3,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 
 namespace Daybook;
 
@@ -16,6 +17,8 @@ internal sealed class BookNode(
     /// <summary>The id of the book.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
     public Guid Book => book();
+
+    public JobSupervisor Jobs => router.Jobs;
 
     /// <inheritdoc cref="IBookHost.Network"/>
     public required IPartitionNetwork? Network { get; init; }

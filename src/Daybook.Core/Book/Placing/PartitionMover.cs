@@ -6,7 +6,7 @@ namespace Daybook;
 /// <summary>Starts the partitions that this node should have, and hands the others over.</summary>
 /// <param name="book">The book in this process.</param>
 /// <param name="prepare">Has another node follow a partition, and returns whether it has caught up. Never throws.</param>
-[Unsupervised("Each move is bounded, and the placement job starts it again until the partition is in its place.")]
+[Unsupervised("The placement job repeats a move that fails. The health checks report a partition that is left without an owner.")]
 internal sealed class PartitionMover<TNode>(BookNode book, Func<TNode, PartitionId, Task<bool>> prepare)
     where TNode : notnull
 {

@@ -36,7 +36,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress, At
         attachment.Done = AttachAsync(attachment);
         if (attachment.Done.IsCompletedSuccessfully)
             return;
-        StartWhenOpen(RunnerJob.OptionsOf("consumer-start", feed.Partition), token =>
+        StartWhenOpen(RunnerJob.OptionsOf("consumer-start", feed.Partition, models.Plan.Options), token =>
         {
             if (attachment.Done.IsFaulted || attachment.Done.IsCanceled)
                 attachment.Done = AttachAsync(attachment);

@@ -1,3 +1,4 @@
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
@@ -31,7 +32,7 @@ internal sealed class CheckpointWaiters(Scheduler scheduler)
                 return Task.FromException(_halted);
             var waiter = new Promise<bool>(scheduler);
             _waiting.Enqueue(waiter, offset.Value);
-            return waiter.Task.WaitAsync(cancellationToken);
+            return PassedAsync(waiter, cancellationToken);
         }
     }
 
@@ -58,5 +59,12 @@ internal sealed class CheckpointWaiters(Scheduler scheduler)
             while (_waiting.TryDequeue(out var waiter, out _))
                 waiter.TrySetException(error);
         }
+    }
+
+    /// <summary>A job that waits here is not stuck: the consumer reports that itself.</summary>
+    private static async Task PassedAsync(Promise<bool> waiter, CancellationToken cancellationToken)
+    {
+        using var unwatched = Job.SuspendWatch();
+        await waiter.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 }

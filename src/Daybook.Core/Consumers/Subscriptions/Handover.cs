@@ -17,6 +17,7 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
     private DeliveredEvent? _delivery;
     private long _since;
     private long _renewed;
+    private long _beatAt;
     private Exception? _failure;
 
     /// <summary>Whether the event in hand is suspect (<see cref="Run.IsSuspect"/>).</summary>
@@ -109,6 +110,11 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
     {
         lock (_lock)
         {
+            if (time.GetElapsedTime(_beatAt, _since) >= Session)
+            {
+                _beatAt = _since;
+                _ready.ForEach(waiting => waiting.Held.Heartbeat());
+            }
             if (_inHand!.Settle())
                 _ready.Add(_inHand);
             (_inHand, Attempt) = (null, null);

@@ -22,6 +22,8 @@ internal sealed class HeldPartition : IAsyncDisposable
     private readonly JobSupervisor _jobs;
     private volatile JobProgress? _progress;
     private ReadPlace _place;
+    private long _end;
+    private int _measures;
 
     /// <summary>Goes on after what is done.</summary>
     public HeldPartition(SubscriptionContext context, PartitionId partition, BookPosition start, SubscriptionState state)
@@ -32,9 +34,8 @@ internal sealed class HeldPartition : IAsyncDisposable
         _filter = context.Filter with { Partition = partition };
         (_lost, _jobs) = (CancellationTokenSource.CreateLinkedTokenSource(context.Closing), context.Jobs.NewScope());
         Lost = _lost.Token;
-        Start("subscription-events", FollowAsync, NextRun.Done);
-        if (context.IsObserved)
-            Start("subscription-lag", _ => MeasureAsync(), NextRun.After(s_measuring));
+        Start("subscription-events", FollowAsync, NextRun.Done, hasWork: () => Volatile.Read(ref _end) > Place.Next.Value);
+        Start("subscription-lag", (_, _) => MeasureAsync(), NextRun.After(s_measuring));
     }
 
     public PartitionId Partition { get; }
@@ -68,8 +69,11 @@ internal sealed class HeldPartition : IAsyncDisposable
     {
         lock (_lock)
             _place = place;
-        _progress?.Heartbeat();
+        Heartbeat();
     }
+
+    /// <summary>The subscriber's loop has finished an event, of this partition or of one whose turn came first.</summary>
+    public void Heartbeat() => _progress?.Heartbeat();
 
     /// <summary>Offers the parked events again that the record marks, each once.</summary>
     public void Follow(SubscriptionState state)
@@ -77,7 +81,7 @@ internal sealed class HeldPartition : IAsyncDisposable
         var wanted = state.Parked.Where(parked => parked.IsReplaying && parked.Partition == Partition.Value).ToArray();
         _replays.IntersectWith(wanted);
         foreach (var parked in wanted.Where(_replays.Add))
-            Start("subscription-replay", _ => ReplayAsync(parked, state.HasLetters), NextRun.Done);
+            Start("subscription-replay", (_, _) => ReplayAsync(parked, state.HasLetters), NextRun.Done);
     }
 
     /// <summary>Counts an event that the loop had when it ended as a failed attempt, and parks it after the last.</summary>
@@ -95,16 +99,16 @@ internal sealed class HeldPartition : IAsyncDisposable
     }
 
     /// <summary>The job is retried after transient failures. Others end the subscription, so that its loop gets them.</summary>
-    private void Start(string name, Func<JobProgress, Task> work, NextRun then) =>
-        _jobs.Start(_context.OptionsOf(name) with { Partition = Partition }, async (job, _) =>
+    private void Start(string name, Func<JobProgress, CancellationToken, Task> work, NextRun then, Func<bool>? hasWork = null) =>
+        _jobs.Start(_context.OptionsOf(name) with { Partition = Partition, HasWork = hasWork }, async (job, token) =>
         {
             try
             {
-                await work(job.Progress).ConfigureAwait(false);
+                await work(job.Progress, token).ConfigureAwait(false);
                 return then;
             }
             catch (Exception e) when (Lost.IsCancellationRequested
-                || !(e is DaybookException known ? known.IsTransient : TransientErrors.IsOutage(e)))
+                || !(token.IsCancellationRequested || (e is DaybookException known ? known.IsTransient : TransientErrors.IsOutage(e))))
             {
                 if (!Lost.IsCancellationRequested)
                     _context.Handover.Fail(e);
@@ -112,7 +116,7 @@ internal sealed class HeldPartition : IAsyncDisposable
             }
         }, Lost);
 
-    private async Task FollowAsync(JobProgress progress)
+    private async Task FollowAsync(JobProgress progress, CancellationToken token)
     {
         var isRetry = _progress is not null;
         _progress = progress;
@@ -122,21 +126,26 @@ internal sealed class HeldPartition : IAsyncDisposable
             Suspects ??= new SuspectEvents(await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false), _context.Time);
         progress.Idle();
         await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(Partition, Place), _filter, isEndless: true,
-            Lost).ConfigureAwait(false))
+            token).ConfigureAwait(false))
         {
             progress.Begin("waiting for the subscriber's loop to accept an event");
             await HandleAsync([.. batch.Events], isReplay: false).ConfigureAwait(false);
             Pass(batch.After);
-            progress.Idle();
+            progress.Idle(hasSucceeded: true);
         }
     }
 
+    /// <summary>A read that hangs or keeps failing looks like an idle journal, so the end is checked even without metrics.</summary>
     private async Task MeasureAsync()
     {
-        if (!SubscriptionTelemetry.IsLagWanted)
+        var isWanted = _context.IsObserved && SubscriptionTelemetry.IsLagWanted;
+        if (!isWanted && ++_measures < 3)
             return;
         var end = await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false);
-        SubscriptionTelemetry.Lag(Subscription, Partition, Math.Max(0, end.Value - Place.Next.Value));
+        _measures = 0;
+        Volatile.Write(ref _end, end.Value);
+        if (isWanted)
+            SubscriptionTelemetry.Lag(Subscription, Partition, Math.Max(0, end.Value - Place.Next.Value));
     }
 
     private async Task ReplayAsync(ParkedRecord parked, bool mayHaveLetter)

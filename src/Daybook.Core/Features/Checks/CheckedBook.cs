@@ -32,7 +32,7 @@ internal sealed record CheckedBook(
 
     public IEnumerable<PartitionId> All => Partitions.Map.All;
 
-    public ProgressMeter NewMeter(string operation, string unit) => new(Logger, Time, operation, unit);
+    public ProgressMeter NewMeter(string operation, string unit) => new(Logger, Time, operation, unit) { Observer = new Heartbeats() };
 
     /// <summary>The streams of a category. Only the first few are cheap.</summary>
     public IAsyncEnumerable<StreamId> StreamsAsync(string category, CancellationToken cancellationToken) =>
@@ -57,5 +57,10 @@ internal sealed record CheckedBook(
                 Job.Heartbeat();
             }
         }
+    }
+
+    private sealed class Heartbeats : IProgress<long>
+    {
+        public void Report(long value) => Job.Heartbeat();
     }
 }

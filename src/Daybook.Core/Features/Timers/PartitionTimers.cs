@@ -36,7 +36,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
         var (sender, ends) = (new TimerSender(_sends, context, Expect), new TimerEnds(_sends, context));
         _due = new DueTimers(_sends, sender, context);
         // Cancelling a step cancels no command. TimerTrouble logs the failures.
-        var options = RunnerJob.OptionsOf("timers", context.Feed.Partition) with
+        var options = RunnerJob.OptionsOf("timers", context.Feed.Partition, context.Run.Context.Options) with
         {
             First = NextRun.WhenWoken, CancelsHungSteps = true, LogFailure = static _ => { },
         };

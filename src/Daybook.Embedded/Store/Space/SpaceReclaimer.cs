@@ -64,7 +64,10 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     {
         var active = writer.DurableSegment;
         foreach (var number in segments.Snapshot().Select(segment => segment.Number).Where(number => number < active))
+        {
             await jobs.Scheduler.RunAsync(() => Purge(number), cancellationToken);
+            Job.Heartbeat();
+        }
     }
 
     private bool Purge(long number)

@@ -11,12 +11,14 @@ namespace Daybook.Projections;
 /// <param name="scheduler">Runs those who waited for their turn; null for the thread pool.</param>
 public sealed partial class ProjectionPace(double share, TimeProvider time, Scheduler? scheduler = null)
 {
+    private static readonly TimeSpan s_longestSilence = TimeSpan.FromSeconds(30);
+
     private readonly AsyncLock _turn = new(scheduler ?? Scheduler.ThreadPool);
     private readonly double _pauses = share is > 0 and <= 1
         ? (1 - share) / share
         : throw new DaybookException(ErrorCode.InvalidArgument, $"The pace share is {share}; it must be greater than 0 and at most 1.");
 
-    /// <summary>Is raised after each piece of work.</summary>
+    /// <summary>Is raised after each piece of work, and now and then during a long pause.</summary>
     internal event Action? TurnEnded;
 
     /// <summary>Does a piece of work when its turn has come, and then pauses.</summary>
@@ -26,7 +28,12 @@ public sealed partial class ProjectionPace(double share, TimeProvider time, Sche
         var began = time.GetTimestamp();
         var result = await work().ConfigureAwait(false);
         TurnEnded?.Invoke();
-        var pause = time.GetElapsedTime(began) * _pauses;
+        var (ended, pause) = (time.GetTimestamp(), time.GetElapsedTime(began) * _pauses);
+        for (; pause > s_longestSilence; (pause, ended) = (pause - time.GetElapsedTime(ended), time.GetTimestamp()))
+        {
+            await (scheduler ?? Scheduler.ThreadPool).DelayAsync(s_longestSilence, time, cancellationToken).ConfigureAwait(false);
+            TurnEnded?.Invoke();
+        }
         if (pause > TimeSpan.Zero)
             await (scheduler ?? Scheduler.ThreadPool).DelayAsync(pause, time, cancellationToken).ConfigureAwait(false);
         return result;

@@ -21,8 +21,11 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
     public IProjectionRunner Runner => _runner;
 
     /// <summary>The options of a job that calls the application's code.</summary>
-    public static JobOptions OptionsOf(string name, PartitionId partition) =>
-        new(name) { Partition = partition, IsCritical = true, StuckAfter = TimeSpan.FromMinutes(1), CancelsHungSteps = false };
+    public static JobOptions OptionsOf(string name, PartitionId partition, ProjectionOptions options) => new(name)
+    {
+        Partition = partition, IsCritical = true, CancelsHungSteps = false,
+        StuckAfter = TimeSpan.FromTicks(Math.Max(TimeSpan.TicksPerMinute, options.OverdueAfter.Ticks)),
+    };
 
     /// <param name="partition">Where it runs.</param>
     /// <param name="ownership">Takes the job off the list. A former owner's runner has no work, even if it is parked.</param>
@@ -35,7 +38,8 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
             var writer => ("projection", _build.IsCurrent ? writer.Projection.Name : $"{writer.Projection.Name} (build {writer.Build})"),
         };
         _job = context.Jobs.Start(
-            OptionsOf(name, partition) with { Instance = instance, HasWork = () => _runner.HasWork }, StepAsync, CancellationToken.None);
+            OptionsOf(name, partition, context.Options) with { Instance = instance, HasWork = () => _runner.HasWork }, StepAsync,
+            CancellationToken.None);
         _ownership = ownership.UnsafeRegister(_ => Disown(), null);
     }
 
@@ -74,6 +78,11 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
             context.LeaveBehind(_build.Writer.Projection, _runner.Status.Partition);
     }
 
+    /// <summary>A runner that has stopped for good stays in the list while its partition is owned.</summary>
+    private NextRun AfterEnd() => _mayRestart && _runner.Status is { State: ProjectionState.Stopped, Error: { } error }
+        ? NextRun.Blocked(error, Timeout.InfiniteTimeSpan)
+        : NextRun.Done;
+
     private void Disown()
     {
         _mayRestart = false;
@@ -83,14 +92,14 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
         if (_isOver)
-            return NextRun.Done;
+            return AfterEnd();
         var runner = _runner;
         try
         {
             await runner.RunAsync(job, cancellationToken).ConfigureAwait(false);
             if (_mayRestart)
                 cancellationToken.ThrowIfCancellationRequested(); // one of its concurrent parts has failed
-            return NextRun.Done;
+            return AfterEnd();
         }
         catch (Exception) when (_mayRestart)
         {
