@@ -71,6 +71,7 @@ internal sealed partial class Offloader(
 
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
+        var rests = _hasStarted;
         try
         {
             if (_hasStarted)
@@ -82,6 +83,11 @@ internal sealed partial class Offloader(
         {
             _mayCollect = true;
             throw;
+        }
+        finally
+        {
+            if (rests) // also after a failure, which may have taken long
+                await Pace.RestAsync(cancellationToken).ConfigureAwait(false);
         }
         return shared.Obstacle is { } reason ? NextRun.Blocked(reason, options.OffloadEvery) : NextRun.After(options.OffloadEvery);
     }

@@ -18,7 +18,11 @@ internal sealed class JobTurns(Scheduler scheduler)
             using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
             Heartbeat();
             job.Pace.Begin();
-            await work(RestAsync).ConfigureAwait(false);
+            var working = work(RestAsync).AsTask();
+            await working.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (working.IsFaulted) // the next job would start at once
+                await RestAsync(cancellationToken).ConfigureAwait(false);
+            await working.ConfigureAwait(false);
         }
         finally
         {
