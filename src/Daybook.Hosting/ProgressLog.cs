@@ -1,5 +1,4 @@
 using Daybook.Diagnostics;
-using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -10,6 +9,7 @@ namespace Daybook.Hosting;
 /// Logs what the <c>progress</c> check finds, even if nothing probes it: when work gets stuck, once a minute while it is, and when it
 /// continues. Partitions without an owner are left out; they log their own failures, and a standby owns none.
 /// </summary>
+[Unsupervised("It only reads status from memory, and runs while there is no book to supervise it.")]
 internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILogger logger) : IHostedService, IDisposable
 {
     private const int MostNamed = 5;
@@ -17,14 +17,12 @@ internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILo
 
     private readonly ProgressWatch _watch = new(time);
     private readonly ConditionLog _stuck = new(time);
-    private Job? _job;
+    private ITimer? _timer;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
         if (!BuildTool.IsRunning)
-            _job ??= new JobSupervisor(Scheduler.ThreadPool, time).Start( // without a logger: it fails only while the book is closed
-                new("progress-log") { First = NextRun.After(s_interval), Backoff = new(s_interval, s_interval) }, StepAsync,
-                CancellationToken.None);
+            _timer ??= time.CreateTimer(_ => Look(), null, s_interval, s_interval);
         return Task.CompletedTask;
     }
 
@@ -34,18 +32,24 @@ internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILo
         return Task.CompletedTask;
     }
 
-    public void Dispose() => Interlocked.Exchange(ref _job, null)?.Stop();
+    public void Dispose() => Interlocked.Exchange(ref _timer, null)?.Dispose();
 
-    private ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
+    private void Look()
     {
-        var book = host.Local!;
-        var owned = book.Partitions.Where(partition => partition.IsOwned).ToList();
-        var stuck = _watch.Look(owned, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToList();
-        if (stuck.Count == 0 && _stuck.End(out var episode))
-            LogEnded(logger, episode.Duration);
-        else if (stuck.Count > 0 && _stuck.Observe(out _))
-            LogStuck(logger, stuck.Count, string.Join("; ", stuck.Take(MostNamed).Select(part => $"{part.Key} {part.Value}")));
-        return new(NextRun.After(s_interval));
+        try
+        {
+            var book = host.Local!;
+            var owned = book.Partitions.Where(partition => partition.IsOwned).ToList();
+            var stuck = _watch.Look(owned, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToList();
+            if (stuck.Count == 0 && _stuck.End(out var episode))
+                LogEnded(logger, episode.Duration);
+            else if (stuck.Count > 0 && _stuck.Observe(out _))
+                LogStuck(logger, stuck.Count, string.Join("; ", stuck.Take(MostNamed).Select(part => $"{part.Key} {part.Value}")));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The book is closing, or its store cannot be asked. An exception in a timer would end the process.
+        }
     }
 
     [LoggerMessage(2010, LogLevel.Warning, "The progress check fails ({Count} stuck): {Reasons}")]

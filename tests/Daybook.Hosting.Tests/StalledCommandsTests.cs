@@ -46,6 +46,7 @@ public sealed class StalledCommandsTests
         }
 
         Assert.IsType<Outcome.Accepted>(await sending);
+        await IBookHost.Of(host.Book)!.Local!.Jobs.IdleAsync();
         Assert.Equal(HealthStatus.Healthy, (await host.HealthAsync("progress")).Status);
         var earlier = Logged(host, "The progress check passes again");
         _time.Advance(TimeSpan.FromSeconds(10));
@@ -65,7 +66,8 @@ public sealed class StalledCommandsTests
         var health = await host.HealthAsync("progress");
         Assert.False(sending.IsCompleted);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
-        Assert.Contains("none has completed", $"{Assert.Single(health.Data).Value}", StringComparison.Ordinal);
+        var stalled = Assert.Single(health.Data, each => each.Key.StartsWith("partition", StringComparison.Ordinal));
+        Assert.Contains("none has completed", $"{stalled.Value}", StringComparison.Ordinal);
         var earlier = Logged(host, "The progress check fails"); // moving the clock may have made other work look stuck, too
         _time.Advance(TimeSpan.FromSeconds(60));
         Assert.Equal(earlier + 1, Logged(host, "The progress check fails"));

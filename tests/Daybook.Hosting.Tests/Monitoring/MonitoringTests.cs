@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Daybook.BookKeeper;
+using Daybook.Diagnostics;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Servers.Debian;
@@ -83,7 +84,8 @@ public sealed partial class MonitoringTests
     public void Every_histogram_has_buckets_for_seconds()
     {
         var holders = new[] { typeof(Book), typeof(ZooKeeperClient), typeof(BookKeeperClient) }.SelectMany(type => type.Assembly.GetTypes())
-            .Where(type => type.GetFields(BindingFlags.Static | BindingFlags.NonPublic).Any(field => field.FieldType == typeof(Meter)));
+            .Where(type => type.GetFields(BindingFlags.Static | BindingFlags.NonPublic)
+                .Any(field => field.FieldType == typeof(SafeMeter)));
         foreach (var holder in holders)
             RuntimeHelpers.RunClassConstructor(holder.TypeHandle);
 
