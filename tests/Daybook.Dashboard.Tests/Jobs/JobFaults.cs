@@ -13,7 +13,7 @@ public enum JobFault
     LosePartition,
 }
 
-/// <summary>Breaks each kind of job from its first step on, until the progress check names it. It knows no job by name.</summary>
+/// <summary>Breaks each kind of job from its first step on, until the progress check names it.</summary>
 internal sealed class JobFaults(JobFault fault)
 {
     private const string Message = "The fault was injected.";
@@ -119,15 +119,13 @@ internal sealed class JobFaults(JobFault fault)
         return !_broken.Values.Any(isBroken => isBroken);
     }
 
-    private async Task TakePartitionAsync(Job job)
+    /// <summary>A job ends with the ownership. Only a subscriber keeps its partitions, whoever owns them.</summary>
+    private Task TakePartitionAsync(Job job) => Wait.UntilAsync(() =>
     {
-        await Wait.UntilAsync(() =>
-        {
-            if (Book.Jobs.All.Contains(job))
-                Book.StepDown(new DaybookException(ErrorCode.Unavailable, Message));
-            return !Book.Jobs.All.Contains(job);
-        }, $"{job.Status().Title()} ends with its ownership");
-    }
+        if (Book.Jobs.All.Contains(job))
+            Book.StepDown(new DaybookException(ErrorCode.Unavailable, Message));
+        return !Book.Jobs.All.Contains(job) || job.Options.Name.StartsWith("subscription-", StringComparison.Ordinal);
+    }, $"{job.Status().Title()} ends with its ownership");
 
     private async Task<HealthReportEntry> ProgressAsync() =>
         (await Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains("progress")))
