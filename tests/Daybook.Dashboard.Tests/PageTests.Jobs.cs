@@ -30,7 +30,10 @@ public sealed partial class PageTests
         await Expect(page.Locator(".jobs tr", new() { HasText = "levels" })).ToContainTextAsync(["2 partitionsidle"]);
         var (code, text) = await InProcessTool.ToolAsync("jobs", "--book", $"{shop.Address}");
         Assert.Equal(1, code);
-        Assert.Matches(@"\nupload +- +failing, stuck for \d+ s +copying ledger 7 .*denied", text);
+        Assert.Matches(@"\nupload +- +failing, stuck for \d+ s +copying ledger 7 ", text);
+        Assert.Matches(@"ledger 7: Access <b>denied</b>\.\r?\nStuck: 1 of \d+ jobs\.", text);
+        await page.SetViewportSizeAsync(380, 700);
+        Assert.Empty(await page.EvaluateAsync<string[]>(SticksOut));
         Assert.Equal(HealthStatus.Degraded, await HealthOfAsync(shop, "daybook-progress"));
 
         isBroken = false;
@@ -41,8 +44,6 @@ public sealed partial class PageTests
         (code, text) = await InProcessTool.ToolAsync("jobs", "--json", "--book", $"{shop.Address}");
         var row = JsonDocument.Parse(text).RootElement.EnumerateArray().Single(each => each.GetProperty("name").GetString() == "upload");
         Assert.Equal((0, "idle", "IOException"), (code, $"{row.GetProperty("state")}", $"{row.GetProperty("lastError")}"));
-        await page.SetViewportSizeAsync(380, 700);
-        Assert.True(await page.EvaluateAsync<bool>("() => document.documentElement.scrollWidth <= innerWidth"));
         Assert.Empty(browser.Complaints);
     }
 

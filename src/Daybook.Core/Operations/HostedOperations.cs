@@ -155,7 +155,8 @@ internal sealed partial class HostedOperations(IServiceProvider services, string
         var look = await _book.Watch.LookNowAsync(cancellationToken).ConfigureAwait(false);
         var runs = look.Report.Projections.Where(status => status.Projection.Name == projection).ToList();
         if (runs.Count == 0)
-            throw new DaybookException(ErrorCode.UnknownType, $"No projection or reaction '{projection}' runs in this book.");
+            throw new DaybookException(ErrorCode.UnknownType,
+                $"No projection or reaction '{projection}' runs in this book. Specify a reaction as 'reaction:NAME'.");
         foreach (var parked in runs.Where(status => status.State == ProjectionState.Parked).Select(status => status.Partition).Distinct())
         {
             try

@@ -8,11 +8,11 @@ const countOf = job => job.done === null ? '' : job.total === null ? number(job.
 
 const columns = [
   { name: 'Job', show: job => el('span', null, job.name, job.instance ? el('small', null, job.instance) : null), title: job => job.process },
-  { name: 'Partition', show: job => job.count > 1 ? plural(job.count, job.partition === null ? 'process' : 'partition', job.partition === null ? 'processes' : undefined) : String(job.partition ?? '–') },
+  { name: 'Partition', show: job => job.count > 1 ? plural(job.count, job.partition === null ? 'process' : 'partition', job.partition === null ? 'processes' : undefined) : job.partition === null ? '–' : `partition ${job.partition}` },
   { name: 'State', show: stateOf },
   { name: 'Progress', class: 'wrap', show: job => [job.activity, countOf(job)].filter(Boolean).join(', ') },
   { name: 'Last success', show: job => job.lastSuccess ? ago(job.lastSuccess) : '–', title: job => job.lastSuccess ? when(job.lastSuccess) : '' },
-  { name: 'Reason or last error', class: 'wrap', show: job => job.reason ?? (job.lastError ? `${job.lastError}, ${ago(job.lastErrorAt)}` : '') },
+  { name: 'Reason or last error', class: 'wrap', show: job => job.reason ?? (job.lastError ? `Recovered from ${job.lastError}, ${ago(job.lastErrorAt)}` : '') },
 ];
 
 /** Idle jobs of one kind that have never failed share a row. */

@@ -36,7 +36,7 @@ public sealed record ProjectionOptions
     public TimeSpan FirstParkedDelay { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a projection may be starting or retrying before it counts as overdue, and fails the <c>progress</c> health
-    /// check. Default 30 s.</summary>
+    /// check. Above a minute, it is also how long a call may take before its job is stuck. Default 30 s.</summary>
     public TimeSpan OverdueAfter { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a query waits for a read model that has not caught up, before it fails with <c>Unavailable</c>. Up to an hour.

@@ -22,7 +22,7 @@ internal sealed record JobsReport(IReadOnlyList<JobStatus> Jobs, IReadOnlyList<s
         var others = await Task.WhenAll(partitions.Where(each => local?.Node.Owns(each.Partition) != true)
             .DistinctBy(each => each.OwnedBy).Select(each => AskAsync(book, each, cancellationToken))).ConfigureAwait(false);
         var jobs = others.SelectMany(other => other.Jobs).Concat(local is null ? [] : JobsQuery.StatusOf(local.Jobs))
-            .OrderByDescending(job => job.IsStuck).ThenByDescending(job => job.State >= JobState.Waiting)
+            .OrderByDescending(job => (job.IsStuck, job.IsStuck && job.IsCritical)).ThenByDescending(job => job.State >= JobState.Waiting)
             .ThenBy(job => job.Name, StringComparer.Ordinal).ThenBy(job => job.Instance, StringComparer.Ordinal)
             .ThenBy(job => job.Partition);
         return new([.. jobs], [.. others.SelectMany(other => other.Notes)]);
