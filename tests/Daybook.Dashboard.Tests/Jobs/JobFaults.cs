@@ -52,8 +52,8 @@ internal sealed class JobFaults(JobFault fault)
             left.FindAll(job => !_broken.ContainsKey(job)).ForEach(job => job.RunNow());
             return left.Count == 0;
         }, "each job was named");
+        await DuringAsync(Wait.UntilAsync(async () => (await ProgressAsync()).Status == HealthStatus.Healthy, "the progress check passes"));
         await DuringAsync(Book.Jobs.IdleAsync().AsTask());
-        await Wait.UntilAsync(async () => (await ProgressAsync()).Status == HealthStatus.Healthy, "the progress check passes");
     }
 
     private JobStep Intercept(Job job, JobStep step)
