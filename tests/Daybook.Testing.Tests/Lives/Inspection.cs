@@ -117,7 +117,7 @@ internal sealed class Inspection(Life life)
     }
 
     /// <summary>Reads every record that the journals have, without the book's readers.</summary>
-    private async Task<List<FeedBatch>> ReadKeptAsync()
+    public async Task<List<FeedBatch>> ReadKeptAsync()
     {
         var kept = new List<FeedBatch>();
         foreach (var owner in Book.Partitions.Select(each => Book.OwnerOf(each.Partition)))

@@ -21,6 +21,8 @@ internal sealed class Cleanup(Life life)
             await _aging.ForTruncationAsync();
         var heads = Deployment.Book.Partitions.Select(status => (status.Partition, status.Head!.Value)).ToList();
         await life.Clients.SubscribeAsync(); // truncation does not wait for subscriptions
+        if (life.Current is { IsBusy: true }) // no inspection has seen the events of this step's rush
+            life.Expected.History = life.Expected.History.With(await new Inspection(life).ReadKeptAsync());
         var (sink, needsProcess) = (Deployment.Sink, release != life.Expected.Release);
         if (needsProcess)
             await Deployment.RestartAsync(release, new LossySink());
