@@ -17,7 +17,7 @@ internal sealed partial class RemovalWorker
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
 
-    /// <summary>A store reports no progress while it purges.</summary>
+    /// <summary>A store may take long for one part of a purge.</summary>
     private static readonly TimeSpan s_stuckAfter = TimeSpan.FromMinutes(2);
 
     private readonly RemovalHost _host;

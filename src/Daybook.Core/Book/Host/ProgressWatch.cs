@@ -71,9 +71,14 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
     }
 
     /// <summary>The jobs that have work and make no progress, with what each is doing and why.</summary>
-    public static IEnumerable<KeyValuePair<string, object>> StuckJobs(Book book, bool critical) => book.Jobs.Status()
-        .Where(job => job.IsStuck && !IsHalted(book, job)).OrderByDescending(job => job.IsCritical).DistinctBy(job => job.Title())
-        .Where(job => job.IsCritical == critical).Select(job => KeyValuePair.Create($"job {job.Title()}", (object)job.Problem()));
+    public static IEnumerable<KeyValuePair<string, object>> StuckJobs(Book book, bool critical)
+    {
+        if (book.Jobs.Status().Where(job => job.IsStuck).ToList() is not [_, ..] stuck)
+            return [];
+        var halted = book.Projections.Status.Where(IsHalted).Select(status => (status.Projection.Name, status.Partition.Value)).ToHashSet();
+        return stuck.Where(job => !IsAmong(halted, job)).OrderByDescending(job => job.IsCritical).DistinctBy(job => job.Title())
+            .Where(job => job.IsCritical == critical).Select(job => KeyValuePair.Create($"job {job.Title()}", (object)job.Problem()));
+    }
 
     /// <summary>Why only a restart can help; null if that is not so.</summary>
     public static string? WhyRestart(Book book) =>
@@ -117,9 +122,9 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
         : book.Node.WhyNotReady ?? book.Beginning.Refusal?.Message ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
 
     /// <summary>A consumer that has halted is reported at once from its own status, and must not count twice.</summary>
-    private static bool IsHalted(Book book, JobStatus job) => job is { IsCritical: true, State: JobState.Waiting or JobState.Failing }
-        && book.Projections.Status.Any(status => status.Partition.Value == job.Partition && IsHalted(status)
-            && status.Projection.Name == (job.Name == "projection" ? job.Instance : ProjectionId.ReactionPrefix + job.Instance));
+    private static bool IsAmong(HashSet<(string, int)> halted, JobStatus job) =>
+        job is { IsCritical: true, State: JobState.Waiting or JobState.Failing, Instance: { } name, Partition: { } partition }
+        && halted.Contains((job.Name == "projection" ? name : ProjectionId.ReactionPrefix + name, partition));
 
     private static bool IsHalted(ProjectionStatus status) =>
         status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue;
