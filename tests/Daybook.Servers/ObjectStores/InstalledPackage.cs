@@ -29,6 +29,13 @@ internal static class InstalledPackage
         return Path.Combine(installed, "bin", program);
     }
 
+    /// <summary>Makes sure that a .NET tool is there.</summary>
+    /// <returns>The path of the program.</returns>
+    /// <exception cref="MissingToolException">It is not there and cannot be installed.</exception>
+    internal static async Task<string> FromNuGetAsync(string name, string version, string program) => Path.Combine(
+        await RequireAsync("dotnet", $"{name}@{version}", (package, folder) => ["tool", "install", package, "--tool-path", folder]),
+        program);
+
     private static async Task<string> RequireAsync(string manager, string package, Func<string, string, string[]> install)
     {
         var all = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"daybook-{manager}")).FullName;
