@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Daybook.Certificates;
 
 namespace Daybook.BookKeeper;
 
@@ -13,7 +14,7 @@ internal static class SecurityFiles
     {
         var chain = new X509Certificate2Collection();
         chain.ImportFromPem(text);
-        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(text, text), [.. chain.Skip(1)], offline: true);
+        return SslStreamCertificateContext.Create(TlsCertificates.FromPem(text), [.. chain.Skip(1)], offline: true);
     }
 
     /// <summary>A PEM file with the only authorities to trust.</summary>

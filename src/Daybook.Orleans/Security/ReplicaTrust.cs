@@ -55,7 +55,12 @@ internal sealed partial class ReplicaTrust(IBookHost host, Scheduler scheduler, 
         return _terms;
     }
 
-    public void Dispose() => _job?.Stop();
+    public void Dispose()
+    {
+        _job?.Stop();
+        if (!OperatingSystem.IsLinux())
+            _terms.Certificate?.Dispose(); // otherwise every start leaves a key in the system's store
+    }
 
     private async Task StartAsync(CancellationToken cancellationToken)
     {

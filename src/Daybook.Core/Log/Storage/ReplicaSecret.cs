@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Certificates;
 using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
@@ -48,26 +49,52 @@ internal sealed record ReplicaSecret(int Format, Guid Book, byte[]? Certificate)
         }
     }
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
-    public X509Certificate2 Load()
+    /// <param name="import">Replaces the operating system, for tests.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>, or <see cref="ErrorCode.InvalidArgument"/> if this process
+    /// cannot load any private key.</exception>
+    public X509Certificate2 Load(Func<byte[], X509Certificate2>? import = null)
     {
-        try
+        import ??= TlsCertificates.Load;
+        for (var isRetry = false; ; isRetry = true)
         {
-            return X509CertificateLoader.LoadPkcs12(Certificate!, null) is { HasPrivateKey: true } loaded ? loaded : throw Damaged();
-        }
-        catch (CryptographicException e)
-        {
-            throw Damaged(e);
+            try
+            {
+                return import(Certificate!) is { HasPrivateKey: true } loaded ? loaded : throw Damaged();
+            }
+            catch (Exception e) when (IsKeyFailure(e))
+            {
+                // The exception does not tell bad bytes from a failing key store. A certificate that is known to be good does.
+                UsingKeys(() => import(New(Book).Certificate!)).Dispose();
+                if (isRetry)
+                    throw Damaged(e);
+            }
         }
     }
 
     /// <summary>Replicas compare the whole certificate, so its dates mean nothing, and a wrong clock does no harm.</summary>
-    private static ReplicaSecret New(Guid book)
+    public static ReplicaSecret New(Guid book) => UsingKeys(() =>
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var certificate = new CertificateRequest("CN=daybook-replica", key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(1000));
         return new ReplicaSecret(CurrentFormat, book, certificate.Export(X509ContentType.Pkcs12));
+    });
+
+    private static bool IsKeyFailure(Exception e) => e is CryptographicException or PlatformNotSupportedException;
+
+    private static T UsingKeys<T>(Func<T> use)
+    {
+        try
+        {
+            return use();
+        }
+        catch (Exception e) when (IsKeyFailure(e))
+        {
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"This process cannot use an ECDSA P-256 key, which replicas need for TLS: {e.Message.TrimEnd('.')}. The cause is on " +
+                "this machine, not in the book. Under IIS, set 'Load User Profile' for the application pool. On macOS, let the process " +
+                "create a keychain in TMPDIR. On Linux, check the configuration of OpenSSL.", e);
+        }
     }
 
     private static async Task TryWriteAsync(ICoordinator coordinator, ReplicaSecret secret, long? version, CancellationToken token)
