@@ -32,7 +32,7 @@ internal static class StatementEndpoint
     private static async Task<Statement> StatementAsync(HttpRequest request, IDaybook book, CancellationToken cancellationToken,
         string? date = null, string? from = null, string? timeZone = null, string? limit = null, string? after = null)
     {
-        var (account, zone) = (AccountEndpoints.IdOf(RouteKey.Of(request, "account"), "account"), ZoneOf(timeZone));
+        var account = AccountEndpoints.IdOf(RouteKey.Of(request, "account"), "account");
         var last = DayOf(date, "date");
         var first = from is null ? new DateOnly(last.Year, last.Month, 1) : DayOf(from, "from");
         if (first > last)
@@ -40,8 +40,8 @@ internal static class StatementEndpoint
         var (count, skipped) = (QueryCheck.Limit(limit), QueryCheck.Version(after, "after")?.Value ?? 0);
 
         var dayBefore = DateOnly.FromDayNumber(Math.Max(0, first.DayNumber - 1));
-        var opening = await book.ReadAsOfAsync<Account>(account, AsOfTime.EndOfDay(dayBefore, zone), cancellationToken);
-        var closing = await book.ReadAsOfAsync<Account>(account, AsOfTime.EndOfDay(last, zone), cancellationToken);
+        var opening = await book.ReadAsOfAsync<Account>(account, EndOf(dayBefore, timeZone), cancellationToken);
+        var closing = await book.ReadAsOfAsync<Account>(account, EndOf(last, timeZone), cancellationToken);
         if (closing.State is null)
             throw HttpProblemException.NotFound(
                 $"The bank had no account '{account}' on {last:O}. An entry counts from the day on which it was posted or imported.");
@@ -76,7 +76,17 @@ internal static class StatementEndpoint
         DateOnly.TryParseExact(text, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out var day) ? day
         : throw QueryCheck.Malformed(field, $"'{field}' must be a date such as 2026-03-31; it was '{text}'.");
 
-    private static TimeZoneInfo? ZoneOf(string? name) => name is null ? null
-        : TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? zone
-        : throw QueryCheck.Malformed("timeZone", $"'timeZone' must be a time zone such as Europe/Berlin; it was '{name}'.");
+    private static DateTimeOffset EndOf(DateOnly day, string? zone)
+    {
+        if (zone is "")
+            throw QueryCheck.Malformed("timeZone", "'timeZone' must be a time zone such as Europe/Berlin; it was ''.");
+        try
+        {
+            return AsOfTime.Parse(day.ToString("O", CultureInfo.InvariantCulture), zone);
+        }
+        catch (DaybookException e)
+        {
+            throw QueryCheck.Malformed("timeZone", $"'timeZone' must be a time zone: {e.Message}");
+        }
+    }
 }

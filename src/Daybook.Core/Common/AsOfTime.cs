@@ -1,4 +1,3 @@
-using System.Security;
 using Daybook.Core.Common;
 
 namespace Daybook;
@@ -35,18 +34,9 @@ public static class AsOfTime
         };
     }
 
-    private static TimeZoneInfo ZoneOf(string? name)
-    {
-        try
-        {
-            return string.IsNullOrEmpty(name) ? TimeZoneInfo.Utc : TimeZoneInfo.FindSystemTimeZoneById(name);
-        }
-        catch (Exception e) when (e is TimeZoneNotFoundException or InvalidTimeZoneException or SecurityException)
-        {
-            throw Invalid($"'{name}' is not a time zone that this machine knows. Use an IANA name such as Europe/Berlin, or a time " +
-                "with an offset.");
-        }
-    }
+    private static TimeZoneInfo ZoneOf(string? name) => string.IsNullOrEmpty(name) ? TimeZoneInfo.Utc : TimeZones.Find(name)
+        ?? throw Invalid($"'{name}' is not a time zone that this machine knows. Use an IANA name such as Europe/Berlin, or a time " +
+            $"with an offset. {TimeZones.Remedy}");
 
     private static DateTimeOffset InUtc(long ticks) => new(Math.Clamp(ticks, 0, DateTimeOffset.MaxValue.Ticks), TimeSpan.Zero);
 
