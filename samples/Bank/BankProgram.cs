@@ -1,10 +1,12 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Bank.Audit;
 using Bank.Cluster;
 using Bank.CommandLine;
 using Bank.Import;
 using Bank.ReadModels;
 using Daybook;
+using Daybook.Files;
 using Daybook.Projections;
 using Daybook.Terminals;
 
@@ -22,7 +24,8 @@ internal static class BankProgram
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter error, bool isTerminal)
     {
         (output, error) = (TerminalText.Escaping(output), TerminalText.Escaping(error));
-        var words = Commands(new BankOptions(), output, isTerminal).Parse(args);
+        var words = Commands(new BankOptions(), output, isTerminal).Parse(args,
+            new ParserConfiguration { ResponseFileTokenReplacer = new ResponseFile(CommandLineParser.SplitCommandLine).TryRead });
         foreach (var mistake in words.Errors)
             await error.WriteLineAsync($"bank: {mistake.Message}");
         if (words.Errors.Count > 0)

@@ -1,3 +1,5 @@
 using Bank;
+using Daybook.Files;
 
+StandardStreams.UseUnicode();
 return await BankProgram.RunAsync(args, Console.Out, Console.Error, isTerminal: !Console.IsOutputRedirected);

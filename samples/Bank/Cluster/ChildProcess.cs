@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Bank.Cluster;
 
-/// <summary>The signals that a child process is sent, with their numbers.</summary>
+/// <summary>The signals that a child process is sent, with their numbers on Linux.</summary>
 internal enum Signal
 {
     Quit = 3,
@@ -33,7 +34,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     {
         string[] command = [.. s_guard, "/bin/sh", "-c", "exec \"$@\" 2>&1", "sh", program, .. args];
         _process = new Process { StartInfo = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardInput = true,
-            RedirectStandardOutput = true } };
+            RedirectStandardOutput = true, StandardOutputEncoding = Encoding.UTF8 } };
     }
 
     /// <summary>The process id.</summary>
@@ -66,7 +67,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     public void Send(Signal signal)
     {
         if (ExitCode is null)
-            _ = kill(Id, (int)signal);
+            _ = kill(Id, NumberOf(signal));
     }
 
     /// <summary>Sends a signal, and waits a little for the program to end by it.</summary>
@@ -83,6 +84,13 @@ internal sealed class ChildProcess : IAsyncDisposable
         await _ended.Task;
         _process.Dispose();
     }
+
+    private static int NumberOf(Signal signal) => signal switch
+    {
+        Signal.Stop when !OperatingSystem.IsLinux() => 17, // macOS and the BSDs
+        Signal.Continue when !OperatingSystem.IsLinux() => 19,
+        _ => (int)signal,
+    };
 
     private void Run(Action<string>? onLine)
     {

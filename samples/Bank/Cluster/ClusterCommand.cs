@@ -16,6 +16,8 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
     /// <exception cref="IOException">A program is missing, or a part of the cluster has not started.</exception>
     public static async Task<int> RunAsync(StoreKind? store, TextWriter output, bool isTerminal)
     {
+        if (OperatingSystem.IsWindows())
+            throw new IOException("'cluster' controls its silos with Unix signals, which Windows does not have. Run it in WSL.");
         var kind = ClusterStore.Choose(store);
         using var stop = new CancellationTokenSource();
         void Stop(PosixSignalContext signal)

@@ -11,7 +11,8 @@ public sealed record JournalFile(string Path, IReadOnlyList<ImportedEntry> Entri
     /// <exception cref="IOException">It cannot be read.</exception>
     public static async Task<JournalFile> ReadAsync(string path, CancellationToken cancellationToken = default)
     {
-        await using var content = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16, useAsync: true);
+        // On Windows, a spreadsheet program keeps the file open for writing while it shows it.
+        await using var content = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16, useAsync: true);
         return await ReadAsync(content, path, cancellationToken);
     }
 

@@ -44,7 +44,7 @@ internal static class TextFile
     }
 
     /// <summary>These files begin with an ASCII character, so zero bytes reveal the encoding of one without a mark.</summary>
-    private static Encoding EncodingOf(ReadOnlySpan<byte> bytes) => bytes switch
+    public static Encoding EncodingOf(ReadOnlySpan<byte> bytes) => bytes switch
     {
         [0xFF, 0xFE, 0, 0, ..] or [_, 0, 0, 0, ..] => new UTF32Encoding(bigEndian: false, false, throwOnInvalidCharacters: true),
         [0, 0, ..] => new UTF32Encoding(bigEndian: true, false, throwOnInvalidCharacters: true),

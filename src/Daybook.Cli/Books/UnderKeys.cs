@@ -18,7 +18,8 @@ internal static class UnderKeys
     {
         if (Environment.GetEnvironmentVariable(Variable) is not { Length: > 0 } value)
             throw Invalid($"'{place}' is encrypted. Set {Variable} to its keys, as ID:BASE64, or to the name of a file that has them.");
-        return Parse(value.Contains(':', StringComparison.Ordinal) && !File.Exists(value) ? value : ReadFile(value));
+        var isFile = !value.Contains(':', StringComparison.Ordinal) || value is [_, ':', '\\', ..] || File.Exists(value);
+        return Parse(isFile ? ReadFile(value) : value);
     }
 
     /// <summary>Reads keys as they are written.</summary>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Reports;
+using Daybook.Terminals;
 
 namespace Daybook.Cli.Completion;
 
@@ -41,8 +42,7 @@ internal static class CompletionCommands
         var shell = new Argument<string>("shell") { Description = "The shell." };
         shell.AcceptOnlyFromAmong([.. s_scripts.Keys]);
         var command = new Command("completion", "Print a shell completion script.") { shell };
-        command.SetAction((words, _) =>
-            LineWriter.KeepingLayout(words.InvocationConfiguration.Output).WriteLineAsync(s_scripts[words.GetRequiredValue(shell)]));
+        command.SetAction((words, _) => WriteLineAsync(words, s_scripts[words.GetRequiredValue(shell)]));
         return command;
     }
 
@@ -58,8 +58,12 @@ internal static class CompletionCommands
         {
             var typed = words.GetRequiredValue(line);
             foreach (var found in tool.Parse(typed).GetCompletions(Math.Min(words.GetValue(position) ?? typed.Length, typed.Length)))
-                await words.InvocationConfiguration.Output.WriteLineAsync(found.Label).ConfigureAwait(false);
+                await WriteLineAsync(words, TerminalText.Escape(found.Label)).ConfigureAwait(false);
         });
         return command;
     }
+
+    /// <summary>Ends the line with LF on every system, because bash on Windows takes a CR for part of the last word.</summary>
+    private static Task WriteLineAsync(ParseResult words, string text) =>
+        LineWriter.KeepingLayout(words.InvocationConfiguration.Output).WriteAsync($"{text}\n");
 }

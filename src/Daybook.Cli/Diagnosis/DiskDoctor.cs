@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Files;
 
 namespace Daybook.Cli.Diagnosis;
 
@@ -10,7 +11,8 @@ internal static class DiskDoctor
 
     public static Task RunAsync(Checkup checkup, string folder) => checkup.RunAsync("disk", () =>
     {
-        var free = new DriveInfo(folder).AvailableFreeSpace;
+        if (new PhysicalFileSystem().FreeBytes(folder) is not { } free)
+            return Task.FromResult("the file system does not report its free space");
         return free >= LeastFree
             ? Task.FromResult(string.Create(CultureInfo.InvariantCulture, $"{free >> 20:N0} MiB free"))
             : throw new DaybookException(ErrorCode.InvalidArgument, string.Create(CultureInfo.InvariantCulture,

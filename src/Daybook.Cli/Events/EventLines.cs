@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Daybook.Cli.Reports;
 using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Events;
@@ -17,11 +18,11 @@ internal sealed class EventLines
     /// <returns>How many there were.</returns>
     public async Task<long> WriteAsync(ParseResult words, IAsyncEnumerable<RecordedEvent> events, string ifEmpty = NoEvents)
     {
-        var written = 0L;
+        var (written, output) = (0L, words.InvocationConfiguration.Output);
         await foreach (var recorded in events.ConfigureAwait(false))
         {
-            var line = words.GetValue(_json) ? EventJson.Of(recorded).ToLine() : Text(recorded);
-            await words.InvocationConfiguration.Output.WriteLineAsync(line).ConfigureAwait(false);
+            var line = words.GetValue(_json) ? EncodingMark.AddTo(EventJson.Of(recorded).ToLine(), output) : Text(recorded);
+            await output.WriteLineAsync(line).ConfigureAwait(false);
             written++;
         }
         if (written == 0)

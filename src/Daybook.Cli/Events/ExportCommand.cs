@@ -70,7 +70,8 @@ internal sealed class ExportCommand
         if (file is null)
         {
             var output = LineWriter.KeepingLayout(console.Output);
-            if (await WriteAsync(events, () => output, console.Error).ConfigureAwait(false) == 0)
+            var marked = events.Select(line => EncodingMark.AddTo(line, console.Output));
+            if (await WriteAsync(marked, () => output, console.Error).ConfigureAwait(false) == 0)
                 await console.Error.WriteLineAsync(EventLines.NoEvents).ConfigureAwait(false);
             return;
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
+using Daybook.Cli.Reports;
 using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Importing;
@@ -44,7 +45,7 @@ internal sealed class ExportFile(LineFile lines) : IDisposable
         {
             cancellationToken.ThrowIfCancellationRequested();
             var text = bytes.Span.StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
-            if (text.Span.ContainsAnyExcept(" \t\f\v"u8))
+            if (text.Span.ContainsAnyExcept(" \t\f\v\u001A"u8)) // 'copy' on Windows appends an end-of-file character
                 yield return Parse(line, text.Span);
         }
     }
@@ -84,6 +85,8 @@ internal sealed class ExportFile(LineFile lines) : IDisposable
         {
             member = Encoding.UTF8.GetString(json.ValueSpan[..Math.Min(json.ValueSpan.Length, 100)]);
             json.Read();
+            if (member == EncodingMark.Name)
+                EncodingMark.Check(ref json);
             var start = (int)json.TokenStartIndex;
             json.Skip();
             var (name, length) = (member.ToUpperInvariant(), json.BytesConsumed - start);
@@ -115,7 +118,7 @@ internal sealed class ExportFile(LineFile lines) : IDisposable
     private ExportLine Parse(LineRange range, ReadOnlySpan<byte> line)
     {
         if (!Utf8.IsValid(line))
-            throw ErrorAt(range.Number, "The text is not valid UTF-8.");
+            throw ErrorAt(range.Number, $"The text is not valid UTF-8. {EncodingMark.Remedy}");
         string? member = null;
         try
         {

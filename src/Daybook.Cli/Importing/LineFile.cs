@@ -1,4 +1,5 @@
 using System.Text;
+using Daybook.Files;
 
 namespace Daybook.Cli.Importing;
 
@@ -22,7 +23,7 @@ internal sealed class LineFile : IDisposable
 
     public LineRange All => new(1, 0, _file.Length);
 
-    /// <summary>Opens a file. One with the byte order mark of UTF-16 or UTF-32 is converted into a temporary file.</summary>
+    /// <summary>Opens a file. One in UTF-16 or UTF-32 is converted into a temporary file.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it does not exist, or is a pipe.</exception>
     public static LineFile Open(string path)
     {
@@ -65,12 +66,10 @@ internal sealed class LineFile : IDisposable
 
     private static FileStream InUtf8(FileStream file, string path)
     {
-        using var reader = new StreamReader(file, Encoding.UTF8, detectEncodingFromByteOrderMarks: true, leaveOpen: true);
-        if (reader.Peek() < 0 || reader.CurrentEncoding.CodePage == Encoding.UTF8.CodePage)
+        Span<byte> start = stackalloc byte[4];
+        var strict = TextFile.EncodingOf(start[..RandomAccess.Read(file.SafeFileHandle, start, 0)]);
+        if (strict is UTF8Encoding)
             return file;
-        file.Position = 0;
-        var strict = Encoding.GetEncoding(
-            reader.CurrentEncoding.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
         using var converted = Encoding.CreateTranscodingStream(file, strict, Encoding.UTF8);
         var copy = new FileStream(
             Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);

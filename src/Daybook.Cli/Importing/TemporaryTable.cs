@@ -49,7 +49,8 @@ internal sealed class TemporaryTable : IDisposable
         }
         catch (SqliteException e)
         {
-            throw new IOException($"A temporary file cannot be used. Set TMPDIR to a folder with enough free space. {e.Message}", e);
+            var variable = OperatingSystem.IsWindows() ? "TMP" : "TMPDIR";
+            throw new IOException($"A temporary file cannot be used. Set {variable} to a folder with enough free space. {e.Message}", e);
         }
     }
 
