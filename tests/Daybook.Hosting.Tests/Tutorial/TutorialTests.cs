@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Servers.Debian;
 using Daybook.Servers.Packages;
 using Daybook.Servers.Processes;
 
@@ -13,6 +14,7 @@ public sealed class TutorialTests : IAsyncLifetime
     private readonly FreePorts _ports = new();
     private readonly Stack<ServerProcess> _running = new();
     private PackageFolder _folder = null!;
+    private string[] _shell = ["bash", "-c"];
 
     public async Task InitializeAsync() => _folder = await PackageFolder.WithAsync(
         "Daybook", "Daybook.Abstractions", "Daybook.AspNetCore", "Daybook.Core", "Daybook.Embedded", "Daybook.Hosting", "Daybook.Testing");
@@ -39,6 +41,15 @@ public sealed class TutorialTests : IAsyncLifetime
             else
                 await FollowAsync(block);
         }
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Commands_of_the_tutorial_work_in_PowerShell()
+    {
+        _shell = ["env", "POWERSHELL_TELEMETRY_OPTOUT=1", await DeveloperTools.PowerShellAsync(), "-NoProfile", "-Command"];
+        Assert.All(PageBlock.Of(Checkout.Read("docs", "tutorial.md")).SelectMany(block => block.Commands),
+            step => Assert.Matches("^((dotnet|curl) [^|]*)?$", step.Command)); // Windows has no grep or the like
+        await Commands_of_the_tutorial_print_what_the_page_shows();
     }
 
     private async Task FollowAsync(PageBlock block)
@@ -70,5 +81,5 @@ public sealed class TutorialTests : IAsyncLifetime
     }
 
     private async Task<string> RunAsync(string command) =>
-        (await Tool.RunAsync("bash", ["-c", $"cd '{_folder.Path}' && {command}"])).Succeeded();
+        (await Tool.RunAsync(_shell[0], [.. _shell[1..], $"cd '{_folder.Path}' && {command}"])).Succeeded();
 }
