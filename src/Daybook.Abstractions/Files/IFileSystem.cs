@@ -4,7 +4,8 @@ namespace Daybook.Files;
 /// The file operations a store needs, and no more, so that a test can fail or lose any of them. Paths are absolute or relative to
 /// the process. Calls block; stores make them from a thread of their own.
 /// </summary>
-/// <remarks>I/O errors are <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> as the platform gives them.</remarks>
+/// <remarks>I/O errors are <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> as the platform gives them.
+/// Stores close a file before they replace or delete it, and retry for two seconds while another program has it open.</remarks>
 public interface IFileSystem
 {
     /// <summary>Opens a file for reading and writing. With <paramref name="create"/> it must not exist; else it must.</summary>

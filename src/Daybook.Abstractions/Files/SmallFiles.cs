@@ -8,7 +8,7 @@ internal static class SmallFiles
 
     public static byte[] ReadAll(IFileSystem files, string path)
     {
-        using var file = files.OpenRead(path);
+        using var file = files.OpenReadWithRetry(path);
         var bytes = new byte[file.Length];
         var read = file.Read(0, bytes);
         return read == bytes.Length ? bytes : bytes[..read];
@@ -19,19 +19,19 @@ internal static class SmallFiles
     {
         var temporary = path + TemporaryEnding;
         if (files.Exists(temporary))
-            files.Delete(temporary);
+            files.DeleteWithRetry(temporary);
         Replace(files, path, content, temporary);
     }
 
     /// <summary>The same where several may write: each by a temporary name of its own.</summary>
     public static void Replace(IFileSystem files, string path, ReadOnlyMemory<byte> content, string temporary)
     {
-        using (var file = files.Open(temporary, create: true))
+        using (var file = files.OpenWithRetry(temporary, create: true))
         {
             file.Write(0, [content]);
             file.Sync();
         }
-        files.Rename(temporary, path);
+        files.RenameWithRetry(temporary, path);
         files.SyncDirectory(Path.GetDirectoryName(path)!);
     }
 
@@ -39,6 +39,6 @@ internal static class SmallFiles
     {
         foreach (var name in files.List(folder))
             if (name.EndsWith(TemporaryEnding, StringComparison.Ordinal))
-                files.Delete(Path.Combine(folder, name));
+                files.DeleteWithRetry(Path.Combine(folder, name));
     }
 }

@@ -35,8 +35,7 @@ internal sealed class TemporaryBlocks<TKey, TValue>(int blockLength, int mostInM
     {
         var key = _order.Dequeue();
         _loaded.Remove(key, out var block);
-        _file ??= new FileStream(
-            Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+        _file ??= TemporaryFile.Create(bufferSize: 0);
         _stored.TryAdd(key, _file.Length);
         _file.Position = _stored[key];
         _file.Write(MemoryMarshal.AsBytes(block.AsSpan()));

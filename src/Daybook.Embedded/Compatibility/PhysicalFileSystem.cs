@@ -3,6 +3,8 @@ using Daybook.Files;
 
 namespace Daybook.Embedded.Files;
 
+#pragma warning disable RS0030 // implements IFileSystem, whose callers retry
+
 /// <summary>Forwards to <see cref="Daybook.Files.PhysicalFileSystem"/>, which new code uses.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PhysicalFileSystem : IFileSystem

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Coordination;
 using Daybook.Embedded.Files;
-using Daybook.Embedded.Sqlite;
 using Daybook.Files;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
@@ -26,7 +25,7 @@ public sealed partial class LocalCoordinator
     private LocalCoordinator(DataFolder folder, Scheduler scheduler)
     {
         (_store, _scheduler) = (new CoordinationStore(folder, scheduler), scheduler);
-        _location = folder.Files is Daybook.Files.PhysicalFileSystem ? Inodes.Identify(folder.Path) : "";
+        _location = folder.Files is Daybook.Files.PhysicalFileSystem ? FolderIdentity.Of(folder) : "";
     }
 
     /// <summary>Opens the coordinator in a folder, creating it if need be.</summary>

@@ -84,7 +84,7 @@ internal sealed class RecordsFile(DataFolder folder)
 
     private void Append(long end, byte[] frame)
     {
-        using var file = folder.Files.Open(Path, create: false);
+        using var file = folder.Files.OpenWithRetry(Path, create: false);
         file.Write(end, [frame]);
         file.Sync();
         _end = end + frame.Length;

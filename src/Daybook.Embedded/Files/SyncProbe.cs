@@ -15,7 +15,7 @@ internal static class SyncProbe
         var (files, times) = (new PhysicalFileSystem(), new long[rounds]);
         try
         {
-            using var file = files.Open(path, create: true);
+            using var file = files.OpenWithRetry(path, create: true);
             file.Allocate((long)BlockBytes * rounds);
             file.Sync();
             ReadOnlyMemory<byte>[] block = [new byte[BlockBytes]];
@@ -29,7 +29,7 @@ internal static class SyncProbe
         }
         finally
         {
-            files.Delete(path);
+            files.DeleteWithRetry(path);
         }
         Array.Sort(times);
         return Stopwatch.GetElapsedTime(0, times[rounds / 2]);

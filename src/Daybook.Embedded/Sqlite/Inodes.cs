@@ -26,7 +26,7 @@ internal static unsafe partial class Inodes
     /// <returns>The inode; 0 where the system does not report it; null if there is no such file.</returns>
     internal static ulong? Of(string file) => ByStat(file) ?? ByStatx(file) ?? (File.Exists(file) ? 0UL : null);
 
-    /// <summary>What a folder keeps when it is renamed, and a copy of it does not get: its inode and its time of creation.</summary>
+    /// <summary>What a Unix folder keeps when it is renamed, and a copy of it does not get: its inode and its time of creation.</summary>
     internal static string Identify(string folder)
     {
         if (!OperatingSystem.IsLinux())

@@ -238,6 +238,7 @@ internal sealed class SqliteDatabase : IAsyncDisposable
         var session = new SqliteSession(_options, SqliteOpenMode.ReadWriteCreate);
         try
         {
+            session.Execute("PRAGMA fullfsync = ON"); // on macOS, fsync leaves the data in the drive's cache
             SqliteSchema.Prepare(session, Path);
             if (session.ScalarText("PRAGMA journal_mode = WAL") != "wal")
                 throw new DaybookException(ErrorCode.StoreFailed,

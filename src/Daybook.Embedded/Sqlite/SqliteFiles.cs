@@ -1,3 +1,5 @@
+using Daybook.Files;
+
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>
@@ -25,7 +27,7 @@ internal sealed class SqliteFiles(string path)
         foreach (var (companion, id) in _companions)
         {
             if (id is not (null or 0) && Inodes.Of(companion) == id)
-                File.Delete(companion);
+                new PhysicalFileSystem().DeleteWithRetry(companion);
         }
     }
 }

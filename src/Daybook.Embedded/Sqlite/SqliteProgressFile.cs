@@ -1,3 +1,4 @@
+using Daybook.Files;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Microsoft.Data.Sqlite;
@@ -27,9 +28,9 @@ internal static class SqliteProgressFile
         }
     }
 
-    /// <summary>Without this, even a reader creates the files of the write-ahead log.</summary>
-    private static string Immutable(string path) =>
-        $"file:///{string.Join('/', path.TrimStart('/').Split(Path.DirectorySeparatorChar).Select(Uri.EscapeDataString))}?immutable=1";
+    /// <summary>Without this, even a reader creates the files of the write-ahead log. Separators are escaped too, so that SQLite gets
+    /// drive letters and UNC paths unchanged.</summary>
+    private static string Immutable(string path) => $"file:{Uri.EscapeDataString(path)}?immutable=1";
 
     /// <summary>After a crash, SQLite must recover the write-ahead log before it reads. A private copy is recovered instead.</summary>
     private static List<ReactionProgress> ReadCopy(string path, Guid? book)
@@ -38,13 +39,13 @@ internal static class SqliteProgressFile
         try
         {
             var copy = Path.Combine(folder.FullName, "copy.db");
-            File.Copy(path, copy);
-            File.Copy($"{path}-wal", $"{copy}-wal");
+            FileRetry.Copy(path, copy);
+            FileRetry.Copy($"{path}-wal", $"{copy}-wal");
             return Read(copy, path, book);
         }
         finally
         {
-            folder.Delete(recursive: true);
+            folder.DeleteWithRetry();
         }
     }
 

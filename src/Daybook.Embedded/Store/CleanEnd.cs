@@ -46,7 +46,7 @@ internal static class CleanEnd
     {
         if (!folder.Files.Exists(PathIn(folder)))
             return;
-        folder.Files.Delete(PathIn(folder));
+        folder.Files.DeleteWithRetry(PathIn(folder));
         folder.Files.SyncDirectory(folder.Path);
     }
 

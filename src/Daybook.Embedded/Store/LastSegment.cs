@@ -53,7 +53,7 @@ internal sealed class LastSegment
     public static LastSegment? TryOpen(SegmentFiles files, long number)
     {
         var path = files.PathOf(number);
-        var file = files.FileSystem.Open(path, create: false);
+        var file = files.FileSystem.OpenWithRetry(path, create: false);
         try
         {
             if (new SegmentContent(file) is { Used: > 0 } content)
@@ -85,7 +85,7 @@ internal sealed class LastSegment
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it holds something else, which must not be lost.</exception>
     public static void ExpectUnused(SegmentFiles files, long number, ReadOnlySpan<byte> beginning)
     {
-        using var file = files.FileSystem.OpenRead(files.PathOf(number));
+        using var file = files.FileSystem.OpenReadWithRetry(files.PathOf(number));
         var content = new SegmentContent(file);
         for (var at = 0; at < content.Used; at++)
         {
@@ -100,7 +100,7 @@ internal sealed class LastSegment
     /// <summary>Whether a file holds nothing beyond the header and an empty catalogue.</summary>
     public static bool IsUnused(SegmentFiles files, long number)
     {
-        using var file = files.FileSystem.OpenRead(files.PathOf(number));
+        using var file = files.FileSystem.OpenReadWithRetry(files.PathOf(number));
         return new SegmentContent(file).Used <= SegmentHeader.Size + RecordHeader.SizeOf(new LedgerCatalogue().ToBytes().Length);
     }
 

@@ -1,18 +1,22 @@
 using Daybook.Embedded.Store.Format;
+using Daybook.Files;
 
 namespace Daybook.Embedded.Store;
 
 /// <summary>A sealed segment as found on opening: what its footer lists.</summary>
 internal sealed record SealedSegment(Segment Segment, IReadOnlyList<FooterExtent> Extents, long PayloadOffset)
 {
+    /// <param name="files">The segment files.</param>
+    /// <param name="number">The segment.</param>
+    /// <param name="ending">What follows the name of a file that is still to be renamed.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/> when header or footer are damaged.</exception>
-    public static SealedSegment Open(SegmentFiles files, long number)
+    public static SealedSegment Open(SegmentFiles files, long number, string ending = "")
     {
         var path = files.PathOf(number);
-        var file = files.FileSystem.OpenRead(path);
+        var file = files.FileSystem.OpenReadWithRetry(path + ending);
         try
         {
-            return Read(new Segment(files.IdentityOf(number), path, file));
+            return Read(new Segment(files.IdentityOf(number), path, file, files.FileSystem));
         }
         catch
         {

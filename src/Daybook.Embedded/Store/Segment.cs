@@ -4,9 +4,12 @@ using Daybook.Files;
 namespace Daybook.Embedded.Store;
 
 /// <summary>A segment file, open for reading as long as somebody uses it.</summary>
-internal sealed class Segment(SegmentIdentity identity, string path, IFile file)
+internal sealed class Segment(SegmentIdentity identity, string path, IFile file, IFileSystem files)
 {
+    private readonly object _gate = new();
+    private volatile IFile? _file = file;
     private int _users = 1;
+    private bool _isSuspended;
 
     public SegmentIdentity Identity => identity;
 
@@ -14,7 +17,8 @@ internal sealed class Segment(SegmentIdentity identity, string path, IFile file)
 
     public string Path => path;
 
-    public IFile File => file;
+    /// <summary>Opens the file again if it was closed by <see cref="WhileClosed"/>.</summary>
+    public IFile File => _file ?? Reopen();
 
     /// <summary>What its records take, dead or alive, without the footer; known once the segment is sealed.</summary>
     public long TotalBytes { get; set; }
@@ -25,16 +29,63 @@ internal sealed class Segment(SegmentIdentity identity, string path, IFile file)
     /// <summary>Keeps the file open until <see cref="Release"/>; false once it has been replaced or removed.</summary>
     public bool TryAcquire()
     {
-        for (var users = Volatile.Read(ref _users); users > 0; users = Volatile.Read(ref _users))
-            if (Interlocked.CompareExchange(ref _users, users + 1, users) == users)
-                return true;
-        return false;
+        lock (_gate)
+        {
+            while (_isSuspended)
+                Monitor.Wait(_gate);
+            if (_users <= 0)
+                return false;
+            _users++;
+            return true;
+        }
     }
 
     /// <summary>Ends one use; the first one is that of the store.</summary>
     public void Release()
     {
-        if (Interlocked.Decrement(ref _users) == 0)
-            file.Dispose();
+        lock (_gate)
+        {
+            if (--_users == 0)
+                _file?.Dispose();
+            if (_isSuspended)
+                Monitor.PulseAll(_gate);
+        }
+    }
+
+    /// <summary>Closes the file of a sealed segment for a change, because Windows cannot replace an open file. Reads in progress finish
+    /// first, and new ones wait for the change. For one caller at a time.</summary>
+    public void WhileClosed(Action change)
+    {
+        try
+        {
+            Suspend();
+            change();
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _isSuspended = false;
+                Monitor.PulseAll(_gate);
+            }
+        }
+    }
+
+    private void Suspend()
+    {
+        lock (_gate)
+        {
+            _isSuspended = true;
+            while (_users > 1)
+                Monitor.Wait(_gate);
+            _file?.Dispose();
+            _file = null;
+        }
+    }
+
+    private IFile Reopen()
+    {
+        lock (_gate)
+            return _file ??= files.OpenReadWithRetry(path);
     }
 }

@@ -40,7 +40,7 @@ internal sealed class SegmentFiles
         var numbers = new List<long>();
         foreach (var name in FileSystem.List(Path))
         {
-            if (name.EndsWith(SmallFiles.TemporaryEnding, StringComparison.Ordinal))
+            if (name.EndsWith(SmallFiles.TemporaryEnding, StringComparison.Ordinal) || FileNames.IsSystemFile(name))
                 continue;
             if (!name.EndsWith(Ending, StringComparison.Ordinal)
                 || !long.TryParse(name.AsSpan()[..^Ending.Length], NumberStyles.None, CultureInfo.InvariantCulture, out var number))
@@ -55,7 +55,7 @@ internal sealed class SegmentFiles
     public IFile Create(long number, long bytes)
     {
         var path = PathOf(number);
-        var file = FileSystem.Open(path, create: true);
+        var file = FileSystem.OpenWithRetry(path, create: true);
         try
         {
             file.Allocate(bytes);
@@ -63,18 +63,35 @@ internal sealed class SegmentFiles
             FileSystem.SyncDirectory(Path);
             return file;
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             file.Dispose();
-            FileSystem.Delete(path);
+            FileSystem.DeleteWithRetry(path);
             throw;
         }
     }
 
+    /// <summary>For a file that has no owner yet. On Windows, a leaked handle would keep the next store from replacing it.</summary>
+    public static void CloseIfFails(IFile file, Action step)
+    {
+        try
+        {
+            step();
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Deletes a segment, and the copy that a failed rewrite may have left.</summary>
     public void Remove(long number)
     {
         EnsureOwned();
-        FileSystem.Delete(PathOf(number));
+        FileSystem.DeleteWithRetry(PathOf(number));
+        if (FileSystem.Exists(PathOf(number) + SmallFiles.TemporaryEnding))
+            FileSystem.DeleteWithRetry(PathOf(number) + SmallFiles.TemporaryEnding);
         FileSystem.SyncDirectory(Path);
     }
 }

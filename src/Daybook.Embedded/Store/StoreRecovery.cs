@@ -84,7 +84,7 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
         }
         var id = options.Scheduler.NewId();
         var active = Begin(new SegmentIdentity(id, 1), _files.Create(1, options.SegmentBytes), new LedgerCatalogue());
-        folder.Establish(id);
+        SegmentFiles.CloseIfFails(active.Segment.File, () => folder.Establish(id));
         return new RecoveredStore(new LedgerCatalogue(), _ledgers, _segments, active);
     }
 
@@ -169,10 +169,13 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
         last.MakeDurable();
         last.File.Dispose();
         var next = _files.IdentityOf(last.Number + 1);
-        var file = _files.FileSystem.Open(_files.PathOf(next.Number), create: false);
-        file.SetLength(0);
-        file.Sync();
-        file.Allocate(options.SegmentBytes);
+        var file = _files.FileSystem.OpenWithRetry(_files.PathOf(next.Number), create: false);
+        SegmentFiles.CloseIfFails(file, () =>
+        {
+            file.SetLength(0);
+            file.Sync();
+            file.Allocate(options.SegmentBytes);
+        });
         return Begin(next, file, last.Catalogue);
     }
 
@@ -185,7 +188,7 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
     /// <summary>Makes the entries of a segment without a footer readable.</summary>
     private ActiveSegment Index(LastSegment last)
     {
-        var segment = new Segment(_files.IdentityOf(last.Number), _files.PathOf(last.Number), last.File);
+        var segment = new Segment(_files.IdentityOf(last.Number), _files.PathOf(last.Number), last.File, _files.FileSystem);
         var limit = last.Catalogue.SegmentLimit(options.SegmentBytes);
         var active = new ActiveSegment(segment, limit) { Position = last.End, DurableTo = last.End };
         foreach (var (ledger, entry, position) in last.Entries)
@@ -197,9 +200,12 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
     private ActiveSegment Begin(SegmentIdentity identity, IFile file, LedgerCatalogue catalogue)
     {
         var beginning = BeginningOf(identity, catalogue);
-        file.Write(0, [beginning]);
-        file.Sync();
-        var segment = new Segment(identity, _files.PathOf(identity.Number), file);
+        SegmentFiles.CloseIfFails(file, () =>
+        {
+            file.Write(0, [beginning]);
+            file.Sync();
+        });
+        var segment = new Segment(identity, _files.PathOf(identity.Number), file, _files.FileSystem);
         var limit = catalogue.SegmentLimit(options.SegmentBytes);
         return new ActiveSegment(segment, limit) { Position = beginning.Length, DurableTo = beginning.Length };
     }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Files;
 using Daybook.Subjects;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
@@ -142,13 +143,13 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
         try
         {
             var copy = Path.Combine(folder.FullName, "keys.db");
-            File.Copy($"{_path}-journal", $"{copy}-journal");
-            File.Copy(_path, copy);
+            FileRetry.Copy($"{_path}-journal", $"{copy}-journal");
+            FileRetry.Copy(_path, copy);
             return new SqliteSubjectKeyStore(copy).Look(read);
         }
         finally
         {
-            folder.Delete(recursive: true);
+            folder.DeleteWithRetry();
         }
     }
 
@@ -176,7 +177,7 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
             using var connection = new SqliteConnection(
                 new SqliteConnectionStringBuilder { DataSource = _path, Mode = mode, Pooling = false }.ConnectionString);
             connection.Open();
-            Execute(connection, "PRAGMA journal_mode = DELETE; PRAGMA synchronous = EXTRA; PRAGMA secure_delete = ON");
+            Execute(connection, "PRAGMA fullfsync = ON; PRAGMA journal_mode = DELETE; PRAGMA synchronous = EXTRA; PRAGMA secure_delete = ON");
             Execute(connection, begin);
             using var version = Command(connection, "PRAGMA user_version");
             var format = (long)version.ExecuteScalar()!;

@@ -12,6 +12,14 @@ public sealed class FileFaults
     /// <summary>Locks keep nobody out, as on a network file system that does not enforce them; the earlier owner can only notice.</summary>
     public bool IgnoreLocks { get; set; }
 
+    /// <summary>Refuses to replace or delete an open file, and to create a name that Windows reserves or that differs from another only in
+    /// case. Default true; false allows all these, as Linux does.</summary>
+    public bool WindowsRules { get; set; } = true;
+
+    /// <summary>The probability, from 0 to 1, that another program briefly holds a file that is opened, renamed or deleted. The operation
+    /// then fails once or twice, as on Windows, before it succeeds. Default 0.</summary>
+    public double SharingViolationRate { get; set; }
+
     /// <summary>How many bytes the disk has for the files together; reserving or writing beyond it fails with "disk full". Default:
     /// no limit.</summary>
     public long SpaceBytes { get; set; } = long.MaxValue;

@@ -72,6 +72,8 @@ internal sealed class SimulatedFile(SimulatedFileSystem files, SimulatedContent 
 
     public void Dispose()
     {
+        lock (files.Gate)
+            files.Windows.Closed(this);
     }
 
     private T Run<T>(FileOperation operation, Func<T> action)

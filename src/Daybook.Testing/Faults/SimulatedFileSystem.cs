@@ -5,7 +5,8 @@ namespace Daybook.Testing.Faults;
 /// <summary>
 /// Files in memory that can lose what was not synced, as real ones do: after <see cref="Crash"/> any subset of the unsynced 512-byte
 /// sectors is there, some of them torn, and of the unsynced names a prefix. Failures and crashes are planned through <see cref="Faults"/>.
-/// The same seed and the same calls give the same bytes.
+/// The same seed and the same calls give the same bytes. By default it also <see cref="FileFaults.WindowsRules">refuses what Windows
+/// refuses</see>.
 /// </summary>
 /// <param name="seed">Decides what survives.</param>
 public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
@@ -20,7 +21,9 @@ public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
 
     internal Lock Gate { get; } = new();
 
-    internal Random Random { get; } = new(seed);
+    internal Random Random => field ??= new(seed);
+
+    internal SimulatedWindows Windows => field ??= new(Faults, _names, seed);
 
     /// <summary>The power fails and comes back: what was not durable is there or not, files and locks that were open are gone.</summary>
     public void Crash()
@@ -51,15 +54,19 @@ public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
     public void FlipBit(string path, long offset, int bit = 0)
     {
         lock (Gate)
-            _names.Find(path).FlipBit(offset, bit);
+            _names.Find(Normalize(path)).FlipBit(offset, bit);
     }
 
     /// <inheritdoc/>
-    public IFile Open(string path, bool create) =>
-        Run(FileOperation.Open, () => new SimulatedFile(this, create ? _names.Create(path) : _names.Find(path), _life, writable: true));
+    public IFile Open(string path, bool create) => Access(FileOperation.Open, path, name =>
+    {
+        if (create)
+            Windows.CheckName(name);
+        return NewHandle(create ? _names.Create(name) : _names.Find(name), writable: true);
+    });
 
     /// <inheritdoc/>
-    public IFile OpenRead(string path) => Run(FileOperation.Read, () => new SimulatedFile(this, _names.Find(path), _life, writable: false));
+    public IFile OpenRead(string path) => Access(FileOperation.Read, path, name => NewHandle(_names.Find(name), writable: false));
 
     /// <inheritdoc/>
     public IFolderLock Lock(string path) => Run(FileOperation.Prepare, () => Faults.IgnoreLocks || !_locks.ContainsKey(path)
@@ -67,22 +74,36 @@ public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
         : throw new DaybookException(ErrorCode.AlreadyInUse, $"Folder '{Path.GetDirectoryName(path)}' is in use, '{path}' is held."));
 
     /// <inheritdoc/>
-    public void CreateDirectory(string path) => Run(FileOperation.Prepare, () => true);
+    public void CreateDirectory(string path) => Run(FileOperation.Prepare, () =>
+    {
+        Windows.CheckName(Normalize(path));
+        return true;
+    });
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> List(string path) => Run(FileOperation.Read, () => _names.List(path));
+    public IReadOnlyList<string> List(string path) => Run(FileOperation.Read, () => _names.List(Normalize(path)));
 
     /// <inheritdoc/>
-    public bool Exists(string path) => Run(FileOperation.Read, () => _names.Contains(path));
+    public bool Exists(string path) => Run(FileOperation.Read, () => _names.Contains(Normalize(path)));
 
     /// <inheritdoc/>
-    public void Delete(string path) => Run(FileOperation.Delete, () => _names.Delete(path));
+    public void Delete(string path) => Access(FileOperation.Delete, path, name =>
+    {
+        Windows.CheckClosed(FileOperation.Delete, name);
+        return _names.Delete(name);
+    });
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => Run(FileOperation.Rename, () => _names.Rename(from, to));
+    public void Rename(string from, string to) => Access(FileOperation.Rename, from, source =>
+    {
+        var target = Normalize(to);
+        Windows.CheckName(target, source);
+        Windows.CheckClosed(FileOperation.Rename, target);
+        return _names.Rename(source, target);
+    });
 
     /// <inheritdoc/>
-    public void SyncDirectory(string path) => Run(FileOperation.SyncDirectory, () => Faults.LyingSync || _names.Sync(path));
+    public void SyncDirectory(string path) => Run(FileOperation.SyncDirectory, () => Faults.LyingSync || _names.Sync(Normalize(path)));
 
     /// <summary>Checks that the machine runs, and throws the failure that is planned, before anything is done.</summary>
     internal void Begin(FileOperation operation, int life) => End(Plan(operation, life));
@@ -121,6 +142,33 @@ public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
         _life++;
         _stopped = false;
         _locks.Clear();
+        Windows.CloseAll();
+    }
+
+    /// <summary>Windows accepts both separators.</summary>
+    private static string Normalize(string path)
+    {
+        ArgumentNullException.ThrowIfNull(path);
+        return path.Replace(Path.AltDirectorySeparatorChar, Path.DirectorySeparatorChar);
+    }
+
+    private SimulatedFile NewHandle(SimulatedContent content, bool writable)
+    {
+        var file = new SimulatedFile(this, content, _life, writable);
+        Windows.Opened(file, content);
+        return file;
+    }
+
+    /// <summary>Runs an operation that can meet a sharing violation. Such an attempt does not count towards planned faults.</summary>
+    private T Access<T>(FileOperation operation, string path, Func<string, T> action)
+    {
+        path = Normalize(path);
+        lock (Gate)
+        {
+            Windows.InjectViolation(operation, path);
+            Begin(operation, _life);
+            return action(path);
+        }
     }
 
     private T Run<T>(FileOperation operation, Func<T> action)

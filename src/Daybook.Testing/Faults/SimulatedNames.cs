@@ -11,6 +11,9 @@ internal sealed class SimulatedNames
 
     public bool Contains(string path) => _names.ContainsKey(path);
 
+    public string? OtherSpellingOf(string path) =>
+        _names.Keys.FirstOrDefault(other => other.Equals(path, StringComparison.OrdinalIgnoreCase) && other != path);
+
     public SimulatedContent Find(string path) =>
         _names.TryGetValue(path, out var content) ? content : throw new FileNotFoundException($"There is no file '{path}'.", path);
 

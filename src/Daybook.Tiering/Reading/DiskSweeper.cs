@@ -17,6 +17,12 @@ internal sealed class DiskSweeper(DiskTier disk, LedgerCopies copies)
 
     public async ValueTask SweepAsync(CancellationToken cancellationToken)
     {
+        await ForgetDeletedAsync(cancellationToken).ConfigureAwait(false);
+        await disk.FinishDeletionsAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask ForgetDeletedAsync(CancellationToken cancellationToken)
+    {
         if (await disk.ListAsync(cancellationToken).ConfigureAwait(false) is not [_, ..] names)
             return;
         var ledgers = await copies.Records.ListAsync(cancellationToken).ConfigureAwait(false);

@@ -20,6 +20,7 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
         new(Environment.ProcessorCount, capacity, new ForegroundScheduler(), StringComparer.Ordinal);
     private readonly SharedLoads<string, bool> _loading = new(scheduler);
     private readonly AsyncLock _opening = new(scheduler);
+    private readonly CacheDeletions _deletions = new(files, time, logger);
     private bool _isOpen;
     private readonly ConditionLog _failures = new(time);
     private long? _failed;
@@ -56,6 +57,15 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
     {
         foreach (var name in _objects.Keys.Where(name => name.StartsWith(prefix + "/", StringComparison.Ordinal)))
             Forget(name);
+    }
+
+    /// <summary>Makes sure that the files of all removed objects are gone.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.StoreFailed"/>: one cannot be deleted.</exception>
+    public async ValueTask FinishDeletionsAsync(CancellationToken cancellationToken)
+    {
+        _objects.DoMaintenance();
+        if (_deletions.HasFailures && await scheduler.RunAsync(_deletions.Retry, cancellationToken).ConfigureAwait(false) is { } failure)
+            throw failure;
     }
 
     /// <summary>The names of its objects, including those that an earlier process left.</summary>
@@ -107,7 +117,7 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
 
     private bool Keep(string name, ReadOnlyMemory<byte> content)
     {
-        var kept = new CachedObject(files, Path.Combine(folder, $"{name.Replace('/', '+')}.{scheduler.NewId():N}"));
+        var kept = new CachedObject(files, Path.Combine(folder, $"{name.Replace('/', '+')}.{scheduler.NewId():N}"), _deletions);
         try
         {
             files.CreateDirectory(folder); // somebody may have deleted it
@@ -146,7 +156,7 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
         {
             files.CreateDirectory(folder);
             foreach (var file in files.List(folder))
-                Add(Path.GetFileNameWithoutExtension(file).Replace('+', '/'), new CachedObject(files, Path.Combine(folder, file)));
+                Add(Path.GetFileNameWithoutExtension(file).Replace('+', '/'), new(files, Path.Combine(folder, file), _deletions));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -59,7 +59,14 @@ public sealed class FolderUnderStore(string folder, IFileSystem? files = null) :
         await RunAsync(name, () => Delete(name), cancellationToken).ConfigureAwait(false);
     }
 
-    private string PathOf(string name) => Path.Combine(_folder, name.Replace('/', '+'));
+    private string PathOf(string name)
+    {
+        var file = name.Replace('/', '+');
+        return OperatingSystem.IsWindows() && FileNames.IsReservedOnWindows(file)
+            ? throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Windows cannot store an object named '{name}' in {Place}. Avoid device names, such as 'nul', and a trailing dot.")
+            : Path.Combine(_folder, file);
+    }
 
     private bool Put(string name, ReadOnlyMemory<byte> content)
     {
@@ -88,7 +95,7 @@ public sealed class FolderUnderStore(string folder, IFileSystem? files = null) :
 
     private int Read(string name, long offset, Span<byte> destination)
     {
-        using var file = _files.OpenRead(PathOf(name));
+        using var file = _files.OpenReadWithRetry(PathOf(name));
         return file.Read(offset, destination);
     }
 
@@ -97,7 +104,7 @@ public sealed class FolderUnderStore(string folder, IFileSystem? files = null) :
         var path = PathOf(name);
         if (!_files.Exists(path))
             return false;
-        _files.Delete(path);
+        _files.DeleteWithRetry(path);
         _files.SyncDirectory(_folder);
         return true;
     }

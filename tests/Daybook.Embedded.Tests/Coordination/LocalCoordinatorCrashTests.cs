@@ -70,7 +70,7 @@ public sealed class LocalCoordinatorCrashTests
     /// <summary>Counts a record and an epoch up over many crashes; what was acknowledged must be there, and at most one more.</summary>
     private static async Task<bool> HoldsAsync(int seed, bool appends, bool lying)
     {
-        var files = new SimulatedFileSystem(seed);
+        var files = new SimulatedFileSystem(seed) { Faults = { SharingViolationRate = 0.2 } };
         var random = new Random(seed);
         files.Faults.LyingSync = lying;
         var (value, epoch) = (0L, 0L);

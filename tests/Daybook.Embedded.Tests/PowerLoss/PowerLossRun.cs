@@ -34,7 +34,7 @@ internal sealed class PowerLossRun
     public async Task LiveAsync()
     {
         _life++;
-        _files.Faults.LyingSync = _lies;
+        (_files.Faults.LyingSync, _files.Faults.SharingViolationRate) = (_lies, 0.2);
         if (_random.Next(4) > 0)
             _files.Faults.CrashAfter(_random.Next(1, 160));
         if (await TryOpenAsync() is { } book)

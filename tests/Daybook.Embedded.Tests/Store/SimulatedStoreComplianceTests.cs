@@ -11,8 +11,8 @@ public sealed class SimulatedStoreComplianceTests : LedgerStoreCompliance, IAsyn
     private readonly SimulatedStore _store = new(seed: 7)
     {
         Options = new EmbeddedLedgerStoreOptions { SegmentBytes = 1 << 20, MaxEntryBytes = 1 << 18 },
+        Files = { Faults = { SharingViolationRate = 0.2 } },
     };
-
 
     public static TheoryData<string> Statements => [.. StatementsOf<LedgerStoreCompliance>()];
 

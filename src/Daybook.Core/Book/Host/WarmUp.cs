@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Model;
+using Daybook.Files;
 using Daybook.Memory;
 using Daybook.Projections;
 
@@ -39,7 +40,7 @@ internal static class WarmUp
         }
         finally
         {
-            folder.Delete(recursive: true);
+            folder.DeleteWithRetry();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Daybook.Core.Log;
+using Daybook.Files;
 
 namespace Daybook.Core.Operations;
 
@@ -13,8 +14,7 @@ internal sealed record WaitingLine(EventJson Line, int InRecord, RecordShare? Sh
 /// <summary>Keeps any number of lines in a temporary file. Add all, and then read them.</summary>
 internal sealed class WaitingLines : IDisposable
 {
-    private readonly BinaryWriter _writer = new(new FileStream(
-        Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 64 * 1024, FileOptions.DeleteOnClose));
+    private readonly BinaryWriter _writer = new(TemporaryFile.Create(bufferSize: 64 * 1024));
 
     private long _count;
 

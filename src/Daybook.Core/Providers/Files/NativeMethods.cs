@@ -7,6 +7,9 @@ namespace Daybook.Files;
 /// page.</summary>
 internal static partial class NativeMethods
 {
+    internal const int Interrupted = 4; // EINTR
+
+    private const int FullSync = 51; // F_FULLFSYNC
     private const int ReadOnly = 0; // O_RDONLY
     private const int ReadWrite = 2; // O_RDWR
     private const int SharedWithoutWaiting = 1 | 4; // LOCK_SH | LOCK_NB
@@ -20,8 +23,18 @@ internal static partial class NativeMethods
     [LibraryImport("libc", EntryPoint = "posix_fallocate")]
     internal static partial int Allocate(SafeFileHandle file, long offset, long length);
 
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    internal static partial int Sync(int descriptor);
+    /// <summary>Flushes a file or folder. On macOS, only F_FULLFSYNC also flushes the drive's cache; shares may not support it.</summary>
+    internal static int Sync(SafeFileHandle file)
+    {
+        if (!OperatingSystem.IsMacOS())
+            return FileSync(file);
+        int result;
+        do
+            result = Control(file, FullSync);
+        while (result != 0 && Marshal.GetLastPInvokeError() == Interrupted);
+        var isUnsupported = result != 0 && Marshal.GetLastPInvokeError() is 22 or 25 or 45 or 102; // EINVAL, ENOTTY, ENOTSUP, EOPNOTSUPP
+        return isUnsupported ? FileSync(file) : result;
+    }
 
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
     internal static partial int Close(int descriptor);
@@ -53,6 +66,13 @@ internal static partial class NativeMethods
 
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     private static partial int Lock(SafeFileHandle file, int operation);
+
+    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static partial int FileSync(SafeFileHandle file);
+
+    // fcntl and open are variadic. Pass only their fixed arguments: macOS on Arm64 expects any others on the stack.
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(SafeFileHandle file, int command);
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);

@@ -6,7 +6,12 @@ namespace Daybook.Files;
 /// <summary>A file of the operating system.</summary>
 internal sealed class PhysicalFile(SafeFileHandle handle, string path) : IFile
 {
-    private const int Interrupted = 4; // EINTR
+    internal const int NotSupported = 95; // EOPNOTSUPP on Linux
+
+    /// <summary>Reserves space on Linux, and returns an error number. In 32-bit processes the size of off_t depends on the C
+    /// library.</summary>
+    internal Func<SafeFileHandle, long, int> Reserve { get; init; } =
+        static (file, length) => Environment.Is64BitProcess ? NativeMethods.Allocate(file, 0, length) : NotSupported;
 
     public long Length => RandomAccess.GetLength(handle);
 
@@ -31,31 +36,41 @@ internal sealed class PhysicalFile(SafeFileHandle handle, string path) : IFile
             return;
         if (!OperatingSystem.IsLinux())
         {
-            RandomAccess.SetLength(handle, length);
+            SetLength(length);
             return;
         }
         int error;
         do
-            error = NativeMethods.Allocate(handle, 0, length);
-        while (error == Interrupted);
-        if (error != 0)
+            error = Reserve(handle, length);
+        while (error == NativeMethods.Interrupted);
+        if (error == NotSupported)
+            FillWithZeros(length);
+        else if (error != 0)
             throw new IOException($"Could not reserve {length} bytes for '{path}': {Marshal.GetPInvokeErrorMessage(error)}.", error);
     }
 
-    public void SetLength(long length) => RandomAccess.SetLength(handle, length);
+    public void SetLength(long length) => FileRetry.Run(() => RandomAccess.SetLength(handle, length));
 
     public void Sync()
     {
-        if (!OperatingSystem.IsLinux())
+        if (OperatingSystem.IsWindows())
         {
             RandomAccess.FlushToDisk(handle);
             return;
         }
-        if (NativeMethods.DataSync(handle) == 0)
+        if ((OperatingSystem.IsLinux() ? NativeMethods.DataSync(handle) : NativeMethods.Sync(handle)) == 0)
             return;
         var error = Marshal.GetLastPInvokeError();
         throw new IOException($"Could not flush '{path}': {Marshal.GetPInvokeErrorMessage(error)}.", error);
     }
 
     public void Dispose() => handle.Dispose();
+
+    /// <summary>Where a file system cannot reserve space, glibc writes to each block instead. musl leaves that to its caller.</summary>
+    private void FillWithZeros(long length)
+    {
+        var zeros = new byte[64 * 1024];
+        for (var offset = Length; offset < length; offset += zeros.Length)
+            RandomAccess.Write(handle, zeros.AsSpan(0, (int)Math.Min(zeros.Length, length - offset)), offset);
+    }
 }

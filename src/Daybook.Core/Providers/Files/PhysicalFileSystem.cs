@@ -1,9 +1,12 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Daybook.Files;
 
+#pragma warning disable RS0030 // implements IFileSystem, whose callers retry
+
 /// <summary>The files of this machine. On Linux a sync is fdatasync and folders are synced by fsync;
-/// elsewhere the platform's nearest is taken.</summary>
+/// macOS uses F_FULLFSYNC, and Windows FlushFileBuffers.</summary>
 public sealed class PhysicalFileSystem : IFileSystem
 {
     /// <summary>The same files for a program that only reads them: its locks are shared, and every change fails.</summary>
@@ -39,7 +42,7 @@ public sealed class PhysicalFileSystem : IFileSystem
     }
 
     /// <inheritdoc/>
-    public long? FreeBytes(string path) => new DriveInfo(path).AvailableFreeSpace;
+    public long? FreeBytes(string path) => DiskSize.Of(path).Free;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> List(string path) =>
@@ -58,19 +61,16 @@ public sealed class PhysicalFileSystem : IFileSystem
     public void SyncDirectory(string path)
     {
         if (OperatingSystem.IsWindows())
+        {
+            WindowsFolders.Sync(path);
             return;
+        }
         var descriptor = NativeMethods.OpenReadOnly(path);
         if (descriptor < 0)
             throw Failure(path);
-        try
-        {
-            if (NativeMethods.Sync(descriptor) != 0)
-                throw Failure(path);
-        }
-        finally
-        {
-            _ = NativeMethods.Close(descriptor);
-        }
+        using var folder = new SafeFileHandle(descriptor, ownsHandle: true);
+        if (NativeMethods.Sync(folder) != 0)
+            throw Failure(path);
     }
 
     private static IOException Failure(string path)

@@ -34,7 +34,7 @@ internal sealed class PhysicalFolderLock : IFolderLock
             string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId,10} {Scheduler.ThreadPool.NewId():N}\n"));
         _found = new byte[_owner.Length];
         (_folder, _locksFolder) = LockFolder(path);
-        _isProof = _locksFolder && isLocal;
+        _isProof = (_locksFolder || OperatingSystem.IsWindows()) && isLocal; // Windows lets nobody write, delete or move an open LOCK
         _place = new FolderPlace(_folder, time);
         try
         {
@@ -121,9 +121,9 @@ internal sealed class PhysicalFolderLock : IFolderLock
         {
             try
             {
-                return File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read);
+                return FileRetry.Run(() => OpenUnlessOwned(path));
             }
-            catch (IOException held) when ((held.HResult & 0xFFFF) is 32 or 33)
+            catch (IOException held) when (FileRetry.IsSharingViolation(held))
             {
                 return null;
             }
@@ -131,6 +131,17 @@ internal sealed class PhysicalFolderLock : IFolderLock
         if (!File.Exists(path))
             Create(path);
         return OpenUnlocked(path) ?? throw new IOException($"Could not open '{path}': {Marshal.GetLastPInvokeErrorMessage()}.");
+    }
+
+    /// <summary>Null if a writer has the file. Throws if only readers have it, because a virus scanner is worth waiting for.</summary>
+    private static SafeFileHandle? OpenUnlessOwned(string path)
+    {
+        using (var asReader = SharedFolderLock.TryTake(path))
+        {
+            if (asReader is null)
+                return null;
+        }
+        return File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read);
     }
 
     /// <summary>Null when it cannot be opened.</summary>

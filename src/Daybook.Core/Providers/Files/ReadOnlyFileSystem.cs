@@ -1,5 +1,7 @@
 namespace Daybook.Files;
 
+#pragma warning disable RS0030 // implements IFileSystem, whose callers retry
+
 /// <summary>
 /// The files of this machine for a program that only reads them. Files are opened without write access, the lock is shared with other
 /// readers, and every other change fails, so nothing that is opened through it can alter a folder.

@@ -60,7 +60,7 @@ internal sealed class SharedFolderLock : IFolderLock
                 _held.Add(File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.Read));
             return true;
         }
-        catch (IOException held) when ((held.HResult & 0xFFFF) is 32 or 33)
+        catch (IOException held) when (FileRetry.IsSharingViolation(held))
         {
             return false;
         }

@@ -142,9 +142,9 @@ internal sealed class LogWriter(
     {
         var number = _active.Segment.Number + 1;
         var file = supply.Take(number);
-        Seal();
+        SegmentFiles.CloseIfFails(file, Seal);
         _active = new ActiveSegment(
-            new Segment(files.IdentityOf(number), files.PathOf(number), file), catalogue.SegmentLimit(segmentBytes));
+            new Segment(files.IdentityOf(number), files.PathOf(number), file, files.FileSystem), catalogue.SegmentLimit(segmentBytes));
         _group.AddSegmentHeader(_active.Segment.Identity);
         _active.Position = SegmentHeader.Size;
         var listed = catalogue.ToBytes();

@@ -14,26 +14,37 @@ internal sealed class SegmentCompactor(SegmentFiles files, Segment segment)
     private readonly List<(LedgerId Ledger, LedgerExtent Extent)> _written = [];
     private long _position;
 
-    /// <summary>Writes what is live and makes it durable under the old name.</summary>
-    /// <returns>The new segment and where the entries of each ledger are in it.</returns>
-    /// <exception cref="IOException">Nothing has changed then.</exception>
-    /// <exception cref="DaybookException">An entry does not verify; nothing has changed then.</exception>
-    public (Segment Segment, IReadOnlyList<(LedgerId Ledger, LedgerExtent Extent)> Extents) Run(
-        IEnumerable<(LedgerState Ledger, LedgerExtent Extent)> live)
+    private string Temporary => segment.Path + SmallFiles.TemporaryEnding;
+
+    /// <summary>Writes what is live and makes it durable under the old name. After any failure, all live entries can still be read, and
+    /// the segment in the table still counts as having dead ones.</summary>
+    /// <param name="live">What to keep.</param>
+    /// <param name="install">Points readers to the new segment, as soon as its file has the name.</param>
+    /// <exception cref="IOException">The disk is full, or fails.</exception>
+    /// <exception cref="DaybookException">An entry does not verify.</exception>
+    public void Run(IEnumerable<(LedgerState Ledger, LedgerExtent Extent)> live, Action<SealedSegment> install)
     {
-        var temporary = segment.Path + SmallFiles.TemporaryEnding;
-        using (var file = files.FileSystem.Open(temporary, create: true))
+        Write(live);
+        var written = SealedSegment.Open(files, segment.Number, SmallFiles.TemporaryEnding);
+        var total = written.Segment.TotalBytes;
+        written.Segment.TotalBytes = segment.TotalBytes; // until the name is durable, a crash can bring the dead entries back
+        written.Segment.WhileClosed(() => segment.WhileClosed(() =>
         {
-            _buffer.AddSegmentHeader(segment.Identity);
-            foreach (var (ledger, extent) in live)
-                Copy(file, ledger, extent);
-            WriteFooter(file);
-            file.Sync();
-        }
-        files.EnsureOwned();
-        files.FileSystem.Rename(temporary, segment.Path);
+            Rename();
+            install(written);
+        }));
         files.FileSystem.SyncDirectory(files.Path);
-        return Reopen();
+        written.Segment.TotalBytes = total;
+    }
+
+    private void Write(IEnumerable<(LedgerState Ledger, LedgerExtent Extent)> live)
+    {
+        using var file = files.FileSystem.OpenWithRetry(Temporary, create: true);
+        _buffer.AddSegmentHeader(segment.Identity);
+        foreach (var (ledger, extent) in live)
+            Copy(file, ledger, extent);
+        WriteFooter(file);
+        file.Sync();
     }
 
     private void Copy(IFile file, LedgerState ledger, LedgerExtent extent)
@@ -71,10 +82,21 @@ internal sealed class SegmentCompactor(SegmentFiles files, Segment segment)
         _buffer.Clear();
     }
 
-    private (Segment, IReadOnlyList<(LedgerId, LedgerExtent)>) Reopen()
+    /// <summary>On a network file system, a rename can take effect and still report an error.</summary>
+    private void Rename()
     {
-        var written = SealedSegment.Open(files, segment.Number);
-        return (written.Segment, [.. written.Extents.Select(
-            footer => (new LedgerId(footer.Ledger), new LedgerExtent(written.Segment, footer, written.PayloadOffset)))]);
+        files.EnsureOwned();
+        try
+        {
+            files.FileSystem.RenameWithRetry(Temporary, segment.Path);
+        }
+        catch (IOException)
+        {
+            if (files.FileSystem.Exists(Temporary))
+                throw;
+            using var named = files.FileSystem.OpenReadWithRetry(segment.Path);
+            if (named.Length != _position)
+                throw;
+        }
     }
 }

@@ -1,7 +1,8 @@
+using Daybook.Diagnostics;
 using Daybook.Embedded.Store.Log;
-using Daybook.Files;
 using Daybook.Jobs;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Embedded.Store.Space;
 
@@ -9,12 +10,13 @@ namespace Daybook.Embedded.Store.Space;
 /// Gives the space of deleted ledgers back: removes sealed segments with nothing live, and rewrites those with little. Works beside the
 /// log, one segment at a time; readers go on.
 /// </summary>
-internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, LedgerLog log, LogWriter writer, double compactBelow,
-    JobSupervisor jobs)
+internal sealed partial class SpaceReclaimer(SegmentFiles files, SegmentTable segments, LedgerLog log, LogWriter writer,
+    double compactBelow, JobSupervisor jobs)
 {
     internal static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
-    private readonly HashSet<Segment> _spoiled = [];
+    private readonly HashSet<long> _spoiled = [];
+    private readonly ConditionLog _failures = new(jobs.Time);
     private readonly Lock _lock = new();
     private readonly Lock _oneAtATime = new();
     private Job? _job;
@@ -79,9 +81,9 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
             if (segments.Snapshot().FirstOrDefault(each => each.Number == number) is not { } segment
                 || LiveBytesOf(segment) == segment.TotalBytes)
                 return false;
-            _spoiled.Remove(segment);
+            _spoiled.Remove(segment.Number);
             TryReclaim(segment, LiveBytesOf(segment));
-            return !_spoiled.Contains(segment) ? true : throw new DaybookException(ErrorCode.StoreFailed,
+            return !_spoiled.Contains(segment.Number) ? true : throw new DaybookException(ErrorCode.StoreFailed,
                 $"Deleted data cannot be removed from '{segment.Path}': {LastFailure!.Message}", LastFailure);
         }
     }
@@ -91,7 +93,7 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
         foreach (var segment in segments.Snapshot())
         {
             // Until the next segment is durable, this one must stay what the log is replayed from.
-            if (segment.Number >= writer.DurableSegment || _spoiled.Contains(segment))
+            if (segment.Number >= writer.DurableSegment || _spoiled.Contains(segment.Number))
                 continue;
             var live = LiveBytesOf(segment);
             if (live == 0 || live < segment.TotalBytes * compactBelow)
@@ -115,11 +117,8 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
     {
         lock (_oneAtATime)
         {
-            if (_spoiled.Count == 0 || jobs.Time.GetElapsedTime(_failedAt) < RetryAfter / 2) // a timer can fire early
-                return;
-            var undeleted = _spoiled.ExceptBy(segments.Snapshot().Select(each => each.Number), each => each.Number).ToList();
-            _spoiled.Clear();
-            undeleted.ForEach(segment => TryReclaim(segment, live: 0));
+            if (jobs.Time.GetElapsedTime(_failedAt) >= RetryAfter / 2) // a timer can fire early
+                _spoiled.Clear();
         }
     }
 
@@ -135,34 +134,37 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or DaybookException)
         {
-            // Nothing is lost by it but space: the old file is still there.
+            // Nothing is lost by it but space: the segment stays in the table, and is tried again.
             (LastFailure, _failedAt) = (failure, _spoiled.Count == 0 ? jobs.Time.GetTimestamp() : _failedAt);
-            _spoiled.Add(segment);
+            _spoiled.Add(segment.Number);
+            if (_failures.Observe(out _))
+                LogNotFreed(jobs.Logger, segment.Path, failure.Message);
             return true;
         }
     }
 
-    private void Remove(Segment segment)
+    private void Remove(Segment segment) => segment.WhileClosed(() =>
     {
-        if (segments.Snapshot().Contains(segment)) // otherwise only the deletion of its file is repeated
-        {
-            lock (segments.Lock)
-                segments.Remove(segment);
-            segment.Release();
-        }
         files.Remove(segment.Number);
-    }
+        lock (segments.Lock)
+            segments.Remove(segment);
+        segment.Release();
+    });
 
     private void Compact(Segment old)
     {
-        SmallFiles.DeleteTemporary(files.FileSystem, files.Path);
-        var (segment, extents) = new SegmentCompactor(files, old).Run(LiveExtentsOf(old));
+        files.Tidy();
+        new SegmentCompactor(files, old).Run(LiveExtentsOf(old), written => Install(old, written));
+    }
+
+    private void Install(Segment old, SealedSegment written)
+    {
         lock (segments.Lock)
         {
-            foreach (var (id, extent) in extents)
-                if (log.TryFind(id) is { } ledger)
-                    Replace(ledger, old, extent);
-            segments.Add(segment);
+            foreach (var footer in written.Extents)
+                if (log.TryFind(new LedgerId(footer.Ledger)) is { } ledger)
+                    Replace(ledger, old, new LedgerExtent(written.Segment, footer, written.PayloadOffset));
+            segments.Add(written.Segment);
         }
         old.Release();
     }
@@ -187,4 +189,7 @@ internal sealed class SpaceReclaimer(SegmentFiles files, SegmentTable segments, 
             return [.. log.All.SelectMany(
                 ledger => ledger.Extents.Where(extent => extent.Segment == segment).Select(extent => (ledger, extent)))];
     }
+
+    [LoggerMessage(1820, LogLevel.Warning, "Deleted data cannot be removed from '{File}', and keeps its space for now: {Reason}")]
+    private static partial void LogNotFreed(ILogger logger, string file, string reason);
 }

@@ -1,4 +1,5 @@
 using Daybook.Embedded.Store;
+using Daybook.Files;
 using Daybook.Ledgers;
 using Daybook.Testing.Faults;
 using static Daybook.Embedded.Tests.Store.Crashes.ModelViolationException;
@@ -16,7 +17,7 @@ internal sealed class CrashScenario(int seed)
         SegmentBytes = 64 * 1024, MaxEntryBytes = 16 * 1024, Scheduler = new InlineScheduler(),
     };
     private readonly Random _random = new(seed);
-    private readonly SimulatedFileSystem _files = new(seed);
+    private readonly SimulatedFileSystem _files = new(seed) { Faults = { SharingViolationRate = 0.2 } };
     private readonly List<ModelLedger> _ledgers = [];
     private long _order;
     private EmbeddedLedgerStore _log = null!;
@@ -111,10 +112,18 @@ internal sealed class CrashScenario(int seed)
         2 => EndAsync(recover: true),
         3 => EndAsync(recover: false),
         4 => DeleteAsync(),
-        5 => Task.FromResult(_log.ReclaimSpace()),
+        5 => Reclaim(),
         6 or 7 or 8 or 9 => Pumped(),
         _ => Append(),
     };
+
+    private Task Reclaim()
+    {
+        _log.ReclaimSpace();
+        Require(_log.SpaceFailure is not (UnauthorizedAccessException or { HResult: FileRetry.SharingViolation }),
+            $"Windows refuses to free space: {_log.SpaceFailure?.Message}");
+        return Task.CompletedTask;
+    }
 
     private async Task CreateAsync()
     {
