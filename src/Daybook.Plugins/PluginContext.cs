@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 
 namespace Daybook.Plugins;
@@ -41,7 +40,7 @@ internal sealed class PluginContext(PluginPackage package, ISet<string> shared)
 
     private void CheckIsThere(string name)
     {
-        if (!shared.Contains(name) && !IsOwn(name) && !File.Exists(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), name + ".dll")))
+        if (!shared.Contains(name) && !IsOwn(name) && !RuntimeAssemblies.Contain(name))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"the assembly '{name}' is missing; add it to the plugin's folder, or list it in " +
                 $"{nameof(PluginOptions)}.{nameof(PluginOptions.SharedAssemblies)}");

@@ -9,7 +9,7 @@ internal sealed record PluginPackage(string Folder, PluginManifest Manifest, IRe
 {
     /// <summary>Its assemblies and their symbols by name.</summary>
     public IReadOnlyDictionary<string, byte[]> Files { get; } =
-        All.Where(file => Path.GetExtension(file.Key) is ".dll" or ".pdb").ToDictionary(StringComparer.OrdinalIgnoreCase);
+        All.Where(file => IsCode(file.Key)).ToDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The ledger where silos found it; null for one that comes of a folder.</summary>
     public long? Ledger { get; init; }
@@ -35,7 +35,8 @@ internal sealed record PluginPackage(string Folder, PluginManifest Manifest, IRe
     /// <summary>Reads all plugins in a folder.</summary>
     /// <exception cref="DaybookException">One is refused; the message names its folder and the reason.</exception>
     public static IEnumerable<PluginPackage> AllIn(string folder, PluginOptions options) =>
-        Directory.EnumerateDirectories(folder).Order(StringComparer.Ordinal).Select(plugin => Read(plugin, options));
+        Directory.EnumerateDirectories(folder).Where(plugin => Path.GetFileName(plugin) != "__MACOSX") // part of a zip file from macOS
+            .Order(StringComparer.Ordinal).Select(plugin => Read(plugin, options));
 
     /// <summary>Checks the files of a plugin.</summary>
     /// <param name="folder">Where they come from; it ends with the name of the plugin.</param>
@@ -48,6 +49,7 @@ internal sealed record PluginPackage(string Folder, PluginManifest Manifest, IRe
         {
             if (options.PublicKeys.Count > 0)
                 PluginSignature.Check(folder, files, options.PublicKeys);
+            CheckNames(folder, files);
             var manifest = PluginManifest.Read(files[PluginManifest.FileName]);
             Check(manifest, folder);
             var package = new PluginPackage(folder, manifest, files);
@@ -61,15 +63,37 @@ internal sealed record PluginPackage(string Folder, PluginManifest Manifest, IRe
         }
     }
 
-    /// <summary>All files in a folder and below, by their paths in it.</summary>
-    public static SortedDictionary<string, byte[]> FilesIn(string folder) => new(
-        Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).ToDictionary(
-            file => Path.GetRelativePath(folder, file).Replace(Path.DirectorySeparatorChar, '/'), File.ReadAllBytes),
-        StringComparer.Ordinal);
+    /// <summary>All files in a folder and below, by their paths in it. Those that Finder and Explorer add would break the signature, so
+    /// they are left out unless it covers them.</summary>
+    public static SortedDictionary<string, byte[]> FilesIn(string folder)
+    {
+        var list = Path.Combine(folder, PluginSignature.ListName);
+        var signed = File.Exists(list) ? File.ReadAllLines(list) : [];
+        var files = from file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
+                    let name = Path.GetRelativePath(folder, file).Replace(Path.DirectorySeparatorChar, '/')
+                    where !IsOfFileManager(name) || PluginSignature.Lists(signed, name)
+                    select (name, File.ReadAllBytes(file));
+        return new(files.ToDictionary(), StringComparer.Ordinal);
+    }
 
     /// <summary>The error for a plugin that cannot be used.</summary>
     public static DaybookException Refused(string folder, string why, Exception? cause = null) =>
         new(ErrorCode.InvalidArgument, $"The plugin in '{folder}' cannot be loaded: {why.TrimEnd('.')}.", cause);
+
+    private static bool IsCode(string file) => Path.GetExtension(file).ToUpperInvariant() is ".DLL" or ".PDB";
+
+    private static bool IsOfFileManager(string file) =>
+        Path.GetFileName(file) is ".DS_Store" or "Thumbs.db" or "desktop.ini" or ['.', '_', ..];
+
+    /// <summary>A plugin must mean the same on file systems that ignore case and on those that do not.</summary>
+    private static void CheckNames(string folder, IReadOnlyDictionary<string, byte[]> files)
+    {
+        if (!files.ContainsKey(PluginManifest.FileName))
+            throw Refused(folder, $"it has no {PluginManifest.FileName}; that name must be in lower case");
+        var names = files.Keys.Where(IsCode).GroupBy(name => name, StringComparer.OrdinalIgnoreCase);
+        if (names.FirstOrDefault(same => same.Count() > 1) is { } twins)
+            throw Refused(folder, $"the names '{string.Join("' and '", twins)}' differ only in case; keep one of the files");
+    }
 
     private static void Check(PluginManifest manifest, string folder)
     {

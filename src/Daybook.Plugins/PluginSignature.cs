@@ -11,7 +11,7 @@ namespace Daybook.Plugins;
 public static class PluginSignature
 {
     private const int HashLength = 2 * SHA256.HashSizeInBytes;
-    private const string ListName = "plugin.sha256";
+    internal const string ListName = "plugin.sha256";
     private const string SignatureName = ListName + ".sig";
 
     /// <summary>Signs all files that are in the folder now. Sign last: a file that is changed, added or deleted later makes the plugin
@@ -85,6 +85,10 @@ public static class PluginSignature
                 ErrorCode.InvalidArgument, "The plugin signing key must be an unencrypted EC key in PEM format.", e);
         }
     }
+
+    /// <summary>Whether the lines of <see cref="ListName"/> name a file.</summary>
+    internal static bool Lists(string[] lines, string file) =>
+        Array.Exists(lines, line => line.Length > HashLength + 2 && line[(HashLength + 2)..] == file);
 
     private static bool IsSignedBy(string publicKey, byte[] list, byte[] signature)
     {

@@ -32,6 +32,35 @@ public sealed class SignatureTests : IDisposable
         Assert.IsType<Outcome.Accepted>(await book.AddAsync("nail", 1));
     }
 
+    [Fact]
+    public async Task Files_that_Finder_and_Explorer_add_do_not_break_the_signature()
+    {
+        Sign(_key);
+        foreach (var file in new[] { ".DS_Store", "._stock.dll", "texts/Thumbs.db", "desktop.ini" })
+            File.WriteAllText(PathOf(file), "added");
+        Directory.CreateDirectory(PathOf("../__MACOSX"));
+        await using var book = await OpenAsync(_key);
+        Assert.IsType<Outcome.Accepted>(await book.AddAsync("nail", 1));
+    }
+
+    [Fact]
+    public async Task Assembly_is_found_in_any_case_and_can_be_deleted_while_it_serves()
+    {
+        File.Move(PathOf("stock.dll"), PathOf("STOCK.DLL"));
+        Sign(_key);
+        await using var book = await OpenAsync(_key);
+        Directory.Delete(PathOf(""), recursive: true);
+        Assert.IsType<Outcome.Accepted>(await book.AddAsync("nail", 1));
+    }
+
+    [SkippableFact]
+    public Task Assemblies_whose_names_differ_only_in_case_are_refused() => IsRefusedAsync("differ only in case", () =>
+    {
+        Skip.If(File.Exists(PathOf("Stock.dll")), "This file system ignores case.");
+        File.Copy(PathOf("stock.dll"), PathOf("Stock.dll"));
+        Sign(_key);
+    });
+
     [Theory]
     [InlineData("utf-8")]
     [InlineData("utf-16")]
