@@ -63,7 +63,8 @@ public sealed partial class TemplateSolution : IDisposable
 
     /// <summary>Runs the tests that a template has made.</summary>
     /// <returns>What they print.</returns>
-    public Task<string> TestAsync(string name) => DotnetAsync(["test", _folder[name], .. PackageFolder.OneNode]);
+    public Task<string> TestAsync(string name, params string[] options) =>
+        DotnetAsync(["test", _folder[name], .. options, .. PackageFolder.OneNode]);
 
     /// <summary>Publishes a project, in the configuration that the tests have built already.</summary>
     public Task PublishAsync(string project, string output) =>
