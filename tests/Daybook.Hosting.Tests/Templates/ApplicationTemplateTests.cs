@@ -24,7 +24,9 @@ public sealed class ApplicationTemplateTests
     public async Task Application_of_the_template_passes_its_tests_and_serves()
     {
         using var solution = await TemplateSolution.NewAsync(Packages, "daybook", "Acme.Stock");
-        var tested = await solution.TestAsync("Acme.Stock");
+        var tested = await solution.TestAsync("Acme.Stock", "--collect:XPlat Code Coverage");
+        var coverage = Directory.GetFiles(solution["Acme.Stock"], "coverage.cobertura.xml", SearchOption.AllDirectories)[0];
+        Assert.Contains("<package name=\"Acme.Stock\"", await File.ReadAllTextAsync(coverage), StringComparison.Ordinal);
         Assert.Contains("Passed!", tested, StringComparison.Ordinal);
         Assert.DoesNotContain("warning DAYBOOK", tested, StringComparison.Ordinal);
         Assert.All(s_files, file => Assert.True(File.Exists(solution[$"Acme.Stock/{file}"]), file));
