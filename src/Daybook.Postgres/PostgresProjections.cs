@@ -187,6 +187,7 @@ public sealed class PostgresProjections
         ArgumentNullException.ThrowIfNull(logging);
         if (Database.Options.Pool is null)
             Database.Pool.Watch.Logger = logging.CreateSafeLogger<PostgresProjections>();
+        Database.ShapeWarnings.LogTo(logging.CreateSafeLogger<PostgresProjections>());
         var supervisor = new BuildSupervisor(this, host, time, logging.CreateSafeLogger<PostgresProjections>());
         using var guard = new GuardedToken(cancellationToken);
         await supervisor.StartAsync(guard.Token).ConfigureAwait(false);

@@ -148,7 +148,7 @@ public sealed partial class ChangedFoldTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Version_whose_projection_misses_upcast_events_does_not_replace_the_running_one()
+    public async Task Version_whose_projection_misses_upcast_events_is_reported()
     {
         var code = Loyalty.With("/*types*/", """
             [Daybook.Projections.Projection("visits")] public sealed class Visits : Daybook.Projections.IDocumentProjection<Rank>
@@ -158,10 +158,10 @@ public sealed partial class ChangedFoldTests : IAsyncLifetime
             }
             """, Loyalty.With("/*upcasts*/", ".AddProjection<Visits, Rank>()", Loyalty.With("+ 1000", "+ 2")));
 
-        var refused = await Assert.ThrowsAsync<DaybookException>(() => LoadAsync(code));
+        await LoadAsync(code);
 
-        Assert.Contains("handles 'Plugin.Came', but would never get such an event", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(3000, await PointsAsync());
+        await Wait.UntilAsync(() => _log.Lines.Any(line => line.Contains("'Plugin.Came', but never gets", StringComparison.Ordinal)),
+            "the projection is reported");
     }
 
     [GeneratedRegex("""\[HarmlessChange\("\w{8}", "\w{8}"\)\]""")]

@@ -105,12 +105,13 @@ internal sealed class StoredTypes(Findings findings, Compilation compilation)
             var property = field.AssociatedSymbol as IPropertySymbol;
             var name = property?.Name ?? (field.Name.StartsWith("m_", StringComparison.Ordinal) ? field.Name.Substring(2)
                 : field.Name.Trim('_'));
-            if (IsForgotten(field) || (property is not null && IsForgotten(property)))
+            if (IsForgotten(field) || (property is not null && IsForgotten(property))
+                || (property is { SetMethod: null } && property.Has("DerivedValueAttribute")))
                 _isIdentity = false;
             else if (!Contains(restored.Select(stored => stored.Name), name) && !field.Has("JsonIncludeAttribute"))
                 findings.Refuse((ISymbol?)property ?? field,
                     "it is not restored from JSON; make it a property with an init accessor, set it from a constructor parameter with " +
-                    "the same name, or mark it with [JsonIgnore]");
+                    "the same name, or mark it with [JsonIgnore], or with [DerivedValue] if the constructor computes it");
             else
                 _isIdentity &= property is not null && (field.IsReadOnly || type.IsValueType) && IsPlain(property, parameters);
         }

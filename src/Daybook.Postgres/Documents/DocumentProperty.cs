@@ -104,8 +104,8 @@ internal sealed class DocumentProperty
         {
             if (!StableGetter.Is(member.Member))
             {
-                throw Refused(_lambda, $"{member.Member.Name} is computed from more than the document, so its stored value may be " +
-                    "outdated. Use Query(), or compare the properties that it is computed from");
+                throw Refused(_lambda, $"{member.Member.Name} may depend on more than the document, so its stored value may be " +
+                    "outdated. Use Query(), or compare the properties that it is computed from. If it does not, mark it [DerivedValue]");
             }
         }
     }

@@ -16,7 +16,7 @@ internal static class JsonbPatch
     internal static JsonDocument Parse(ReadOnlyMemory<byte> json) => JsonDocument.Parse(json, new() { MaxDepth = int.MaxValue });
 
     /// <summary>The patch that replaces a whole value.</summary>
-    internal static string Exact(JsonElement value) => JsonSerializer.Serialize(value.GetRawText());
+    internal static string Exact(JsonElement value) => Quoted(value.GetRawText());
 
     /// <summary>Returns null if nothing is lost.</summary>
     /// <param name="written">The value as it was written.</param>
@@ -49,7 +49,7 @@ internal static class JsonbPatch
         var patches = members.ConvertAll(member => Between(member.Value, others[member.Name]));
         if (patches.TrueForAll(patch => patch is null) && members.Select(member => member.Name).SequenceEqual(others.Keys))
             return null;
-        var names = members.Select(member => JsonSerializer.Serialize(member.Name));
+        var names = members.Select(member => Quoted(member.Name));
         return $"[{string.Join(',', names.Zip(patches, (name, patch) => patch is null ? name : $"[{name},{patch}]"))}]";
     }
 
@@ -103,4 +103,6 @@ internal static class JsonbPatch
             members[member.Name] = member.Value;
         return members;
     }
+
+    private static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text)}\"";
 }

@@ -21,8 +21,15 @@ internal static class MentionedTypes
     {
         foreach (var method in type.GetMethods(Declared).Cast<MethodBase>().Concat(type.GetConstructors(Declared)))
         {
-            foreach (var member in CodeReader.MembersOf(method, withTypes: true))
-                Add(member, found);
+            try
+            {
+                foreach (var member in CodeReader.MembersOf(method, withTypes: true))
+                    Add(member, found);
+            }
+            catch (Exception e) when (CodeReader.IsUnreadable(e))
+            {
+                // An incomplete list costs at most a warning.
+            }
         }
         foreach (var nested in type.GetNestedTypes(Declared))
             Visit(nested, found);

@@ -1,14 +1,15 @@
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Daybook.Projections;
 
 namespace Daybook.Postgres.Schema;
 
 /// <summary>
 /// A textual fingerprint of a projection: the names of the event types that its class mentions, and the properties of the type it
-/// stores. Kept beside the checkpoints; when it changes, the version must change. It covers neither method bodies nor other classes
-/// that the projection calls. Compiling the same code again gives the same text.
+/// stores. It is kept with the checkpoints. When the properties change, the version must change. The event types come from IL, which
+/// differs between builds, so a change there is only reported. Releases up to 0.3.0 compare the whole text, so its form must stay.
 /// </summary>
-internal static class ProjectionShape
+internal static partial class ProjectionShape
 {
     internal static string OfDocument(Type projection, Type document) => $"{Events(projection)}; document {Describe(document, [])}";
 
@@ -22,6 +23,10 @@ internal static class ProjectionShape
             .OfType<string>().Distinct().Order(StringComparer.Ordinal);
         return $"{(ProjectionAttribute.IsAtomic(projection) ? "atomic; " : "")}events {string.Join(", ", names)}";
     }
+
+    /// <summary>Separates the event types from the rest of "kind: shape".</summary>
+    internal static (string Declared, string Events) Split(string code) =>
+        EventList().Match(code) is { Success: true } list ? (code.Remove(list.Index, list.Length), list.Value) : (code, "");
 
     internal static string Describe(Type type, HashSet<Type> within)
     {
@@ -45,4 +50,8 @@ internal static class ProjectionShape
     private static string NameOf(Type type, HashSet<Type> within) => type.IsGenericType
         ? $"{type.Name[..type.Name.IndexOf('`')]}<{string.Join(", ", type.GetGenericArguments().Select(t => Describe(t, within)))}>"
         : type.Name;
+
+    // The shape of the events table starts with the same word, and has no such list.
+    [GeneratedRegex(@"(?<=^[^:]*: (atomic; )?events )(?!table \().*?(?=; |$)")]
+    private static partial Regex EventList();
 }

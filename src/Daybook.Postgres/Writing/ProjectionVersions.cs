@@ -151,7 +151,12 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
         if (stored is not string code)
             return false;
         var now = $"{target.Kind}: {target.Shape}";
-        return code == now ? true : throw PostgresErrors.CodeChanged(target.Build.Projection, code, now);
+        var (before, after) = (ProjectionShape.Split(code), ProjectionShape.Split(now));
+        if (before.Declared != after.Declared)
+            throw PostgresErrors.CodeChanged(target.Build.Projection, code, now);
+        if (before.Events != after.Events)
+            database.ShapeWarnings.Add(target.Build.Projection, before.Events, after.Events);
+        return true;
     }
 
     private async ValueTask<Found> CheckAsync(NpgsqlConnection connection, IProjectionTarget target, CancellationToken cancellationToken)

@@ -99,6 +99,10 @@ internal sealed record Declaration(string Name, string Code, string New = "new T
         @A [JsonDerivedType(typeof(D#), "d")] public abstract record T# { @B } public sealed record D#([@M] string? Value) : T#;
         """, "new D#(v)");
 
+    /// <summary>Without the mark, neither the generator nor the book accepts it.</summary>
+    public static Declaration Derived { get; } = new("computed by the constructor",
+        "@A public sealed record T#(string? Value) { [@M] public int Digits { get; } = Value?.Count(char.IsDigit) ?? 0; @B }");
+
     public static Declaration OnType { get; } = new("type", "[@M] @A public sealed record T#(string? Value) { @B }");
 
     public static Declaration OnBase { get; } = new("base type",

@@ -11,6 +11,7 @@ internal static class MarkCases
         ["PersonalData"] = ("", [Use.Event, Use.Result]),
         ["DataSubject"] = ("\"person#\"", [Use.Event]),
         ["Tag"] = ("\"peer#\"", [Use.Event]),
+        ["DerivedValue"] = ("", [Use.Event, Use.State]),
         ["Unique"] = ("", [Use.State]),
         ["EventType"] = ("\"marked#\"", [Use.Event]),
         ["Aggregate"] = ("\"marked#\"", [Use.State]),
@@ -50,6 +51,11 @@ internal static class MarkCases
 
     private static IEnumerable<MarkCase> OnMembers(MarkCase basic, Use[] homes)
     {
+        if (basic.Attribute == "DerivedValue") // it is not valid on parameters, and has the same effect in every type
+        {
+            return [.. homes.Select(use => basic with { Declaration = Declaration.Derived, Use = use, IsEffective = true }),
+                basic with { Declaration = Declaration.Unusable.Single(each => each.Name == "static") }];
+        }
         Declaration[] usable = [.. Declaration.Usable, .. basic.Attribute == "PersonalData" ? Declaration.Personal
             : basic.Attribute == "Unique" ? [Declaration.Variant] : (Declaration[])[]];
         return

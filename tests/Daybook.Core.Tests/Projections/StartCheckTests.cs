@@ -4,41 +4,39 @@ using Daybook.Core.Tests.Upgrading;
 using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Servers;
 using static Daybook.Core.Tests.States.ChangedFoldTests;
 
 namespace Daybook.Core.Tests.Projections;
 
-/// <summary>A consumer that an upcast leaves without its events fails the start of every process.</summary>
+/// <summary>A consumer that an upcast leaves without its events is reported when a process starts.</summary>
 public sealed class StartCheckTests
 {
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _records = new();
 
     [Fact]
-    public async Task Consumer_of_the_old_type_alone_fails_the_start()
+    public async Task Consumer_of_the_old_type_alone_is_reported_once()
     {
-        await ExpectRefusedAsync(Upcasting().AddProjection<Matching, Score>(), "Projection matching");
-        await ExpectRefusedAsync(Upcasting().AddProjection<Filtering, Score>(), "Projection filtering");
-        await ExpectRefusedAsync(Upcasting().AddReaction<Delegating>(), "delegating");
+        await ExpectWarningAsync(Upcasting().AddProjection<Matching, Score>(), "Projection matching");
+        await ExpectWarningAsync(Upcasting().AddProjection<Filtering, Score>(), "Projection filtering");
+        await ExpectWarningAsync(Upcasting().AddReaction<Delegating>(), "delegating");
     }
 
     [Fact]
-    public async Task Consumers_that_get_what_they_need_start()
+    public async Task Consumers_that_get_what_they_need_are_not_reported()
     {
-        await (await Builder().AddProjection<Matching, Score>().OpenAsync()).DisposeAsync();
-        await (await Builder().AddUpcast<OldScored, OldScored>(old => old).AddProjection<Matching, Score>().OpenAsync()).DisposeAsync();
-        await (await Builder().AddUpcast<OldScored, object>(old => old).AddProjection<Matching, Score>().OpenAsync()).DisposeAsync();
-
-        await using var book = await Upcasting().AddProjection<HandlingBoth, Score>().AddReaction<Deserializing>().OpenAsync();
-
-        Assert.Equal(2, book.Projections.Registered.Count);
+        Assert.Empty(await WarningsAsync(Builder().AddProjection<Matching, Score>()));
+        Assert.Empty(await WarningsAsync(Builder().AddUpcast<OldScored, OldScored>(old => old).AddProjection<Matching, Score>()));
+        Assert.Empty(await WarningsAsync(Builder().AddUpcast<OldScored, object>(old => old).AddProjection<Matching, Score>()));
+        Assert.Empty(await WarningsAsync(Upcasting().AddProjection<HandlingBoth, Score>().AddReaction<Deserializing>()));
     }
 
     [Fact]
     public async Task Standby_fails_while_another_process_owns_the_book_and_leaves_it_to_the_next()
     {
         var owner = await Builder().OpenAsync();
-        await using var standby = Upcasting().AddProjection<Matching, Score>().Start();
+        await using var standby = Upcasting().AddProjection<Misspelled, Score>().Start();
 
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await standby.ReadyAsync());
         await owner.DisposeAsync();
@@ -49,12 +47,18 @@ public sealed class StartCheckTests
         Assert.DoesNotContain(standby.Partitions, partition => partition.IsOwned);
     }
 
-    private static async Task ExpectRefusedAsync(DaybookBuilder builder, string consumer)
+    private static async Task ExpectWarningAsync(DaybookBuilder builder, string consumer)
     {
-        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await builder.OpenAsync());
-        Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+        var warning = Assert.Single(await WarningsAsync(builder));
         Assert.All([consumer, $"handles '{typeof(OldScored)}'", $"reads it as '{typeof(Scored)}'"],
-            text => Assert.Contains(text, refused.Message, StringComparison.Ordinal));
+            text => Assert.Contains(text, warning, StringComparison.Ordinal));
+    }
+
+    private static async Task<string[]> WarningsAsync(DaybookBuilder builder)
+    {
+        using var log = new LogLines();
+        await using var book = await builder.OpenAsync(logging: log);
+        return [.. log.Lines.Where(line => line.Contains("never gets", StringComparison.Ordinal))];
     }
 
     private static bool Is<T>(ProjectedEvent projected) => projected.Body is T;
@@ -75,6 +79,12 @@ public sealed class StartCheckTests
     private sealed class Matching : Counting
     {
         public override IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is OldScored ? ["all"] : [];
+    }
+
+    [Projection("misspelled", Types = ["fold.scord.v1"])]
+    private sealed class Misspelled : Counting
+    {
+        public override IEnumerable<string> KeysOf(ProjectedEvent projected) => ["all"];
     }
 
     [Projection("filtering")]

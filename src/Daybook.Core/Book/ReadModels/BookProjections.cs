@@ -146,7 +146,13 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     /// <summary>Checks the program's own consumers against the upcasts of a model that plugins are about to bring.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one would miss its events.</exception>
-    public void Check(RegisteredEvents events) => ConsumerChecks.RequireEvents(own.Models.Opening.Value?.Projections ?? [], events);
+    public void Check(RegisteredEvents events)
+    {
+        if (own.Models.Opening.Value is not { } open)
+            return;
+        ConsumerChecks.RequireEvents(open.Projections, events);
+        open.Warnings.Report(open.Projections, events);
+    }
 
     /// <summary>Waits until the program's sink is open, and its projections run on a partition.</summary>
     public async ValueTask<(ProjectionHost Host, IProjectionSink Sink)> OpenedAsync(PartitionId partition, CancellationToken token) =>

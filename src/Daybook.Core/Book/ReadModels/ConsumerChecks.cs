@@ -35,15 +35,16 @@ internal static class ConsumerChecks
         }
     }
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an upcast hides events from a consumer.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an upcast hides events from a registered handler.
+    /// </exception>
     public static void RequireEvents(IEnumerable<OpenProjection> consumers, RegisteredEvents events)
     {
         foreach (var consumer in events.Upcasts.Count > 0 ? consumers : [])
         {
-            if (consumer.Audience.Uses()?.FindMissed(events) is var (old, read))
+            if (consumer.Audience.Handled is { } handled && EventUses.Of(handled()).FindMissed(events) is var (old, read))
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"{consumer.Writer.Projection.Label} handles '{old}', but would never get such an event: an upcast reads it as " +
-                    $"'{read}'. Handle that type instead, or remove the code for the old one. A projection then needs a new Version.");
+                    $"'{read}'. Handle that type instead, or remove the code for the old one.");
         }
     }
 

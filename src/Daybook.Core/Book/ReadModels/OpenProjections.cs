@@ -19,6 +19,9 @@ internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, 
     /// <summary>Returns the <see cref="ReadModel"/> behind a gate; null when it has no documents.</summary>
     public Func<ReadModelGate, object>? Gated { get; init; }
 
+    /// <inheritdoc cref="DocumentIndexes{TDocument}.Unproved"/>
+    public IReadOnlyList<string> NotIndexed { get; init; } = [];
+
     /// <summary>Whether it fills a read model of the application.</summary>
     public bool IsReadModel => Writer is not SideEffect && !Audience.GetsNamedOnly;
 }
@@ -36,6 +39,8 @@ internal sealed record OpenProjections(
 
     /// <summary>The gates of the application's read models, by the name of the projection.</summary>
     public required IReadOnlyDictionary<string, ReadModelGate> Gates { get; init; }
+
+    public required ConsumerWarnings Warnings { get; init; }
 
     public IEnumerable<SideEffect> Reactions => Projections.Select(p => p.Writer).OfType<SideEffect>();
 
@@ -101,6 +106,8 @@ internal sealed record OpenProjections(
             plan.Jobs?.IncludeJobsOf(sink);
             var objects = parts.Own(new OwnedObjects(logging.CreateLogger<Book>(), time));
             var projections = await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, cancellationToken).ConfigureAwait(false);
+            var warnings = new ConsumerWarnings(logging.CreateLogger<ProjectionHost>());
+            warnings.Report(plan.MayRun ? projections : [], plan.Decoder.Registered);
             foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffect>())
                 reaction.Logger = logging.CreateLogger<ProjectionHost>();
             var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)
@@ -119,7 +126,7 @@ internal sealed record OpenProjections(
             var gates = projections.Where(p => p.IsReadModel)
                 .ToDictionary(p => p.Writer.Projection.Name, p => new ReadModelGate(p.Writer.Projection, sink, host, plan.Site));
             var gated = projections.Select(p => p.Gated is null ? p : p with { ReadModel = p.Gated(gates[p.Writer.Projection.Name]) });
-            return new OpenProjections(sink, [.. gated], host, parts, time) { Gates = gates };
+            return new OpenProjections(sink, [.. gated], host, parts, time) { Gates = gates, Warnings = warnings };
         }
         catch
         {

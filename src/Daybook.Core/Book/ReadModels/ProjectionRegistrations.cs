@@ -3,6 +3,7 @@ using System.Reflection;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Projections;
+using Daybook.Projections.Queries;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
@@ -68,6 +69,7 @@ internal sealed partial class ProjectionRegistrations
                 Audience = AudienceOf(projection.GetType(), each => projection.KeysOf(TenantEvents.Open(each).Local).Any())
                     with { KeepsDocuments = true },
                 Gated = gate => GatedReadModel<TDocument>.Of(model, gate),
+                NotIndexed = QueryIndex.UnprovedIn(projection, model),
             };
         }));
     }
@@ -142,7 +144,7 @@ internal sealed partial class ProjectionRegistrations
 
     private EventAudience AudienceOf(Type reader, Func<ProjectedEvent, bool> selects) =>
         reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers
-        : HandledEvents.TryGetValue(reader, out var handled) ? EventAudience.Of(reader) with { Uses = () => EventUses.Of(handled()) }
+        : HandledEvents.TryGetValue(reader, out var handled) ? EventAudience.Of(reader) with { Handled = handled }
         : EventAudience.Of(reader) with { Probe = new NoticeProbe(selects) };
 
     private static IProjectionWriter Checked(IProjectionWriter writer, object projection, IProjectionSink sink) =>

@@ -36,6 +36,9 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Finds the types that its code uses; null if that cannot be read.</summary>
     public Func<EventUses?> Uses { get; init; } = static () => null;
 
+    /// <summary>Returns the types for which it has registered handlers; null if only its code shows what it handles.</summary>
+    public Func<IReadOnlySet<Type>>? Handled { get; init; }
+
     /// <summary>Whether it may handle events of the engine that are not <see cref="Named"/>.</summary>
     public Func<bool> IsUnsure { get; init; } = static () => false;
 

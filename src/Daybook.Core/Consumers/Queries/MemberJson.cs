@@ -20,16 +20,18 @@ internal sealed record MemberJson(MemberInfo Used, JsonTypeInfo Owner, JsonPrope
     public bool OmitsDefault => Property.PropertyType.IsValueType && Nullable.GetUnderlyingType(Property.PropertyType) is null
         && (Ignored ?? Owner.Options.DefaultIgnoreCondition) == JsonIgnoreCondition.WhenWritingDefault;
 
-    /// <summary>Whether the stored JSON is known to hold what the member returns when the document is read.</summary>
-    public bool IsStored => IsAlwaysWritten && IsSameMember && IsStable
+    /// <summary>Whether the stored JSON holds what the member returned when the document was written.</summary>
+    public bool IsWritten => IsAlwaysWritten && IsSameMember
         && (Owner.PolymorphismOptions?.DerivedTypes ?? []).All(derived => IsWrittenAlikeBy(derived.DerivedType));
 
     private bool IsAlwaysWritten => !Property.IsExtensionData && !KnownOptions.LeaveOut(Owner.Options, Property)
         && (Ignored is { } condition ? condition != JsonIgnoreCondition.WhenWriting : Property.ShouldSerialize is null);
 
-    private bool IsStable => TypeReflection.IsSupported
+    /// <summary>Whether it is proved or declared that the member returns the same when the document is read.</summary>
+    public bool IsStable => TypeReflection.IsSupported
         ? StableGetter.Is(Written)
-        : Written is not PropertyInfo { GetMethod: { } getter } || getter.IsDefined(typeof(CompilerGeneratedAttribute));
+        : Written is not PropertyInfo { GetMethod: { } getter } || getter.IsDefined(typeof(CompilerGeneratedAttribute))
+            || Attribute.IsDefined(Written, typeof(DerivedValueAttribute));
 
     /// <summary>After a cast to a base type or an interface, the same name may mean a hidden or explicitly implemented member.</summary>
     private bool IsSameMember

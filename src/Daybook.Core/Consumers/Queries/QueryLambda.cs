@@ -47,16 +47,21 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
             document => member.ValueIn(document) is { } value ? cast(value) : null);
     }
 
-    /// <summary>Returns null for a member of a derived type, whose queries run in the process.</summary>
-    public QueryProperty? ToIndexed()
+    /// <summary>Returns null for a member whose queries run in the process.</summary>
+    /// <param name="unproved">Receives the lambda if that is because its getter may depend on more than the document.</param>
+    public QueryProperty? ToIndexed(ICollection<string> unproved)
     {
         var member = new QueryMember(lambda.Body, lambda, json);
         if (!member.Form.IsSingleValue)
             throw member.Unsupported($"a {member.Form.Type.Name} is not a single JSON value. Index one of its properties");
         if (member.IsOfDerivedType)
             return null;
-        return member.IsStored ? new QueryProperty(member.Path, member.Form.IndexKind) : throw member.Unsupported(
-            "the stored JSON is not known to hold its present value. Index the properties that it is computed from");
+        if (member.IsStored)
+            return new QueryProperty(member.Path, member.Form.IndexKind);
+        if (!member.IsWritten)
+            throw member.Unsupported("the stored JSON does not always hold its value. Store it in a plain property, and index that");
+        unproved.Add(lambda.ToString());
+        return null;
     }
 
     /// <summary>The error for a mistake in the code, which an HTTP client must neither see nor be blamed for.</summary>

@@ -41,7 +41,10 @@ internal sealed class QueryMember
     public string[] Path => [.. _chain.Select(step => step.Property.Name)];
 
     /// <summary>Whether the stored JSON is known to hold the member's present value.</summary>
-    public bool IsStored => !IsOfDerivedType && Form.KeepsNull && _chain.TrueForAll(step => step.IsStored);
+    public bool IsStored => IsWritten && _chain.TrueForAll(step => step.IsStable);
+
+    /// <inheritdoc cref="MemberJson.IsWritten"/>
+    public bool IsWritten => !IsOfDerivedType && Form.KeepsNull && _chain.TrueForAll(step => step.IsWritten);
 
     /// <summary>Whether a cast limits it to some documents. In the JSON of others, its name may mean something else.</summary>
     public bool IsOfDerivedType => _valueTypes.Length > 0 || _ownerTypes.Exists(types => types.Length > 0);

@@ -29,8 +29,7 @@ internal sealed class StableGetter
         {
             return new StableGetter().IsStable(member);
         }
-        catch (Exception e) when (e is IOException or TypeLoadException or ReflectionTypeLoadException or MissingMemberException
-            or ArgumentException or InvalidOperationException)
+        catch (Exception e) when (e is ReflectionTypeLoadException || CodeReader.IsUnreadable(e))
         {
             return false; // it needs an assembly that is missing, or has no IL
         }
@@ -42,13 +41,24 @@ internal sealed class StableGetter
         FieldInfo { IsStatic: true } field => IsConstant(field),
         FieldInfo field => IsRestored(field),
         MethodBase { DeclaringType: { } type } called when IsOfFramework(type) => IsRepeatable(called, type),
+        MethodBase called when PropertyOf(called) is { } property && Attribute.IsDefined(property, typeof(DerivedValueAttribute)) => true,
         MethodBase called => HasStableCode(called) && OverridesOf(called).All(HasStableCode),
         _ => false,
     };
 
     private bool HasStableCode(MethodBase method) => !_seen.Add(method)
         || ((method.IsAbstract || method.GetMethodBody() is not null) && !method.IsDefined(typeof(StateMachineAttribute))
-            && CodeReader.MembersOf(method).All(IsStable));
+            && UsedBy(method).All(IsStable));
+
+    /// <summary>An automatic getter reads its field, whatever a tool has added to its code.</summary>
+    private static IEnumerable<MemberInfo> UsedBy(MethodBase method) =>
+        method.IsDefined(typeof(CompilerGeneratedAttribute)) && PropertyOf(method) is { } property
+        && method.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Declared) is { } field
+            ? [field]
+            : ReleaseCode.MembersOf(method);
+
+    private static PropertyInfo? PropertyOf(MethodBase getter) => !getter.IsSpecialName ? null
+        : getter.DeclaringType!.GetProperties(Declared).FirstOrDefault(each => each.GetMethod?.HasSameMetadataDefinitionAs(getter) == true);
 
     /// <summary>The compiler keeps lambdas and array data in static fields of its own types.</summary>
     private bool IsConstant(FieldInfo field) => field.DeclaringType is { } type && (type.IsDefined(typeof(CompilerGeneratedAttribute))

@@ -43,10 +43,6 @@ internal sealed class CodeDigest
     /// <summary>The instance fields that the code uses, and whether it changes them outside a constructor.</summary>
     public Dictionary<FieldInfo, bool> IsChanged { get; } = [];
 
-    /// <summary>Whether code could not be read, because it needs a missing assembly or was made at run time.</summary>
-    public static bool IsUnreadable(Exception error) => error is IOException or TypeLoadException or MissingMemberException
-        or BadImageFormatException or ArgumentException or InvalidOperationException or NotSupportedException;
-
     /// <summary>Adds a method, and all that it uses.</summary>
     public void Add(string role, MethodBase method) => Write($"{role} {Members.Of(method)}");
 
@@ -75,7 +71,7 @@ internal sealed class CodeDigest
         {
             describe();
         }
-        catch (Exception e) when (IsUnreadable(e))
+        catch (Exception e) when (CodeReader.IsUnreadable(e))
         {
             Write("unreadable");
         }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Reflection.Emit;
@@ -12,9 +11,6 @@ namespace Daybook.Core.Model;
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal sealed class MethodFlow(ValueFlow flow, MethodBase method)
 {
-    private static readonly Dictionary<ILOpCode, OpCode> s_codes = typeof(OpCodes).GetFields().Select(field => field.GetValue(null))
-        .OfType<OpCode>().ToDictionary(code => (ILOpCode)unchecked((ushort)code.Value));
-
     private readonly Dictionary<int, List<string[]>> _branches = [];
     private readonly Dictionary<int, string> _locals = [];
     private List<string[]> _stack = [];
@@ -25,11 +21,8 @@ internal sealed class MethodFlow(ValueFlow flow, MethodBase method)
         {
             Join(each.Offset);
             Step(each);
-            if (each.Kind is OperandType.InlineBrTarget or OperandType.ShortInlineBrTarget)
-                Branch(each.End + (each.Kind == OperandType.InlineBrTarget ? each.Operand : (sbyte)each.Operand));
-            for (var at = sizeof(int); each.Kind == OperandType.InlineSwitch && at < each.Bytes.Length; at += sizeof(int))
-                Branch(each.End + BinaryPrimitives.ReadInt32LittleEndian(each.Bytes.Span[at..]));
-            if (s_codes[each.Code].FlowControl is FlowControl.Branch or FlowControl.Return or FlowControl.Throw)
+            Array.ForEach(each.Targets, Branch);
+            if (!CodeReader.FallsThrough(each))
                 _stack = [];
         }
     }
@@ -39,10 +32,6 @@ internal sealed class MethodFlow(ValueFlow flow, MethodBase method)
         : owner.IsSpecialName ? ValueFlow.NodeOf(owner) : $"{ValueFlow.NodeOf(owner)}{argument}";
 
     private static bool IsTemporary(string node) => node.StartsWith('#');
-
-    /// <summary>The names of the stack behaviors list what they take or give, as <c>Popref_popi_pop1</c> does.</summary>
-    private static int CountOf(StackBehaviour behavior) =>
-        behavior is StackBehaviour.Pop0 or StackBehaviour.Push0 or StackBehaviour.Varpop ? 0 : behavior.ToString().Split('_').Length;
 
     private static List<string[]> Merge(List<string[]> one, List<string[]> other) =>
         one.Count < other.Count ? Merge(other, one) : [.. one.Select((value, i) => i < other.Count ? [.. value.Union(other[i])] : value)];
@@ -60,7 +49,7 @@ internal sealed class MethodFlow(ValueFlow flow, MethodBase method)
 
     private void Step(Instruction each)
     {
-        var code = s_codes[each.Code];
+        var code = CodeReader.OpCodeOf(each);
         var name = code.Name!;
         var index = name[^1] is >= '0' and <= '3' ? name[^1] - '0' : each.Operand;
         if (each.Code is ILOpCode.Call or ILOpCode.Callvirt or ILOpCode.Newobj)
@@ -84,11 +73,11 @@ internal sealed class MethodFlow(ValueFlow flow, MethodBase method)
     /// <summary>An instruction that takes values and gives none stores them in the first, or only tests them.</summary>
     private void Compute(OpCode code)
     {
-        var taken = Pop(CountOf(code.StackBehaviourPop));
+        var taken = Pop(CodeReader.CountOf(code.StackBehaviourPop));
         if (code.Name!.StartsWith("st", StringComparison.Ordinal) && taken.Length > 1)
             Change(taken[0], taken[^1]);
         string[] result = code == OpCodes.Newarr ? [flow.NewTemporary()] : [.. taken.SelectMany(value => value)];
-        _stack.AddRange(Enumerable.Repeat(result, CountOf(code.StackBehaviourPush)));
+        _stack.AddRange(Enumerable.Repeat(result, CodeReader.CountOf(code.StackBehaviourPush)));
     }
 
     private void UseField(FieldInfo field, bool stores)

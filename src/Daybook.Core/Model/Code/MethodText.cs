@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
@@ -29,18 +28,16 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
     {
         >= ILOpCode.Ldloc_0 and <= ILOpCode.Ldloc_3 => $"load {Local(each.Code - ILOpCode.Ldloc_0)}",
         >= ILOpCode.Stloc_0 and <= ILOpCode.Stloc_3 => $"store {Local(each.Code - ILOpCode.Stloc_0)}",
-        ILOpCode.Ldloc_s or ILOpCode.Ldloc => $"load {Local(each)}",
-        ILOpCode.Stloc_s or ILOpCode.Stloc => $"store {Local(each)}",
-        ILOpCode.Ldloca_s or ILOpCode.Ldloca => $"address {Local(each)}",
+        ILOpCode.Ldloc_s or ILOpCode.Ldloc => $"load {Local(each.Operand)}",
+        ILOpCode.Stloc_s or ILOpCode.Stloc => $"store {Local(each.Operand)}",
+        ILOpCode.Ldloca_s or ILOpCode.Ldloca => $"address {Local(each.Operand)}",
         _ => $"{Text((int)(each.Code.IsBranch() ? each.Code.GetLongBranch() : each.Code))} {OperandOf(each)}",
     };
 
     private string OperandOf(Instruction each) => each.Kind switch
     {
-        OperandType.ShortInlineBrTarget => Place(each.End + (sbyte)each.Operand),
-        OperandType.InlineBrTarget => Place(each.End + each.Operand),
-        OperandType.InlineSwitch => string.Join(',', Enumerable.Range(1, (each.Bytes.Length / 4) - 1)
-            .Select(i => Place(each.End + BinaryPrimitives.ReadInt32LittleEndian(each.Bytes.Span[(4 * i)..])))),
+        OperandType.ShortInlineBrTarget or OperandType.InlineBrTarget or OperandType.InlineSwitch =>
+            string.Join(',', each.Targets.Select(Place)),
         OperandType.InlineString => Convert.ToHexString(MemoryMarshal.AsBytes(method.Module.ResolveString(each.Operand).AsSpan())),
         OperandType.InlineMethod or OperandType.InlineField or OperandType.InlineType or OperandType.InlineTok => MemberOf(each),
         OperandType.InlineSig => "",
@@ -57,7 +54,7 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
                 digest.Counters.Add(MemberText.DefinitionOf(field));
             return digest.Members.Of(member);
         }
-        catch (Exception e) when (CodeDigest.IsUnreadable(e))
+        catch (Exception e) when (CodeReader.IsUnreadable(e))
         {
             return "unreadable";
         }
@@ -115,9 +112,6 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
         (clause.Flags == ExceptionHandlingClauseOptions.Clause ? digest.Members.NameOf(clause.CatchType!) : "");
 
     private string Place(int offset) => Text(Array.BinarySearch(_offsets, offset) is var found && found >= 0 ? found : ~found);
-
-    private string Local(Instruction each) =>
-        Local(each.Bytes.Length == 1 ? each.Operand : BinaryPrimitives.ReadUInt16LittleEndian(each.Bytes.Span));
 
     private string Local(int slot)
     {

@@ -40,7 +40,7 @@ internal static class StaticValues
             return ((field.IsInitOnly && IsImmutable(field.FieldType, [])) || (field.IsPrivate && !Escapes(field, owner, digest)))
                 && IsRepeatable(MemberText.DefinitionOf(field), digest);
         }
-        catch (Exception e) when (CodeDigest.IsUnreadable(e))
+        catch (Exception e) when (CodeReader.IsUnreadable(e))
         {
             return false;
         }

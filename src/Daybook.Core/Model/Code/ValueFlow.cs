@@ -88,7 +88,7 @@ internal sealed class ValueFlow
         {
             new MethodFlow(this, method).Run();
         }
-        catch (Exception e) when (CodeDigest.IsUnreadable(e))
+        catch (Exception e) when (CodeReader.IsUnreadable(e))
         {
             Connect([Whole], NodeOf(method));
         }

@@ -18,6 +18,9 @@ public sealed class DocumentIndexes<TDocument>
     internal IEnumerable<QueryIndex> Declared =>
         _indexes.Where(index => index.Columns.Count > 0).Select(index => new QueryIndex([.. index.Columns]));
 
+    /// <summary>The properties that are left out of their indexes, because they may depend on more than the document.</summary>
+    internal IEnumerable<string> Unproved => _indexes.SelectMany(index => index.Unproved);
+
     /// <summary>Adds an index that starts with a property.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
     public DocumentIndex<TDocument> By<TValue>(Expression<Func<TDocument, TValue>> property) =>
@@ -64,6 +67,8 @@ public sealed class DocumentIndex<TDocument>
 
     internal List<QuerySort> Columns { get; } = [];
 
+    internal List<string> Unproved { get; } = [];
+
     /// <summary>Adds a property to the index. An index has at most 16.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
     public DocumentIndex<TDocument> ThenBy<TValue>(Expression<Func<TDocument, TValue>> property) => Then(property, false);
@@ -79,7 +84,7 @@ public sealed class DocumentIndex<TDocument>
             throw Invalid(property, $"An index has at most {MaxColumns} properties.", null);
         try
         {
-            if (new QueryLambda(property, _json).ToIndexed() is { } indexed)
+            if (new QueryLambda(property, _json).ToIndexed(Unproved) is { } indexed)
                 Columns.Add(new QuerySort(indexed, isDescending));
             return this;
         }

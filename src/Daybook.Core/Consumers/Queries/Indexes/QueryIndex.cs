@@ -24,6 +24,24 @@ public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
         return [.. indexes.Declared.DistinctBy(index => index.ToString())];
     }
 
+    /// <inheritdoc cref="DocumentIndexes{TDocument}.Unproved"/>
+    internal static string[] UnprovedIn<TDocument>(IDocumentProjection<TDocument> projection, IReadModel<TDocument> model)
+        where TDocument : class
+    {
+        if (projection is not IIndexedProjection<TDocument> indexed || model is not IQueryableReadModel<TDocument> queried)
+            return [];
+        try
+        {
+            var indexes = new DocumentIndexes<TDocument>(queried.Json);
+            indexed.DeclareIndexes(indexes);
+            return [.. indexes.Unproved];
+        }
+        catch (DaybookException invalid) when (invalid.Code == ErrorCode.InvalidArgument)
+        {
+            return []; // a sink that has indexes rejects it
+        }
+    }
+
     /// <summary>The part of a key or key prefix that names a tenant, up to and without its slash; null if it names none.</summary>
     public static string? TenantOf(string? key) =>
         TenantScope.IsMarked(key) && key!.IndexOf('/', StringComparison.Ordinal) is var end and > 0 ? key[..end] : null;

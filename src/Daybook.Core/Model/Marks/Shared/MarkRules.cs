@@ -88,6 +88,7 @@ internal static class MarkRules
         {
             Personal => role == MarkRole.InProtected ? place != MarkPlace.Nowhere
                 : isValue && place is MarkPlace.Property or MarkPlace.OtherMember,
+            "DerivedValueAttribute" => isProperty || place == MarkPlace.OtherMember,
             "DataSubjectAttribute" => isValue && isProperty,
             "TagAttribute" => role == MarkRole.Event && (isProperty || isOnType),
             "UniqueAttribute" => role is MarkRole.State or MarkRole.DerivedState && isProperty,
@@ -107,6 +108,7 @@ internal static class MarkRules
     {
         Personal => "Put it on the property of an event, command or result that holds the value. The type must have no [JsonConverter]",
         "DataSubjectAttribute" => "Put it on a public property of the event, command or result itself",
+        "DerivedValueAttribute" => "Put it on a computed property that is not static",
         "TagAttribute" => "Put it on an event, or on a public property of the event itself",
         "UniqueAttribute" => "Put it on a public property of the state itself, which may be computed from its other members",
         "EventTypeAttribute" => "It is not inherited. Put it on each event type that is not abstract",

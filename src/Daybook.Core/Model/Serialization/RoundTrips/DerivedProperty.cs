@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Reflection.Emit;
 
 namespace Daybook.Core.Model;
 
@@ -19,6 +20,10 @@ internal static class DerivedProperty
 
     /// <summary>Whether a field of a class belongs to such a property.</summary>
     public static bool Owns(FieldInfo field, Type type) =>
+        (StoredMembers.PropertyOf(field) is { SetMethod: null } property && Attribute.IsDefined(property, typeof(DerivedValueAttribute)))
+        || IsProved(field, type);
+
+    private static bool IsProved(FieldInfo field, Type type) =>
         !type.IsValueType && field.DeclaringType == type && field.IsInitOnly
         && KnownTypes.IsIdentity(Nullable.GetUnderlyingType(field.FieldType) ?? field.FieldType)
         && StoredMembers.PropertyOf(field) is { SetMethod: null, GetMethod.IsPublic: true } property
@@ -36,7 +41,7 @@ internal static class DerivedProperty
 
     /// <summary>False for code that reads a static field or property, such as a counter or the clock, or makes an id.</summary>
     private static bool UsesArgumentsAlone(MethodBase method, HashSet<MethodBase> seen) =>
-        !seen.Add(method) || CodeReader.MembersOf(method).All(member => member switch
+        !seen.Add(method) || ReleaseCode.MembersOf(method).All(member => member switch
         {
             FieldInfo field => !field.IsStatic || (field.IsInitOnly && KnownTypes.IsOfFramework(field.DeclaringType!)),
             MethodBase called when called.DeclaringType is not { } type || !KnownTypes.IsOfFramework(type) =>
@@ -60,7 +65,8 @@ internal static class DerivedProperty
         try
         {
             return method.Module.GetTypes().SelectMany(type => type.GetMethods(Declared).Concat<MethodBase>(type.GetConstructors(Declared)))
-                .Any(caller => (caller.GetMethodBody()?.GetILAsByteArray() ?? []).AsSpan().IndexOf(token) >= 0);
+                .Any(caller => (caller.GetMethodBody()?.GetILAsByteArray() ?? []).AsSpan().IndexOf(token) >= 0
+                    && ReleaseCode.Read(caller).Any(each => each.Kind == OperandType.InlineMethod && each.Operand == method.MetadataToken));
         }
         catch (Exception e) when (e is ReflectionTypeLoadException or TypeLoadException or IOException)
         {

@@ -102,7 +102,7 @@ internal sealed class ObjectVisit(RoundTripVisit visit, JsonTypeInfo info, strin
                 ? "its setter is not public; make it init, mark it with [JsonInclude], or set it from a constructor parameter of "
                     + "the same name"
                 : "it has no public setter and no constructor parameter of the same name; add one, or mark it with [JsonIgnore] if it " +
-                    "need not be stored";
+                    "need not be stored, or with [DerivedValue] if the constructor computes it from stored members that never change";
         return field.IsPublic
             ? "it is a field; make it a property, or mark it with [JsonInclude]"
             : "it is a private field; make it a property, or mark it with [JsonIgnore] if it is derived from others or need not be stored";

@@ -66,7 +66,7 @@ internal sealed class OwnCollection(JsonTypeInfo info)
         for (var i = 0; i < used.Count; i++)
         {
             if (used[i] is MethodBase method && Methods.Any(method.HasSameMetadataDefinitionAs))
-                used.AddRange([.. CodeReader.MembersOf(method).Where(member => !Has(used, member))]);
+                used.AddRange([.. ReleaseCode.MembersOf(method).Where(member => !Has(used, member))]);
         }
         return used;
     }

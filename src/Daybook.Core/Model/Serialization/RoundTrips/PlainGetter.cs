@@ -20,11 +20,12 @@ internal static class PlainGetter
             return null;
         if (getter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false))
             return type.GetField($"<{property.Name}>k__BackingField", Declared);
-        return CodeReader.Read(getter).ToArray() is [{ Code: ILOpCode.Ldarg_0 }, { Code: ILOpCode.Ldfld } load, .. var rest]
+        return ReleaseCode.Read(getter) is [{ Code: ILOpCode.Ldarg_0 }, { Code: ILOpCode.Ldfld } load, .. var rest]
             && OnlyReturns(rest) ? (FieldInfo)CodeReader.Resolve(getter, load) : null;
     }
 
     /// <summary>Whether code returns what is on the stack: directly, or through a local as in a debug build.</summary>
     private static bool OnlyReturns(Instruction[] code) => code is [{ Code: ILOpCode.Ret }]
-        or [{ Code: ILOpCode.Stloc_0 }, { Code: ILOpCode.Br_s, Operand: 0 }, { Code: ILOpCode.Ldloc_0 }, { Code: ILOpCode.Ret }];
+        || (code is [var store, { Code: ILOpCode.Br_s or ILOpCode.Br }, var load, { Code: ILOpCode.Ret }]
+            && store.Code is >= ILOpCode.Stloc_0 and <= ILOpCode.Stloc_3 && store.Code - ILOpCode.Stloc_0 == load.Code - ILOpCode.Ldloc_0);
 }
