@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using System.Security.Cryptography;
 
 namespace Daybook.BookKeeper.Digests;
@@ -40,8 +41,13 @@ internal abstract class EntryDigest
 
         public override int Size => 8;
 
-        public override void Compute(ReadOnlySpan<byte> header, ReadOnlySpan<byte> payload, Span<byte> destination) =>
-            BinaryPrimitives.WriteUInt64BigEndian(destination, Crc32.Append(Crc32.Append(0, header), payload));
+        public override void Compute(ReadOnlySpan<byte> header, ReadOnlySpan<byte> payload, Span<byte> destination)
+        {
+            var crc = new Crc32();
+            crc.Append(header);
+            crc.Append(payload);
+            BinaryPrimitives.WriteUInt64BigEndian(destination, crc.GetCurrentHashAsUInt32());
+        }
     }
 
     private sealed class Crc32CDigest : EntryDigest

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Daybook.BookKeeper.Digests;
 using Daybook.BookKeeper.Tests.Vectors;
@@ -37,7 +38,7 @@ public sealed class EntryVectorTests
     [Fact]
     public void L18_checksums_of_the_check_string_are_the_published_ones()
     {
-        Assert.Equal(0xCBF43926, Crc32.Append(0, "123456789"u8));
+        Assert.Equal(0xCBF43926, Crc32Of([], "123456789"u8));
         Assert.Equal(0xE3069283, Crc32C.Compute("123456789"u8));
     }
 
@@ -46,11 +47,11 @@ public sealed class EntryVectorTests
     {
         var data = new byte[100];
         new Random(5).NextBytes(data);
-        var whole = Crc32.Append(0, data);
+        var whole = Crc32Of([], data);
 
         Assert.Equal(Bitwise(data), whole);
         Assert.All(Enumerable.Range(0, 101),
-            cut => Assert.Equal(whole, Crc32.Append(Crc32.Append(0, data.AsSpan(0, cut)), data.AsSpan(cut))));
+            cut => Assert.Equal(whole, Crc32Of(data.AsSpan(0, cut), data.AsSpan(cut))));
     }
 
     internal static DigestType TypeOf(string name) => name switch
@@ -60,6 +61,13 @@ public sealed class EntryVectorTests
         "MAC" => DigestType.Hmac,
         _ => DigestType.Dummy,
     };
+
+    private static uint Crc32Of(ReadOnlySpan<byte> header, ReadOnlySpan<byte> payload)
+    {
+        var digest = new byte[8];
+        EntryDigest.Of(DigestType.Crc32, []).Compute(header, payload, digest);
+        return checked((uint)BinaryPrimitives.ReadUInt64BigEndian(digest));
+    }
 
     private static uint Bitwise(byte[] data)
     {
