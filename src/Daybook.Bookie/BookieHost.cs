@@ -77,7 +77,7 @@ internal sealed class BookieHost : IAsyncDisposable
         var (paths, isInLimbo) = _arguments.ZooKeeper is null ? (null, false)
             : await IdentifyAsync(cancellationToken).ConfigureAwait(false);
         _store = await EmbeddedLedgerStore.OpenAsync(
-            Path.Combine(_arguments.Data, "log"), new EmbeddedLedgerStoreOptions { MaxEntryBytes = MaxEntryBytes }, null,
+            Path.Combine(_arguments.Data, "log"), new() { MaxEntryBytes = MaxEntryBytes, Logger = new StoreWarnings(_log) }, null,
             cancellationToken).ConfigureAwait(false);
         _service = new LedgerService(_store, new BlockLogOptions { LogBytes = _arguments.LogBytes }, s_time, s_scheduler)
         {

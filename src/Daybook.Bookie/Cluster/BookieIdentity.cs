@@ -1,6 +1,7 @@
 using System.Text;
 using Daybook.BookKeeper;
 using Daybook.BookKeeper.Metadata;
+using Daybook.Files;
 
 namespace Daybook.Bookie.Cluster;
 
@@ -10,6 +11,8 @@ namespace Daybook.Bookie.Cluster;
 /// </summary>
 internal sealed class BookieIdentity(string folder, BookieId bookie)
 {
+    private readonly PhysicalFileSystem _files = new();
+
     private string CookieFile => Path.Combine(folder, "COOKIE");
 
     private string LimboFile => Path.Combine(folder, "LIMBO");
@@ -34,7 +37,7 @@ internal sealed class BookieIdentity(string folder, BookieId bookie)
         if (registered is not null)
             Compare(BookieCookie.Decode(bookie, registered), mine, $"the cookie in ZooKeeper at {node}");
         if (File.Exists(CookieFile))
-            Compare(BookieCookie.Decode(bookie, File.ReadAllBytes(CookieFile)), mine, $"the file {CookieFile}");
+            Compare(BookieCookie.Decode(bookie, SmallFiles.ReadAll(_files, CookieFile)), mine, $"the file {CookieFile}");
         else
             Establish(mine, registered is not null, replaceLostData, node);
         if (registered is null)
@@ -43,7 +46,7 @@ internal sealed class BookieIdentity(string folder, BookieId bookie)
     }
 
     /// <summary>The ledgers of this bookie are complete again.</summary>
-    public void ClearLimbo() => File.Delete(LimboFile);
+    public void ClearLimbo() => _files.DeleteWithRetry(LimboFile);
 
     private void Establish(BookieCookie mine, bool isKnown, bool replaceLostData, string node)
     {
@@ -54,8 +57,8 @@ internal sealed class BookieIdentity(string folder, BookieId bookie)
                 "the bookie then answers reads of missing entries with an error instead of \"no such entry\", until its ledgers are " +
                 "replicated again and it is started with --clear-limbo");
         if (isKnown)
-            WriteDurably(LimboFile, Encoding.UTF8.GetBytes("data lost\n"));
-        WriteDurably(CookieFile, mine.Encode());
+            SmallFiles.Replace(_files, LimboFile, Encoding.UTF8.GetBytes("data lost\n"));
+        SmallFiles.Replace(_files, CookieFile, mine.Encode());
     }
 
     private static void Compare(BookieCookie found, BookieCookie mine, string where)
@@ -68,16 +71,5 @@ internal sealed class BookieIdentity(string folder, BookieId bookie)
         if (found.Host != mine.Host)
             throw new StartException($"{where} belongs to bookie {found.Host}, but this one is {mine.Host}; give each bookie its own " +
                 "folder, and do not change its host and port");
-    }
-
-    private static void WriteDurably(string path, byte[] data)
-    {
-        using (var file = new FileStream(path + ".new", FileMode.Create, FileAccess.Write))
-        {
-            file.Write(data);
-            file.Flush(flushToDisk: true);
-        }
-        File.Move(path + ".new", path, overwrite: true);
-        new Daybook.Files.PhysicalFileSystem().SyncDirectory(Path.GetDirectoryName(path)!);
     }
 }

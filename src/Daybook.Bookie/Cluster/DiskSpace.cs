@@ -1,3 +1,5 @@
+using Daybook.Files;
+
 namespace Daybook.Bookie.Cluster;
 
 /// <summary>Watches the space on the disk of a folder, so that the bookie stops taking writes before the disk is full.</summary>
@@ -11,11 +13,7 @@ internal sealed class DiskSpace(string folder, long? minFree)
     private bool _isLow;
 
     /// <summary>Total and free bytes.</summary>
-    public (long Total, long Free) Read()
-    {
-        var drive = new DriveInfo(folder);
-        return (drive.TotalSize, drive.AvailableFreeSpace);
-    }
+    public (long Total, long Free) Read() => DiskSize.Of(folder);
 
     /// <summary>Whether free space is too low; it recovers only when a fifth more than the limit is free.</summary>
     public bool IsLow() => IsLow(Read());

@@ -177,7 +177,8 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
             using var connection = new SqliteConnection(
                 new SqliteConnectionStringBuilder { DataSource = _path, Mode = mode, Pooling = false }.ConnectionString);
             connection.Open();
-            Execute(connection, "PRAGMA fullfsync = ON; PRAGMA journal_mode = DELETE; PRAGMA synchronous = EXTRA; PRAGMA secure_delete = ON");
+            Execute(connection,
+                "PRAGMA fullfsync = ON; PRAGMA journal_mode = DELETE; PRAGMA synchronous = EXTRA; PRAGMA secure_delete = ON");
             Execute(connection, begin);
             using var version = Command(connection, "PRAGMA user_version");
             var format = (long)version.ExecuteScalar()!;
