@@ -35,7 +35,7 @@ public sealed class MemoryUnderStoreTests : UnderStoreCompliance
 /// and what a failing disk does.</summary>
 public sealed class SimulatedFolderUnderStoreTests : UnderStoreCompliance
 {
-    private readonly SimulatedFileSystem _files = new(seed: 3);
+    private readonly SimulatedFileSystem _files = new(seed: 3) { Faults = { SharingViolationRate = 0.2 } };
 
     public static TheoryData<string> Statements => [.. StatementsOf<UnderStoreCompliance>()];
 

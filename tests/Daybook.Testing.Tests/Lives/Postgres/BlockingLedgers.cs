@@ -1,13 +1,12 @@
 using System.Runtime.CompilerServices;
 using Daybook.Ledgers;
-using Daybook.Postgres.Ledgers;
 using Daybook.Scheduling;
 
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>Real ledgers in a simulation; see <see cref="Blocking"/>. All changes pass through here, and wake the readers that wait.
 /// </summary>
-internal sealed class BlockingLedgers(PostgresLedgerStore store, Scheduler scheduler) : ILedgerStore, ISharedLedgerIds
+internal abstract class BlockingLedgers(ILedgerStore store, Scheduler scheduler) : ILedgerStore
 {
     private readonly Dictionary<LedgerId, Signal> _changes = [];
 
@@ -15,9 +14,7 @@ internal sealed class BlockingLedgers(PostgresLedgerStore store, Scheduler sched
 
     public bool OrdersAcrossLedgers => store.OrdersAcrossLedgers;
 
-    public bool CanBeMirrored => Ids.CanBeMirrored;
-
-    private ISharedLedgerIds Ids => store;
+    protected ILedgerStore Store => store;
 
     public ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
         WriterAsync(store.CreateAsync(metadata, cancellationToken));
@@ -25,15 +22,6 @@ internal sealed class BlockingLedgers(PostgresLedgerStore store, Scheduler sched
     public ValueTask<ILedgerWriter> CreateAtAsync(
         LedgerId ledger, ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
         WriterAsync(store.CreateAtAsync(ledger, metadata, cancellationToken));
-
-    public ValueTask<ILedgerWriter> CreateBeyondAsync(
-        LedgerId ledger, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
-        WriterAsync(Ids.CreateBeyondAsync(ledger, metadata, cancellationToken));
-
-    public ValueTask<bool> IsUnusedAsync(CancellationToken cancellationToken) => Ids.IsUnusedAsync(cancellationToken).Block();
-
-    public ValueTask<bool> PassAsync(LedgerId ledger, CancellationToken cancellationToken) =>
-        Ids.PassAsync(ledger, cancellationToken).Block();
 
     public async ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
         new Reader(store, await Blocking.Read(() => store.OpenAsync(ledger, cancellationToken)), ChangesOf(ledger));
@@ -64,7 +52,7 @@ internal sealed class BlockingLedgers(PostgresLedgerStore store, Scheduler sched
     private Signal ChangesOf(LedgerId ledger) =>
         _changes.TryGetValue(ledger, out var changes) ? changes : _changes[ledger] = new Signal(scheduler);
 
-    private async ValueTask<ILedgerWriter> WriterAsync(ValueTask<ILedgerWriter> creating)
+    protected async ValueTask<ILedgerWriter> WriterAsync(ValueTask<ILedgerWriter> creating)
     {
         var writer = await creating.Block();
         return new Writer(writer, ChangesOf(writer.Id));

@@ -1,3 +1,4 @@
+using Daybook.Ledgers;
 using Daybook.Postgres;
 using Daybook.Postgres.Coordination;
 using Daybook.Postgres.Ledgers;
@@ -26,7 +27,7 @@ internal sealed class PostgresSites(int port) : IAsyncDisposable
     {
         var site = new Site(scheduler, layout, ordersAcrossLedgers: true)
         {
-            Ledgers = new BlockingLedgers(Open(async () => await PostgresLedgerStore.OpenAsync(options)), scheduler),
+            Ledgers = new SharedLedgers(Open(async () => await PostgresLedgerStore.OpenAsync(options)), scheduler),
             Records = new BlockingCoordinator(Open(async () => await PostgresCoordinator.OpenAsync(options)), scheduler),
         };
         _options[site] = options;
@@ -45,5 +46,21 @@ internal sealed class PostgresSites(int port) : IAsyncDisposable
         var store = Task.Run(open).GetAwaiter().GetResult();
         _stores.Add(store);
         return store;
+    }
+
+    private sealed class SharedLedgers(PostgresLedgerStore store, Scheduler scheduler) : BlockingLedgers(store, scheduler), ISharedLedgerIds
+    {
+        public bool CanBeMirrored => Ids.CanBeMirrored;
+
+        private ISharedLedgerIds Ids => (ISharedLedgerIds)Store;
+
+        public ValueTask<ILedgerWriter> CreateBeyondAsync(
+            LedgerId ledger, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+            WriterAsync(Ids.CreateBeyondAsync(ledger, metadata, cancellationToken));
+
+        public ValueTask<bool> IsUnusedAsync(CancellationToken cancellationToken) => Ids.IsUnusedAsync(cancellationToken).Block();
+
+        public ValueTask<bool> PassAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+            Ids.PassAsync(ledger, cancellationToken).Block();
     }
 }

@@ -1,5 +1,6 @@
 using Daybook.Core.Partition;
-using Daybook.Memory;
+using Daybook.Servers;
+using Daybook.Testing.Faults;
 using Daybook.Testing.Simulation;
 using Daybook.Tiering;
 using Microsoft.Extensions.Logging;
@@ -41,8 +42,9 @@ internal sealed class Deployment
 
     public Outside Outside { get; } = new();
 
-    /// <summary>Holds backups and offloaded ledgers.</summary>
-    public MemoryUnderStore Under { get; } = new();
+    /// <summary>Holds backups and offloaded ledgers, in files under Windows' rules.</summary>
+    public FolderUnderStore Under { get; } =
+        new("under", new SimulatedFileSystem { Faults = { SharingViolationRate = 0.2 } }) { Scheduler = new InlineScheduler() };
 
     public Site Site { get; set; }
 

@@ -1,0 +1,27 @@
+using Daybook.Ledgers;
+using Daybook.Testing.Faults;
+using Daybook.Tiering.Tests.Support;
+
+namespace Daybook.Tiering.Tests.Invariants;
+
+public sealed class UndeletedCacheTests
+{
+    [Fact]
+    public async Task Cached_file_that_cannot_be_deleted_is_logged_and_fails_purges_until_it_is_gone()
+    {
+        var attic = new Attic { Disk = { Faults = { SharingViolationRate = 0.5 } } };
+        var ledger = await attic.MoveAsync(entries: 20);
+        var tiers = attic.Open();
+        await Attic.ExpectAsync(tiers, ledger, entries: 20);
+        attic.Disk.Faults.FailNext(FileOperation.Delete);
+
+        await tiers.DeleteAsync(ledger);
+
+        Assert.Contains(attic.Log.Lines, line => line.Contains("of the disk tier cannot be deleted", StringComparison.Ordinal));
+        attic.Disk.Faults.FailNext(FileOperation.Delete);
+        var failure = await Assert.ThrowsAsync<DaybookException>(() => ((IPurgingStore)tiers).PurgeAsync(default).AsTask());
+        Assert.Contains(Assert.Single(attic.Disk.List("cache")), failure.Message, StringComparison.Ordinal);
+        await ((IPurgingStore)tiers).PurgeAsync(default);
+        Assert.Empty(attic.Disk.List("cache"));
+    }
+}
