@@ -42,7 +42,7 @@ internal static class FolderSnapshot
             }
             finally
             {
-                scratch.Delete(recursive: true);
+                scratch.DeleteWithRetry();
             }
         }
     }

@@ -52,7 +52,7 @@ internal static class BenchCommand
         }
         finally
         {
-            scratch.Delete(recursive: true);
+            scratch.DeleteWithRetry();
         }
     }
 
