@@ -39,7 +39,7 @@ internal sealed partial class ProgressMeter
     public void Add(long count = 1)
     {
         var done = Interlocked.Add(ref _done, count);
-        Observer?.ReportSafely(done);
+        Observer?.Report(done);
         if (_log is not var (logger, time, operation, unit))
             return;
         var (logged, now) = (Volatile.Read(ref _logged), time.GetTimestamp());

@@ -31,18 +31,4 @@ internal static class SafeObservers
     }
 
     public static ILogger CreateSafeLogger<T>(this ILoggerFactory logging) => new SafeLoggerFactory(logging).CreateLogger<T>();
-
-    public static void ReportSafely<T>(this IProgress<T> progress, T value)
-    {
-        try
-        {
-#pragma warning disable RS0030 // this is the wrapper
-            progress.Report(value);
-#pragma warning restore RS0030
-        }
-        catch (Exception)
-        {
-            // The operation matters more than its display.
-        }
-    }
 }

@@ -66,7 +66,7 @@ public static class RepartitionExtensions
         target.Configure(options => options.Partitions = partitions);
         target.Setup.Options.Validate();
         var repartition = new BookRepartition(target.Setup.Options, target.Scheduler, stop,
-            (copied, total) => progress?.ReportSafely(new RepartitionProgress(copied, total)))
+            (copied, total) => progress?.Report(new RepartitionProgress(copied, total)))
         {
             Finish = await KeyTransfer.PrepareAsync(keys, target, cancellationToken).ConfigureAwait(false),
         };

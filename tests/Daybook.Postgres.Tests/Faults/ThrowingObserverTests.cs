@@ -15,7 +15,7 @@ namespace Daybook.Postgres.Tests.Faults;
 public sealed class ProcessListeners : ICollectionFixture<SharedPostgres>;
 
 [Collection(nameof(ProcessListeners)), Integration]
-public sealed class ThrowingObserverTests(SharedPostgres postgres) : IProgress<long>
+public sealed class ThrowingObserverTests(SharedPostgres postgres)
 {
     private int _thrown;
 
@@ -65,17 +65,6 @@ public sealed class ThrowingObserverTests(SharedPostgres postgres) : IProgress<l
 
         Assert.Equal((1, false), (_thrown, counter.Enabled));
     }
-
-    [Fact]
-    public void Progress_callback_that_throws_does_not_stop_the_operation()
-    {
-        var meter = new ProgressMeter { Observer = this };
-        meter.Add();
-        meter.Add();
-        Assert.Equal((2, 2), (_thrown, meter.Done));
-    }
-
-    void IProgress<long>.Report(long value) => Throws(true);
 
     private bool Throws(bool isDue) => isDue ? throw new InvalidOperationException($"Failure {Interlocked.Increment(ref _thrown)}") : false;
 

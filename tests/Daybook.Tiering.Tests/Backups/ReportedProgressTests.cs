@@ -25,6 +25,13 @@ public sealed class ReportedProgressTests
 
         Assert.Equal(Enumerable.Range(1, 25).Select(i => (long)i), restored.Take(25));
         Assert.Equal([1000L, 2000], folded);
+        await Assert.ThrowsAsync<NotSupportedException>(() =>
+            StoredEvents.FoldAsync(book => book.UseEmbedded(folder.Path).Configure(o => o.Partitions = 1), new Aborting(), default));
+    }
+
+    private sealed class Aborting : IProgress<long>
+    {
+        public void Report(long value) => throw new NotSupportedException();
     }
 
     private sealed class Counts : List<long>, IProgress<long>

@@ -81,7 +81,7 @@ public static class TenantAdminExtensions
         for (var next = order; ; next = TenantOrder.Wait)
         {
             var status = (await admin.OrderAsync(next, tenant, cancellationToken).ConfigureAwait(false))[0];
-            progress?.ReportSafely(status);
+            progress?.Report(status);
             if (status.Error is { } error)
                 throw new DaybookException(ErrorCode.Unavailable,
                     $"Tenant '{tenant}' is stuck at the step '{status.Step}'. The book continues once the cause is fixed: {error}");

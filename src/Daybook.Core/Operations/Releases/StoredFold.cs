@@ -68,7 +68,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
     private void Count()
     {
         if (++_read % ReportEvery == 0)
-            Progress?.ReportSafely(_read);
+            Progress?.Report(_read);
     }
 
     private void Mark(string stream) => (_marks ??= new BitArray(MarkBits))[BitOf(stream)] = true;
