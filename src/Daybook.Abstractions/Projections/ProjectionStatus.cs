@@ -64,7 +64,7 @@ public sealed record ProjectionStatus
     public bool IsIncomplete =>
         Code == ErrorCode.Truncated && !Projection.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
 
-    /// <summary>Whether it has been starting or retrying for longer than it should: a reason for an alarm. Default false.</summary>
+    /// <summary>Whether it has been starting, retrying or without progress for too long: a reason for an alarm. Default false.</summary>
     public bool IsOverdue { get; init; }
 
     /// <summary>Whether it waits for an operator to turn the book's side effects on. It is then behind, but not stuck.</summary>

@@ -16,7 +16,7 @@ public sealed class ReactionJobTests
         script.React = (_, token) => script.Calls.Count == 1 ? script.PassAsync(1000, token) : Task.CompletedTask;
         ScriptedBook.Run(script, async book =>
         {
-            await book.OpenWalletAsync("hangs");
+            var hung = await book.OpenWalletAsync("hangs");
             for (var i = 0; i < 7; i++)
             {
                 await script.PassAsync(9);
@@ -27,9 +27,30 @@ public sealed class ReactionJobTests
             var stuck = Assert.Single(book.Book.Jobs.Status(), job => job.IsStuck);
             Assert.Equal(("reaction scripted on partition 0", "handling events", true), (stuck.Title(), stuck.Activity, stuck.IsCritical));
             Assert.Equal(concurrency > 1, script.Handled.Count > 0);
+            var status = Assert.Single(book.Book.Projections.Status, each => each.IsOverdue);
+            Assert.Equal($"It makes no progress at {hung} while handling events.", status.Error);
             await book.Book.Jobs.IdleAsync();
             Assert.Equal(hasTraffic ? (8, 8) : (1, 1), (script.Calls.Count, script.Handled.Count));
         });
+    }
+
+    [Fact]
+    public void Long_call_is_stuck_only_after_OverdueAfter()
+    {
+        var script = new Script();
+        script.React = (_, token) => script.PassAsync(1000, token);
+        ScriptedBook.Run(script, async book =>
+        {
+            await book.OpenWalletAsync("slow");
+
+            await script.PassAsync(290);
+            Assert.False(JobOf(book).IsStuck);
+            await script.PassAsync(20);
+            Assert.True(JobOf(book).IsStuck);
+
+            await book.Book.Jobs.IdleAsync();
+            Assert.DoesNotContain(book.Book.Projections.Status, status => status.IsOverdue);
+        }, book => book.AddReaction<Scripted>().ConfigureProjections(options => options with { OverdueAfter = TimeSpan.FromMinutes(5) }));
     }
 
     [Fact]

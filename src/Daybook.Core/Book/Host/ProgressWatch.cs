@@ -126,8 +126,9 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
         job is { IsCritical: true, State: JobState.Waiting or JobState.Failing, Instance: { } name, Partition: { } partition }
         && halted.Contains((job.Name == "projection" ? name : ProjectionId.ReactionPrefix + name, partition));
 
-    private static bool IsHalted(ProjectionStatus status) =>
-        status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue;
+    /// <summary>A consumer that is overdue while it runs is reported as a job.</summary>
+    private static bool IsHalted(ProjectionStatus status) => status is { State: ProjectionState.Parked or ProjectionState.Stopped }
+        or { IsOverdue: true, State: ProjectionState.Starting or ProjectionState.Retrying };
 
     private static void AddUnanswered(Dictionary<string, object> found, RemotePartitions remote)
     {

@@ -114,7 +114,7 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
     internal bool IsRefilling => (Replaces && !Runner.HasCaughtUp) || Runner.Status.Checkpoint < Runner.Guard?.Highest;
 
     internal IEnumerable<ProjectionStatus> Statuses =>
-        Runner.Statuses.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
+        job.Statuses.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
 
     internal bool IsOf(ProjectionBuild other) => ReferenceEquals(build.Writer, other.Writer);
 

@@ -20,6 +20,11 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
 
     public IProjectionRunner Runner => _runner;
 
+    /// <summary>The runner cannot report a call that never returns, so that comes from the job's status.</summary>
+    public IEnumerable<ProjectionStatus> Statuses => _mayRestart && _job?.Status() is { IsStuck: true, State: JobState.Running } job
+        ? _runner.Statuses.Select(status => AsHung(status, job))
+        : _runner.Statuses;
+
     /// <summary>The options of a job that calls the application's code.</summary>
     public static JobOptions OptionsOf(string name, PartitionId partition, ProjectionOptions options) => new(name)
     {
@@ -77,6 +82,12 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
         else
             context.LeaveBehind(_build.Writer.Projection, _runner.Status.Partition);
     }
+
+    private static ProjectionStatus AsHung(ProjectionStatus status, JobStatus job) =>
+        status is { State: ProjectionState.Running or ProjectionState.CatchingUp, Error: null }
+            ? status with { IsOverdue = true, Error = $"It makes no progress at {new Position(status.Partition, status.Checkpoint)}"
+                + (job.Activity is null ? "." : $" while {job.Activity}.") }
+            : status;
 
     /// <summary>A runner that has stopped for good stays in the list while its partition is owned.</summary>
     private NextRun AfterEnd() => _mayRestart && _runner.Status is { State: ProjectionState.Stopped, Error: { } error }
