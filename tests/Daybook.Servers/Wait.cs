@@ -13,13 +13,13 @@ public static class Wait
     /// <summary>Asks again and again until the answer is true.</summary>
     /// <param name="condition">What is waited for; it must not throw.</param>
     /// <param name="what">What is waited for, in words, for the error.</param>
-    /// <param name="atMost">How long at most; <see cref="Limit"/> by default.</param>
+    /// <param name="atMost">How long at most. The default is three times <see cref="Limit"/>, since it may span many calls.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <exception cref="TimeoutException">It did not come true in time.</exception>
     public static async Task UntilAsync(
         Func<Task<bool>> condition, string what, TimeSpan? atMost = null, CancellationToken cancellationToken = default)
     {
-        var limit = atMost ?? Limit;
+        var limit = atMost ?? 3 * Limit;
         var start = Stopwatch.GetTimestamp();
         while (!await condition())
         {

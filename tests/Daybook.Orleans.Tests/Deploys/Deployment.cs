@@ -118,8 +118,15 @@ internal sealed record Instance(IHost Host)
     public async Task<HealthReportEntry> CheckAsync(string tag) =>
         (await Get<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains(tag))).Entries.Values.MinBy(entry => entry.Status);
 
-    public Task BecomesAsync(string tag, HealthStatus status) =>
-        Wait.UntilAsync(async () => (await CheckAsync(tag)).Status == status, $"the {tag} check was {status}");
+    public Task BecomesAsync(string tag, HealthStatus status)
+    {
+        var rest = new ClientRest();
+        return Wait.UntilAsync(async () =>
+        {
+            await rest.AfterRequestAsync();
+            return (await CheckAsync(tag)).Status == status;
+        }, $"the {tag} check was {status}");
+    }
 
     public async Task<IReadOnlyList<Position>> SignAsync(int deal)
     {

@@ -8,7 +8,7 @@ namespace Daybook.Orleans.Tests.Deploys;
 
 /// <summary>Two processes are replaced one at a time by a release with new versions, and then by the old one again. Meanwhile one client
 /// writes, and another reads its lists from each process in turn.</summary>
-[Integration]
+[Collection(nameof(WholeMachine))]
 public sealed class RollingDeployTests(DeployServer server, ITestOutputHelper output) : ClusterTest(output), IClassFixture<DeployServer>
 {
     private const int FirstDeals = 100;
@@ -92,9 +92,10 @@ public sealed class RollingDeployTests(DeployServer server, ITestOutputHelper ou
     /// <summary>It reads every tenth deal back from the process that accepted it.</summary>
     private async Task WriteAsync(CancellationToken stop)
     {
+        var rest = new ClientRest();
         for (var isInDoubt = false; isInDoubt || !stop.IsCancellationRequested; _writes++)
         {
-            await Task.Delay(10, CancellationToken.None);
+            await rest.AfterRequestAsync();
             var (all, deal) = (_balanced, _deals);
             var instance = all[_writes % all.Length].Instance;
             try
@@ -114,9 +115,9 @@ public sealed class RollingDeployTests(DeployServer server, ITestOutputHelper ou
     /// <summary>No read may fail, and no list may be shorter than the one before, whichever process and version it came from.</summary>
     private async Task ReadAsync(Deployment deployment, CancellationToken stop)
     {
-        for (; !stop.IsCancellationRequested; _reads++)
+        for (var rest = new ClientRest(); !stop.IsCancellationRequested; _reads++)
         {
-            await Task.Delay(10, CancellationToken.None);
+            await rest.AfterRequestAsync();
             var all = _balanced;
             var (instance, version) = all[_reads % all.Length];
             var counts = await CountAsync(deployment, instance, version);

@@ -12,10 +12,6 @@ using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Postgres;
 
-/// <summary>Tests that keep all cores busy, and whose leases would expire beside other tests.</summary>
-[CollectionDefinition(nameof(WholeMachine), DisableParallelization = true)]
-public sealed class WholeMachine;
-
 /// <summary>The clients and the variables of <see cref="StormTests"/>, with real replicas and nothing but one PostgreSQL. The book
 /// with spread partitions gets placement groups halfway, and the one with a single owner loses them.</summary>
 [Soak, Collection(nameof(WholeMachine))]
