@@ -13,6 +13,7 @@ using Xunit.Abstractions;
 namespace Daybook.Orleans.Tests.Caching;
 
 /// <summary>Silos whose ledgers moved to an under-store read each object of it once for all, and serve each other.</summary>
+[Collection(nameof(WholeMachine))] // a silo that takes two seconds to answer is bypassed
 public sealed class SharedCacheTests(ITestOutputHelper output) : ClusterTest(output), IAsyncLifetime, IDisposable
 {
     private const int Events = 12_000;
