@@ -24,9 +24,10 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
     private bool _isOpen;
     private readonly ConditionLog _failures = new(time);
     private long? _failed;
+    private volatile Exception? _unlisted;
 
-    /// <summary>After a failure the disk is left alone for a while.</summary>
-    private bool IsResting => _failed is { } failed && time.GetElapsedTime(failed) < s_pause;
+    /// <summary>After a failure the disk is left alone for a while, and until its files are known.</summary>
+    private bool IsResting => _unlisted is not null || (_failed is { } failed && time.GetElapsedTime(failed) < s_pause);
 
     /// <summary>Reads a part of an object.</summary>
     /// <param name="name">The object.</param>
@@ -71,9 +72,11 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
     /// <summary>The names of its objects, including those that an earlier process left.</summary>
     public async ValueTask<List<string>> ListAsync(CancellationToken cancellationToken)
     {
-        if (!_isOpen)
-            await OpenAsync(cancellationToken).ConfigureAwait(false);
-        return [.. _objects.Keys];
+        await OpenAsync(cancellationToken).ConfigureAwait(false);
+        return _unlisted is { } failure
+            ? throw new DaybookException(ErrorCode.StoreFailed,
+                $"The disk tier in '{folder}' cannot be listed, and may hold removed data. Fix its permissions: {failure.Message}", failure)
+            : [.. _objects.Keys];
     }
 
     private async ValueTask<int> TryReadAsync(string name, long offset, Memory<byte> destination, CancellationToken cancellationToken)
@@ -146,20 +149,24 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
     private async ValueTask OpenAsync(CancellationToken cancellationToken)
     {
         using var turn = await _opening.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (!_isOpen)
+        if (!_isOpen || _unlisted is not null)
             _isOpen = await scheduler.RunAsync(Open, cancellationToken).ConfigureAwait(false);
     }
 
     private bool Open()
     {
+        var exists = false;
         try
         {
             files.CreateDirectory(folder);
+            exists = true;
             foreach (var file in files.List(folder))
                 Add(Path.GetFileNameWithoutExtension(file).Replace('+', '/'), new(files, Path.Combine(folder, file), _deletions));
+            _unlisted = null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
+            _unlisted = exists ? failure : _unlisted;
             Fail(failure);
         }
         return true;

@@ -1,4 +1,6 @@
+using Daybook.Files;
 using Daybook.Ledgers;
+using Daybook.Servers.Files;
 using Daybook.Testing.Faults;
 using Daybook.Tiering.Tests.Support;
 
@@ -23,5 +25,32 @@ public sealed class UndeletedCacheTests
         Assert.Contains(Assert.Single(attic.Disk.List("cache")), failure.Message, StringComparison.Ordinal);
         await ((IPurgingStore)tiers).PurgeAsync(default);
         Assert.Empty(attic.Disk.List("cache"));
+    }
+
+    [Fact]
+    public async Task Folder_that_cannot_be_listed_after_a_restart_fails_purges_until_it_can()
+    {
+        var attic = new Attic();
+        var ledger = await attic.MoveAsync(entries: 20);
+        await Attic.ExpectAsync(attic.Open(), ledger, entries: 20);
+        var disk = new Unlistable(attic.Disk);
+        attic.Files = disk;
+        var restarted = attic.Open();
+        await Attic.ExpectAsync(restarted, ledger, entries: 20);
+        await restarted.DeleteAsync(ledger);
+
+        var failure = await Assert.ThrowsAsync<DaybookException>(() => ((IPurgingStore)restarted).PurgeAsync(default).AsTask());
+        Assert.Contains("cannot be listed", failure.Message, StringComparison.Ordinal);
+
+        disk.IsRepaired = true;
+        await ((IPurgingStore)restarted).PurgeAsync(default);
+        Assert.Empty(attic.Disk.List("cache"));
+    }
+
+    private sealed class Unlistable(IFileSystem inner) : FileSystemDecorator(inner)
+    {
+        public bool IsRepaired { get; set; }
+
+        public override IReadOnlyList<string> List(string path) => IsRepaired ? base.List(path) : throw new IOException("I/O error");
     }
 }

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Files;
 using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Testing.Faults;
@@ -12,6 +13,9 @@ internal sealed class Attic
 {
     /// <summary>The disk of the disk tier.</summary>
     public SimulatedFileSystem Disk { get; } = new();
+
+    /// <summary>Replaces <see cref="Disk"/>.</summary>
+    public IFileSystem? Files { get; set; }
 
     public ManualTime Time { get; } = new();
 
@@ -36,7 +40,7 @@ internal sealed class Attic
         MemoryBytes = memory,
         DiskFolder = hasDisk ? "cache" : null,
         DiskBytes = 64 << 20,
-        Files = Disk,
+        Files = Files ?? Disk,
         Time = Time,
         Logger = Logger ?? Log,
         OffloadEvery = OffloadEvery,
