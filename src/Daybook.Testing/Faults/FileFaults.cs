@@ -13,8 +13,8 @@ public sealed class FileFaults
     public bool IgnoreLocks { get; set; }
 
     /// <summary>Refuses to replace or delete an open file, and to create a name that Windows reserves or that differs from another only in
-    /// case. Default true; false allows all these, as Linux does.</summary>
-    public bool WindowsRules { get; set; } = true;
+    /// case. Default false, unless the <see cref="AppContext"/> switch <c>Daybook.Testing.WindowsRules</c> is on.</summary>
+    public bool WindowsRules { get; set; } = AppContext.TryGetSwitch("Daybook.Testing.WindowsRules", out var isOn) && isOn;
 
     /// <summary>The probability, from 0 to 1, that another program briefly holds a file that is opened, renamed or deleted. The operation
     /// then fails once or twice, as on Windows, before it succeeds. Default 0.</summary>

@@ -5,7 +5,7 @@ namespace Daybook.Testing.Faults;
 /// <summary>
 /// Files in memory that can lose what was not synced, as real ones do: after <see cref="Crash"/> any subset of the unsynced 512-byte
 /// sectors is there, some of them torn, and of the unsynced names a prefix. Failures and crashes are planned through <see cref="Faults"/>.
-/// The same seed and the same calls give the same bytes. By default it also <see cref="FileFaults.WindowsRules">refuses what Windows
+/// The same seed and the same calls give the same bytes. On request it also <see cref="FileFaults.WindowsRules">refuses what Windows
 /// refuses</see>.
 /// </summary>
 /// <param name="seed">Decides what survives.</param>
