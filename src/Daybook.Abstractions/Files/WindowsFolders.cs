@@ -14,12 +14,13 @@ internal static partial class WindowsFolders
     {
         try
         {
-            using var folder = Open(path, FileAccess.Write);
-            RandomAccess.FlushToDisk(folder);
+            using var folder = FileRetry.Run(() => OpenIfWritable(path));
+            if (folder is not null)
+                RandomAccess.FlushToDisk(folder);
         }
         catch (Exception failure) when (IsUnsupported(failure) || FileRetry.IsSharingViolation(failure))
         {
-            // Shares may not flush folders, and the parent of a data folder is often not writable.
+            // Shares may not flush folders.
         }
     }
 
@@ -39,6 +40,19 @@ internal static partial class WindowsFolders
     /// <summary>The numbers are ERROR_INVALID_FUNCTION, ERROR_INVALID_HANDLE, ERROR_NOT_SUPPORTED and ERROR_INVALID_PARAMETER.</summary>
     private static bool IsUnsupported(Exception failure) =>
         failure is UnauthorizedAccessException || (failure is IOException && (failure.HResult & 0xFFFF) is 1 or 6 or 50 or 87);
+
+    /// <summary>The parent of a data folder is often not writable, which is not worth a retry.</summary>
+    private static SafeFileHandle? OpenIfWritable(string path)
+    {
+        try
+        {
+            return Open(path, FileAccess.Write);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     private static SafeFileHandle Open(string path, FileAccess access) =>
         File.OpenHandle(path, FileMode.Open, access, FileShare.ReadWrite | FileShare.Delete, BackupSemantics);

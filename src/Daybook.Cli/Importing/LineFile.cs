@@ -71,8 +71,7 @@ internal sealed class LineFile : IDisposable
         if (strict is UTF8Encoding)
             return file;
         using var converted = Encoding.CreateTranscodingStream(file, strict, Encoding.UTF8);
-        var copy = new FileStream(
-            Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+        var copy = TemporaryFile.Create(bufferSize: 0);
         try
         {
             converted.CopyTo(copy);

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Text;
 using Daybook.Core.Operations;
+using Daybook.Files;
 
 namespace Daybook.Cli.Streams;
 
@@ -21,8 +22,7 @@ internal sealed class SortedStreams(int mostInMemory) : IReadOnlyCollection<Stre
         _latest.Add(stream);
         if (_latest.Count < mostInMemory)
             return;
-        _files.Add(new FileStream(
-            Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 8192, FileOptions.DeleteOnClose));
+        _files.Add(TemporaryFile.Create(bufferSize: 8192));
         using var writer = new BinaryWriter(_files[^1], Encoding.UTF8, leaveOpen: true);
         foreach (var each in Sorted())
         {
