@@ -35,7 +35,7 @@ public sealed class BackupCommandsTests : IDisposable
         var time = DateTimeOffset.UtcNow;
         await FillAsync("book", 50);
         await ExpectAsync(0, "backup", "--book", _folder["book"], "--to", _folder["backups"]);
-        var listed = (await ExpectAsync(0, "backups", "list", "--from", _folder["backups"])).Split('\n',
+        var listed = (await ExpectAsync(0, "backups", "list", "--from", _folder["backups"])).Split(Environment.NewLine,
             StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(2, listed.Length);
         Assert.Equal(listed, JsonDocument.Parse(await ExpectAsync(0, "backups", "list", "--from", _folder["backups"], "--json")).RootElement

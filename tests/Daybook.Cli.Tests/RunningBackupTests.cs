@@ -11,14 +11,16 @@ namespace Daybook.Cli.Tests;
 public sealed class RunningBackupTests : IDisposable
 {
     private const int Jars = 8;
+    private const string NotOnWindows = "The tool does not back up a running book on Windows.";
 
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [SkippableFact]
     public async Task Backup_under_load_has_every_acknowledged_transaction_and_no_partial_one()
     {
+        Skip.If(OperatingSystem.IsWindows(), NotOnWindows);
         await using var book = await Builder("book").OpenAsync();
         await PourAsync(book, 300);
         var (acknowledged, isDone) = (300, false);
@@ -40,9 +42,10 @@ public sealed class RunningBackupTests : IDisposable
         Assert.InRange(await RestoredPoursAsync(), before, acknowledged);
     }
 
-    [Fact, Soak]
+    [SkippableFact, Soak]
     public async Task Snapshot_is_retaken_if_ledgers_change_meanwhile_and_gives_the_backup_its_time()
     {
+        Skip.If(OperatingSystem.IsWindows(), NotOnWindows);
         await using var book = await Builder("book").OpenAsync();
         var time = new BusyClock(() => PourAsync(book, 400).GetAwaiter().GetResult());
         using var output = new StringWriter();
@@ -55,9 +58,10 @@ public sealed class RunningBackupTests : IDisposable
         Assert.Contains($"Backup {time.Now.UtcDateTime:yyyy-MM-dd'T'HH.mm.ss}Z", output.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SkippableFact]
     public async Task Missing_segment_fails_the_backup_with_its_cause()
     {
+        Skip.If(OperatingSystem.IsWindows(), NotOnWindows);
         await using var book = await Builder("book").OpenAsync();
         await PourAsync(book, 400);
         File.Delete(_folder["book/ledgers/segments/0000000001.log"]);

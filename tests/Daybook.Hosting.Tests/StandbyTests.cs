@@ -32,9 +32,10 @@ public sealed class StandbyTests : IDisposable
         Assert.Equal(3, (await second.Rows.GetAsync("jar/a"))!.Amount);
     }
 
-    [Fact]
+    [SkippableFact]
     public async Task Standby_whose_folder_was_moved_away_begins_no_empty_book_and_takes_over_when_it_is_back()
     {
+        Skip.If(OperatingSystem.IsWindows(), "Windows does not move a folder with open files.");
         var (data, away) = (_folder["data"], _folder["away"]);
         await using var first = await TestHost.StartAsync(book => book.UseEmbedded(data));
         await first.PutAsync("a", 3);

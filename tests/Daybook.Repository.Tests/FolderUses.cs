@@ -75,5 +75,5 @@ internal static class FolderUses
     }
 
     private static string FolderOf(string project, SyntaxTree tree) =>
-        Path.GetRelativePath(project, tree.FilePath).Split('/') is [var folder, _, ..] ? folder : ".";
+        Path.GetRelativePath(project, tree.FilePath).Split(Path.DirectorySeparatorChar) is [var folder, _, ..] ? folder : ".";
 }

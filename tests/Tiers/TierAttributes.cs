@@ -15,3 +15,9 @@ internal sealed class IntegrationAttribute(string name = "Tier", string value = 
 [TraitDiscoverer("Xunit.Sdk.TraitDiscoverer", "xunit.core")]
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class SoakAttribute(string name = "Tier", string value = "Soak") : Attribute, ITraitAttribute;
+
+/// <summary>Marks integration and soak tests that also run on Windows and macOS. <see cref="PlatformFramework"/> skips the others
+/// there.</summary>
+[TraitDiscoverer("Xunit.Sdk.TraitDiscoverer", "xunit.core")]
+[AttributeUsage(AttributeTargets.Assembly | AttributeTargets.Class | AttributeTargets.Method)]
+internal sealed class PortableAttribute(string name = "Platform", string value = "Any") : Attribute, ITraitAttribute;

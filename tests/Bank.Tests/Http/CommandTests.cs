@@ -2,7 +2,7 @@ using Bank.Tests.Running;
 
 namespace Bank.Tests.Http;
 
-[Integration]
+[Integration, Portable]
 public sealed class CommandTests : IAsyncLifetime
 {
     private RunningBank _bank = null!;

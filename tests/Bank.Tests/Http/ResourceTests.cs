@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Bank.Tests.Http;
 
 /// <summary>Accounts and entries as resources: where they are created, how they are listed, and their headers alone.</summary>
-[Integration]
+[Integration, Portable]
 public sealed class ResourceTests : IAsyncLifetime
 {
     private RunningBank _bank = null!;

@@ -3,7 +3,7 @@ using Bank.Tests.Running;
 namespace Bank.Tests.Program;
 
 /// <summary>What people can do something about is one line on the error output, and an exit code.</summary>
-[Integration]
+[Integration, Portable]
 public sealed class ErrorTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -62,7 +62,7 @@ public sealed class ErrorTests : IDisposable
     [Fact]
     public async Task A_folder_that_cannot_be_written_is_named()
     {
-        var place = "/proc/bank";
+        var place = OperatingSystem.IsLinux() ? "/proc/bank" : Path.Combine(_folder.Write("file", ""), "bank");
         var run = await InProcess.RunAsync("balances", "--data", place);
         Assert.Equal(1, run.ExitCode);
         Assert.StartsWith("bank: ", run.Error, StringComparison.Ordinal);

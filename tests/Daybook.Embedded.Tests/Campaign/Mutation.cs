@@ -23,7 +23,8 @@ internal sealed class Mutation
 
     /// <summary>The files of a book, without its locks, relative to its folder.</summary>
     public static IEnumerable<string> FilesOf(string folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
-        .Select(path => Path.GetRelativePath(folder, path)).Where(name => Path.GetFileName(name) != "LOCK").Order(StringComparer.Ordinal);
+        .Select(path => Path.GetRelativePath(folder, path).Replace('\\', '/'))
+        .Where(name => Path.GetFileName(name) != "LOCK").Order(StringComparer.Ordinal);
 
     private string Apply() => _random.Next(17) switch
     {

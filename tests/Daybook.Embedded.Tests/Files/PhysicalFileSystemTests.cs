@@ -41,11 +41,11 @@ public sealed class PhysicalFileSystemTests : IDisposable
     public void Rename_replaces_and_folders_are_made_with_those_above()
     {
         _files.CreateDirectory(_folder["a/b/c"]);
-        foreach (var name in new[] { "b", "B", "a" })
+        foreach (var name in new[] { "b", "C", "a" })
             _files.Open(Path.Combine(_folder["a/b/c"], name), create: true).Dispose();
-        Assert.Equal(["B", "a", "b"], _files.List(_folder["a/b/c"]));
+        Assert.Equal(["C", "a", "b"], _files.List(_folder["a/b/c"]));
         _files.Rename(_folder["a/b/c/a"], _folder["a/b/c/b"]);
-        _files.Delete(_folder["a/b/c/B"]);
+        _files.Delete(_folder["a/b/c/C"]);
         _files.SyncDirectory(_folder["a/b/c"]);
         Assert.Equal(["b"], _files.List(_folder["a/b/c"]));
         Assert.True(_files.Exists(_folder["a/b/c/b"]));

@@ -17,7 +17,7 @@ public sealed class ReplacedFileTests : IDisposable
     [SkippableTheory, InlineData(true), InlineData(false)]
     public async Task New_file_gets_every_event_before_a_wait_returns(bool isReplaced)
     {
-        Skip.If(OperatingSystem.IsWindows());
+        Skip.If(OperatingSystem.IsWindows(), "Windows does not delete or replace a database that is open.");
         await using var book = await new DaybookBuilder().UseMemory().UseSqliteProjections(Path).AddHandlers(typeof(JarHandlers))
             .AddProjection<Levels, Level>().Configure(o => o.Partitions = 1).OpenAsync();
         await FillAsync(book, 1);
@@ -39,7 +39,7 @@ public sealed class ReplacedFileTests : IDisposable
     [SkippableFact]
     public async Task Reaction_whose_checkpoint_went_with_the_file_is_told_to_start_again()
     {
-        Skip.If(OperatingSystem.IsWindows());
+        Skip.If(OperatingSystem.IsWindows(), "Windows does not delete or replace a database that is open.");
         await using var books = new SqliteBooks();
         var progress = books.Sink.Checkpoints("reaction:mail");
         await progress.StartAsync(default, new Epoch(1), default);
@@ -54,7 +54,7 @@ public sealed class ReplacedFileTests : IDisposable
     [SkippableFact]
     public async Task Commit_to_a_file_that_was_deleted_meanwhile_is_not_acknowledged()
     {
-        Skip.If(OperatingSystem.IsWindows());
+        Skip.If(OperatingSystem.IsWindows(), "Windows does not delete or replace a database that is open.");
         await using var books = new SqliteBooks();
 
         var lost = await Assert.ThrowsAsync<DaybookException>(
@@ -66,7 +66,7 @@ public sealed class ReplacedFileTests : IDisposable
     [SkippableFact]
     public async Task Folder_that_was_moved_away_is_not_created_again()
     {
-        Skip.If(OperatingSystem.IsWindows());
+        Skip.If(OperatingSystem.IsWindows(), "Windows does not delete or replace a database that is open.");
         await using var sink = new SqliteProjections(new() { Path = System.IO.Path.Combine(_folder["data"], "read.db") });
         var progress = sink.Checkpoints("reaction:mail");
         await progress.StartAsync(default, new Epoch(1), new JournalOffset(7));

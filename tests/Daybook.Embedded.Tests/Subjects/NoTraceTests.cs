@@ -1,5 +1,5 @@
-using System.Text;
 using Daybook.Projections;
+using Daybook.Servers.Leaks;
 using Daybook.Testing.Scenarios;
 using Daybook.Testing.Time;
 
@@ -120,25 +120,7 @@ public sealed class NoTraceTests : IDisposable
         }
     }
 
-    private IEnumerable<string> FilesWith(string text) =>
-        from file in new DirectoryInfo(_folder.Path).EnumerateFiles("*", SearchOption.AllDirectories)
-        where file.Name != "LOCK" && Read(file).AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0
-        select file.Name;
-
-    private static byte[] Read(FileInfo file)
-    {
-        try
-        {
-            using var open = file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            var bytes = new byte[open.Length];
-            open.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            return bytes;
-        }
-        catch (FileNotFoundException)
-        {
-            return []; // a temporary file of the running book
-        }
-    }
+    private SortedSet<string> FilesWith(string text) => new LeakSearch(text).InFolder(_folder.Path).Places;
 
     private ValueTask<Book> OpenAsync() => new DaybookBuilder()
         .UseEmbedded(_folder.Path).AddHandlers(typeof(Handlers)).AddHandlers(typeof(Postponing)).AddPreparation<Lookup>()

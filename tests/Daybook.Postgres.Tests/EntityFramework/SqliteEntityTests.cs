@@ -24,7 +24,8 @@ public sealed class SqliteEntityTests : EntityProjectionTests, IAsyncLifetime
         await writer.ApplyAsync(Batches.Of(0, new Bought("ann", 2m)));
         projection.Saved = _ =>
         {
-            foreach (var file in Directory.EnumerateFiles(_folder.Path, "read.db*")) // what a process leaves that is killed now
+            // What a process leaves that is killed now. SQLite rebuilds the -shm file, whose locked bytes Windows would not copy.
+            foreach (var file in new[] { _folder["read.db"], _folder["read.db-wal"] })
                 File.Copy(file, file.Replace("read.db", "dead.db", StringComparison.Ordinal));
             return Task.CompletedTask;
         };

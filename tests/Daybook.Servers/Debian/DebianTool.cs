@@ -14,6 +14,7 @@ public static class DebianTool
     /// <exception cref="MissingToolException">It is not there and cannot be installed.</exception>
     public static async Task RequireAsync(string program, string package)
     {
+        MissingToolException.ThrowUnlessLinux(program);
         if (Exists(program))
             return;
         var failure = await s_installs.GetOrAdd(package, name => new Lazy<Task<string?>>(() => InstallAsync(program, name))).Value;

@@ -40,7 +40,7 @@ public sealed class LeakSearch(params IEnumerable<string> values)
     /// <summary>Searches every file below a folder, including the bytes that no record uses any more.</summary>
     public LeakSearch InFolder(string folder)
     {
-        foreach (var path in Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Where(path => Path.GetFileName(path) != "LOCK"))
+        foreach (var path in Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Where(HoldsData))
         {
             try
             {
@@ -98,6 +98,9 @@ public sealed class LeakSearch(params IEnumerable<string> values)
         }
         return this;
     }
+
+    /// <summary>Lock files and SQLite's shared index hold no values, and their locks keep readers out.</summary>
+    private static bool HoldsData(string path) => Path.GetFileName(path) != "LOCK" && !path.EndsWith("-shm", StringComparison.Ordinal);
 
     /// <summary>A value, and its Base64 at each of the three alignments.</summary>
     private static IEnumerable<byte[]> FormsOf(byte[] value) => Enumerable.Range(0, 3)

@@ -19,6 +19,7 @@ internal static class ProcessStarter
     {
         if (Environment.GetEnvironmentVariable("DAYBOOK_TIER") == "quick")
             throw new InvalidOperationException($"The quick tier does not start '{start.FileName}'. Mark this test [Integration].");
+        MissingToolException.ThrowUnlessLinux(start.FileName);
         if (DebianTool.Find(start.FileName) is null)
             throw MissingToolException.Create($"'{start.FileName}' is not on this machine.");
         var wrapped = Wrap(start);

@@ -13,6 +13,10 @@ internal static class CallEnd
             if (task.GetType().GetProperty(nameof(Task<>.Result))?.GetValue(task) is IAsyncDisposable made)
                 await made.DisposeAsync();
         }
+        else if (result is Daybook.Files.IFile or Daybook.Files.IFolderLock)
+        {
+            ((IDisposable)result).Dispose(); // Windows does not delete the test's folder before that
+        }
         else if (result is ValueTask waiting)
         {
             await waiting;

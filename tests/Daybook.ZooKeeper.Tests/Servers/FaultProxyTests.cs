@@ -6,6 +6,7 @@ using Daybook.Servers.Network;
 
 namespace Daybook.ZooKeeper.Tests.Servers;
 
+[Integration]
 public sealed class FaultProxyTests : IAsyncLifetime
 {
     private readonly EchoServer _server = new();

@@ -1,0 +1,2 @@
+// Daybook.Windows.Tests runs all of these tests under Wine.
+[assembly: Portable]
