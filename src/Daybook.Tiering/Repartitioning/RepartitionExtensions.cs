@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Diagnostics;
 using Daybook.Ledgers;
 using Daybook.Reactions;
 using Daybook.Subjects;

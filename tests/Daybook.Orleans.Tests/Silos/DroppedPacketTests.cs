@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Daybook.Orleans.Tests.Postgres;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
 using Daybook.Servers.Processes;

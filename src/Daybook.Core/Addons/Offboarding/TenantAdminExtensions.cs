@@ -1,6 +1,5 @@
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
-using Daybook.Diagnostics;
 
 namespace Daybook;
 

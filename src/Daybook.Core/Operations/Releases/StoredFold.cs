@@ -2,7 +2,6 @@ using System.Collections;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
-using Daybook.Diagnostics;
 
 namespace Daybook.Core.Operations;
 

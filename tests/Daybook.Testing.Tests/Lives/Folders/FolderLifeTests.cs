@@ -1,5 +1,4 @@
 using Daybook.Files;
-using Daybook.Servers;
 using Daybook.Servers.Files;
 using Daybook.Testing.Faults;
 
