@@ -19,7 +19,9 @@ public sealed partial class TextTests
         "src/Daybook.Embedded/Store/EmbeddedLedgerStore.cs", "src/Daybook.Embedded/Store/Log/LogQueue.cs",
         "src/Daybook.Testing/Simulation/SimulatedScheduler.cs", "src/Daybook.Testing/Simulation/SimulatedThread.cs",
         "src/Daybook.Core/Consumers/Projections/Supervision/SpareThreads.cs", "src/Daybook.Abstractions/Diagnostics/SafeMeter.cs",
-        "src/Daybook.Abstractions/Diagnostics/SafeActivitySource.cs",
+        "src/Daybook.Abstractions/Diagnostics/SafeActivitySource.cs", "src/Daybook.Abstractions/Files/FileRetry.cs",
+        "src/Daybook.Abstractions/Files/DiskSize.cs", "src/Daybook.Core/Providers/Files/PhysicalFileSystem.cs",
+        "src/Daybook.Core/Providers/Files/ReadOnlyFileSystem.cs", "src/Daybook.Embedded/Compatibility/PhysicalFileSystem.cs",
     ];
 
     private static readonly string[] Banned =

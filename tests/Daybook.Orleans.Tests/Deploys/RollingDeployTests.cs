@@ -8,7 +8,7 @@ namespace Daybook.Orleans.Tests.Deploys;
 
 /// <summary>Two processes are replaced one at a time by a release with new versions, and then by the old one again. Meanwhile one client
 /// writes, and another reads its lists from each process in turn.</summary>
-[Collection(nameof(WholeMachine))]
+[Integration, Collection(nameof(WholeMachine))]
 public sealed class RollingDeployTests(DeployServer server, ITestOutputHelper output) : ClusterTest(output), IClassFixture<DeployServer>
 {
     private const int FirstDeals = 100;

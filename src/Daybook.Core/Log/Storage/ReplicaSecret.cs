@@ -63,7 +63,7 @@ internal sealed record ReplicaSecret(int Format, Guid Book, byte[]? Certificate)
             }
             catch (Exception e) when (IsKeyFailure(e))
             {
-                // The exception does not tell bad bytes from a failing key store. A certificate that is known to be good does.
+                // The exception does not tell bad bytes from a failing platform. A certificate that is known to be good does.
                 UsingKeys(() => import(New(Book).Certificate!)).Dispose();
                 if (isRetry)
                     throw Damaged(e);
