@@ -17,11 +17,22 @@ internal static class InstalledPackage
         return Path.Combine(installed, "node_modules", name);
     }
 
+    /// <summary>Makes sure that the Windows build of a package of conda-forge is there.</summary>
+    /// <returns>Its folder.</returns>
+    /// <exception cref="MissingToolException">It is not there and cannot be installed.</exception>
+    internal static Task<string> ForWindowsAsync(string name, string version) =>
+        RequireAsync("micromamba", $"{name}-{version}-win-64", (_, folder) =>
+        [
+            "create", "--yes", "--quiet", "--prefix", folder, "--override-channels", "--channel", "conda-forge", "--platform", "win-64",
+            $"{name}={version}",
+        ]);
+
     /// <summary>Makes sure that a program of conda-forge is there.</summary>
     /// <returns>The path of the program.</returns>
     /// <exception cref="MissingToolException">It is not there and cannot be installed.</exception>
     internal static async Task<string> FromCondaAsync(string name, string version, string program)
     {
+        MissingToolException.ThrowUnlessLinux(name);
         if (DebianTool.Find("micromamba") is null)
             throw MissingToolException.Create($"'{name}' of conda-forge cannot be installed: 'micromamba' is not on this machine.");
         var installed = await RequireAsync("micromamba", $"{name}={version}", (package, folder) =>
