@@ -81,12 +81,13 @@ public sealed class InterruptedRepartitionTests : IDisposable
     public async Task Ledger_that_gave_way_to_another_is_looked_for_again()
     {
         var (builder, failures) = (_books.Book(), 0);
-        var open = builder.Ledgers!;
-        FaultyLedgerStore? ledgers = null;
-        await using (var book = await builder.UseLedgers(async token => ledgers = new FaultyLedgerStore(await open(token))).OpenAsync())
+        var store = await builder.Ledgers!(default);
+        await using var closing = (IAsyncDisposable)store; // the wrapper does not close it
+        var ledgers = new FaultyLedgerStore(store);
+        await using (var book = await builder.UseLedgers(_ => new(ledgers)).OpenAsync())
         {
             await JarBooks.FillAsync(book);
-            ledgers!.ThrowFromReads = ledger => failures++ is >= 10 and < 13 ? new DaybookException(ErrorCode.NoSuchLedger, "gone") : null;
+            ledgers.ThrowFromReads = ledger => failures++ is >= 10 and < 13 ? new DaybookException(ErrorCode.NoSuchLedger, "gone") : null;
             await book.RepartitionAsync(_books.Book("new"), 3);
         }
         Assert.InRange(failures, 13, int.MaxValue);
