@@ -24,7 +24,8 @@ public sealed class ClusterWatchTests(MembershipServer server)
         using var jobs = new SiloJobs(NullLoggerFactory.Instance);
         var watch = new ClusterWatch(table.Nodes, members, new LocalSilo(self.SiloAddress), time, jobs, NullLogger<ClusterWatch>.Instance);
         await watch.StartAsync(default);
-        var grace = await time.NextTimerAsync();
+        var grace = TimeSpan.FromSeconds(1); // the supervisor's watchdog has a later timer on this clock
+        await Wait.UntilAsync(async () => await time.NextTimerAsync() == grace, "the grace period had begun");
 
         await using var presence = await PersistentNode.StartAsync(table.Nodes.Sessions, table.Nodes.Presence(back.SiloAddress));
         await table.InsertAsync(TableClient.Entry(SiloStatus.Dead));
