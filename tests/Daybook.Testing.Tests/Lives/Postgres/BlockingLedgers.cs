@@ -14,6 +14,8 @@ internal abstract class BlockingLedgers(ILedgerStore store, Scheduler scheduler)
 
     public bool OrdersAcrossLedgers => store.OrdersAcrossLedgers;
 
+    public bool ListsLocally => store.ListsLocally;
+
     protected ILedgerStore Store => store;
 
     public ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
