@@ -12,7 +12,7 @@ internal class ForwardingLedgers(ILedgerStore inner) : ILedgerStore
     public virtual ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
         inner.CreateAsync(metadata, cancellationToken);
 
-    public ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+    public virtual ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken) =>
         inner.OpenAsync(ledger, cancellationToken);
 
     public ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken) =>

@@ -11,6 +11,7 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
     /// <summary>More than any book remembers, so that a command is found as long as its owner finds it.</summary>
     private const int MostCommands = 10_000_000;
     private const int FewestCommands = 1024;
+    private const int MostAttempts = 5;
 
     private readonly JournalReader _journal;
     private readonly PartitionState _state;
@@ -43,11 +44,10 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
     public static async ValueTask<StoredPartition?> ReplayAsync(
         ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, bool withCommands, CancellationToken cancellationToken)
     {
-        if (await new StoredBook(ledgers, coordinator).ReadJournalAsync(id, cancellationToken).ConfigureAwait(false)
-            is not { Reader: var journal })
+        var commands = withCommands ? MostCommands : FewestCommands;
+        var recovered = await RecoverAsync(new(ledgers, coordinator), id, commands, cancellationToken).ConfigureAwait(false);
+        if (recovered is not var (journal, state))
             return null;
-        var state = await new PartitionRecovery(withCommands ? MostCommands : FewestCommands, warning => throw warning)
-            .RunAsync(journal, new JournalOffset(long.MaxValue), cancellationToken).ConfigureAwait(false);
         var memory = HeadMemory.Default(Scheduler.ThreadPool);
         return new(id, journal, state, new OpenHeads(ledgers, () => journal.Manifest.Heads, memory) { Reload = ReloadAsync });
 
@@ -107,5 +107,26 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
         }
         var runs = CommandRuns.WithoutFilters(_journal);
         return await runs.FindAsync(_journal, Id, command, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>A running owner may replace its recovery point or a ledger meanwhile. The replay then starts again, from the new manifest.
+    /// </summary>
+    private static async ValueTask<(JournalReader Journal, PartitionState State)?> RecoverAsync(
+        StoredBook book, PartitionId id, int commands, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            if (await book.ReadJournalAsync(id, cancellationToken).ConfigureAwait(false) is not { Reader: var journal })
+                return null;
+            try
+            {
+                return (journal, await new PartitionRecovery(commands, warning => throw warning)
+                    .RunAsync(journal, new JournalOffset(long.MaxValue), cancellationToken).ConfigureAwait(false));
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger && attempt < MostAttempts)
+            {
+                // A ledger that is really lost fails every attempt.
+            }
+        }
     }
 }
