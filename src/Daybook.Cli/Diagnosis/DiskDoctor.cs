@@ -11,8 +11,7 @@ internal static class DiskDoctor
 
     public static Task RunAsync(Checkup checkup, string folder) => checkup.RunAsync("disk", () =>
     {
-        if (new PhysicalFileSystem().FreeBytes(folder) is not { } free)
-            return Task.FromResult("the file system does not report its free space");
+        var free = DiskSize.Of(folder).Free;
         return free >= LeastFree
             ? Task.FromResult(string.Create(CultureInfo.InvariantCulture, $"{free >> 20:N0} MiB free"))
             : throw new DaybookException(ErrorCode.InvalidArgument, string.Create(CultureInfo.InvariantCulture,
