@@ -12,6 +12,14 @@ internal sealed class PlatformFramework(IMessageSink diagnostics) : XunitTestFra
 {
     public const string SkipReason = "Needs Linux: integration and soak tests may use its servers and tools, unless marked [Portable].";
 
+    /// <summary>The test runner blocks two threads of the pool for the whole run. With two cores that is the pool's minimum, and the tests
+    /// would stall for seconds whenever the pool shrinks to it.</summary>
+    static PlatformFramework()
+    {
+        ThreadPool.GetMinThreads(out var workers, out var ports);
+        ThreadPool.SetMinThreads(workers + 2, ports);
+    }
+
     protected override ITestFrameworkDiscoverer CreateDiscoverer(IAssemblyInfo assemblyInfo) => OperatingSystem.IsLinux()
         ? base.CreateDiscoverer(assemblyInfo)
         : new Discoverer(assemblyInfo, SourceInformationProvider, DiagnosticMessageSink);

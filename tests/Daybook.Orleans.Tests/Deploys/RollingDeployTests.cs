@@ -54,7 +54,7 @@ public sealed class RollingDeployTests(DeployServer server, ITestOutputHelper ou
         finally
         {
             await stop.CancelAsync();
-            await Task.WhenAll(_clients);
+            await Task.WhenAll(_clients).WaitAsync(3 * Wait.Limit);
         }
         await ExpectEachEventOnceAsync(deployment);
     }
