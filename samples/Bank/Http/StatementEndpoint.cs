@@ -79,14 +79,17 @@ internal static class StatementEndpoint
     private static DateTimeOffset EndOf(DateOnly day, string? zone)
     {
         if (zone is "")
-            throw QueryCheck.Malformed("timeZone", "'timeZone' must be a time zone such as Europe/Berlin; it was ''.");
+            throw UnknownZone(zone);
         try
         {
             return AsOfTime.Parse(day.ToString("O", CultureInfo.InvariantCulture), zone);
         }
-        catch (DaybookException e)
+        catch (DaybookException)
         {
-            throw QueryCheck.Malformed("timeZone", $"'timeZone' must be a time zone: {e.Message}");
+            throw UnknownZone(zone);
         }
     }
+
+    private static HttpProblemException UnknownZone(string? zone) =>
+        QueryCheck.Malformed("timeZone", $"'timeZone' must be a time zone such as Europe/Berlin; it was '{zone}'.");
 }
