@@ -6,7 +6,8 @@ namespace Daybook.MediatR;
 
 /// <summary>
 /// The outermost pipeline behavior of an <see cref="IIdentifiedCommand"/>. If the application's behaviors fail for the retry of an
-/// accepted command, it calls the handler with only those that authorize, and the book answers from its record (decision 56).
+/// accepted command, it calls the handler with only those that authorize, and the book answers from its record
+/// (docs/design/command-ids.md#recorded-outcomes).
 /// </summary>
 [Authorizes(false)]
 internal abstract class RetryBehavior<TCommand, TResponse>(IServiceProvider services) : IPipelineBehavior<TCommand, TResponse>

@@ -7,7 +7,8 @@ namespace Daybook.BookKeeper.Replication;
 
 /// <summary>
 /// Compares what the bookies of a ledger have with what its metadata assign to them. The metadata alone do not show that: a writer
-/// continues without a bookie that it cannot replace (decision 6), and a bookie may lose its data.
+/// continues without a bookie that it cannot replace (docs/design/bookkeeper.md#writing-without-a-spare-bookie), and a bookie may lose its
+/// data.
 /// </summary>
 internal sealed class CopyAuditor(ClientServices services)
 {

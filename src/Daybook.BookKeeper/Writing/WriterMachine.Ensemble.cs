@@ -4,7 +4,8 @@ using Daybook.BookKeeper.Wire;
 
 namespace Daybook.BookKeeper.Writing;
 
-/// <content>What the failure of a bookie leads to: another one in its place, or going on without it (decision 6).</content>
+/// <content>What the failure of a bookie leads to: another one in its place, or going on without it
+/// (docs/design/bookkeeper.md#writing-without-a-spare-bookie).</content>
 internal sealed partial class WriterMachine
 {
     private ChangeState _change;

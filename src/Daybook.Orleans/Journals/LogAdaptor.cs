@@ -21,7 +21,7 @@ internal sealed class LogProvider(GrainBook book, CheckedSerializer serializer, 
 
 /// <summary>
 /// The log as a <c>JournaledGrain</c> calls it. It does not derive from Orleans' <c>PrimaryBasedLogViewAdaptor</c>, which cannot fail a
-/// single write (decision 76).
+/// single write (docs/design/integrations.md#orleans-grains).
 /// </summary>
 internal sealed class LogAdaptor<TState, TEvent>(LogWorker<TState, TEvent> worker, GrainBook book, GrainEventCodec codec)
     : ILogViewAdaptor<TState, TEvent>

@@ -3,7 +3,8 @@ using Daybook.BookKeeper.Writing;
 
 namespace Daybook.BookKeeper.Tests.Writing;
 
-/// <summary>Decision 6: a writer continues without a bookie that no other can replace.</summary>
+/// <summary>A writer continues without a bookie that no other can replace
+/// (docs/design/bookkeeper.md#writing-without-a-spare-bookie).</summary>
 public sealed class WriterWithoutSpareTests
 {
     [Fact]

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Daybook;
 
 /// <summary>
-/// Recognizes failures of authorization. They are the only ones that a recorded outcome does not overrule (decision 56). The failure of a
-/// behavior is an exception, or the reason of its rejection.
+/// Recognizes failures of authorization. They are the only ones that a recorded outcome does not overrule
+/// (docs/design/command-ids.md#recorded-outcomes). The failure of a behavior is an exception, or the reason of its rejection.
 /// </summary>
 internal static partial class AccessDenial
 {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Daybook;
 
 /// <summary>One attempt of a command to pass the behaviors and its preparation. Where one of them fails, the outcome of an earlier
-/// attempt takes precedence (decision 56).</summary>
+/// attempt takes precedence (docs/design/command-ids.md#recorded-outcomes).</summary>
 /// <param name="pipeline">Sends it.</param>
 /// <param name="model">The model whose behaviors it passes.</param>
 /// <param name="command">The command, with its handler in that model.</param>

@@ -4,7 +4,8 @@ using Daybook.Core.Rpc;
 
 namespace Daybook;
 
-/// <summary>Finds the streams of keys, which the two namings may spell differently (decision 46).</summary>
+/// <summary>Finds the streams of keys, which the two namings may spell differently
+/// (docs/design/compatibility.md#key-naming-and-older-models).</summary>
 /// <param name="models">Remembers the naming of the book.</param>
 /// <param name="partitions">Knows that naming, and which streams exist.</param>
 internal sealed class KeyedStreams(CurrentModel models, IPartitionClient partitions)

@@ -6,8 +6,9 @@ using Daybook.Core.Rpc;
 namespace Daybook;
 
 /// <summary>
-/// Finds the outcome of an earlier attempt, for a command that fails before it reaches its partition (decision 56). Nothing is written.
-/// If the partition cannot be asked, its transient error replaces the failure, which might be the wrong answer.
+/// Finds the outcome of an earlier attempt, for a command that fails before it reaches its partition
+/// (docs/design/command-ids.md#recorded-outcomes). Nothing is written. If the partition cannot be asked, its transient error replaces the
+/// failure, which might be the wrong answer.
 /// </summary>
 internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient partitions)
 {

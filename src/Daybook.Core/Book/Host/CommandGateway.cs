@@ -7,7 +7,8 @@ namespace Daybook;
 
 /// <summary>
 /// What an adapter such as HTTP or MediatR needs beyond <see cref="IDaybook"/> to send commands. Mostly that concerns retries: if a
-/// retry fails before it reaches its partition, the recorded outcome of the first attempt takes precedence (decision 56).
+/// retry fails before it reaches its partition, the recorded outcome of the first attempt takes precedence
+/// (docs/design/command-ids.md#recorded-outcomes).
 /// </summary>
 /// <param name="client">Sends the commands.</param>
 /// <param name="scope">Where their keys and ids are.</param>

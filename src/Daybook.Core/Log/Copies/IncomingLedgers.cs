@@ -6,7 +6,7 @@ namespace Daybook.Core.Log;
 /// <summary>
 /// Creates the ledgers of a restored or promoted book, in the order of their ids. They keep their ids in a store that has never had a
 /// ledger. A cluster that has had some gets them in an id range of their own: bookies may still hold entries and fences of a deleted
-/// ledger, so an id is never used twice (decision 54).
+/// ledger, so an id is never used twice (docs/design/backups.md#ledger-ids).
 /// </summary>
 internal sealed class IncomingLedgers
 {

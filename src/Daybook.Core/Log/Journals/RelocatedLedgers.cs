@@ -4,8 +4,8 @@ using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Shows the relocated ledgers of a book under the ids by which its records refer to them (decision 54). They are all closed, so
-/// appends never pass through here.</summary>
+/// <summary>Shows the relocated ledgers of a book under the ids by which its records refer to them (docs/design/backups.md#ledger-ids).
+/// They are all closed, so appends never pass through here.</summary>
 internal sealed class RelocatedLedgers(ILedgerStore store, LedgerRelocation relocation)
     : ILedgerStore, IReplicatedLedgers, ICopyChecker, IPurgingStore
 {

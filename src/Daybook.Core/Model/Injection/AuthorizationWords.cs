@@ -2,7 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Daybook.Core.Model;
 
-/// <summary>Guesses authorization from names, for code that declares nothing (decision 56). Case and punctuation are ignored.</summary>
+/// <summary>Guesses authorization from names, for code that declares nothing (docs/design/command-ids.md#recorded-outcomes). Case and
+/// punctuation are ignored.</summary>
 internal static partial class AuthorizationWords
 {
     private const int LongestPhrase = 3;

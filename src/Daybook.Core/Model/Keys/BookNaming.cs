@@ -1,6 +1,6 @@
 namespace Daybook.Core.Model;
 
-/// <summary>How one book spells keys in the names of its streams (decision 46).</summary>
+/// <summary>How one book spells keys in the names of its streams (docs/design/compatibility.md#key-naming-and-older-models).</summary>
 /// <param name="Chosen">Its naming; null for a mixed book whose owner has not chosen one.</param>
 /// <param name="IsMixed">Whether it may have streams of both namings.</param>
 internal sealed record BookNaming(KeyNaming? Chosen, bool IsMixed)

@@ -1,9 +1,9 @@
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// Ends the waits of an owner's commands within the request timeout, whatever they wait for (decision 103). One that is undecided after
-/// nine tenths of it is withdrawn: its caller gets <see cref="ErrorCode.Unavailable"/>, and the machine skips it. One that is decided
-/// continues, and is in doubt for a local caller. A remote caller has its own timer for that.
+/// Ends the waits of an owner's commands within the request timeout, whatever they wait for (docs/design/routing.md#overload). One that is
+/// undecided after nine tenths of it is withdrawn: its caller gets <see cref="ErrorCode.Unavailable"/>, and the machine skips it. One that
+/// is decided continues, and is in doubt for a local caller. A remote caller has its own timer for that.
 /// </summary>
 /// <remarks>Only the owner's turns call it, so a command cannot be decided and withdrawn at once.</remarks>
 internal sealed class CommandDeadlines : IDisposable

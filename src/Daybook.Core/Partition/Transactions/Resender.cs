@@ -1,9 +1,9 @@
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// Chooses which of the branches that wait for another partition ask it again (decision 103). A slow partition looks like one that has
-/// lost the messages, and asking about every branch would leave it no time to respond. So the newest branch asks as a probe. A slow
-/// partition responds in order, so the older branches that still wait when the probe has its response are the ones to resend.
+/// Chooses which of the branches that wait for another partition ask it again (docs/design/routing.md#overload). A slow partition looks
+/// like one that has lost the messages, and asking about every branch would leave it no time to respond. So the newest branch asks as a
+/// probe. A slow partition responds in order, so the older branches that still wait when the probe has its response are the ones to resend.
 /// </summary>
 /// <param name="resend">Asks again about a branch.</param>
 internal sealed class Resender<TBranch>(Action<TBranch> resend)

@@ -5,8 +5,8 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Rpc;
 
 /// <summary>
-/// Where the commands of a process enter a cluster (decision 103). Load that the cluster cannot take waits here, where it holds no locks
-/// and costs the owners nothing, and is shed here.
+/// Where the commands of a process enter a cluster (docs/design/routing.md#overload). Load that the cluster cannot take waits here, where
+/// it holds no locks and costs the owners nothing, and is shed here.
 /// </summary>
 /// <param name="map">Finds the partitions of a command.</param>
 /// <param name="timeout">How long a caller waits in all.</param>

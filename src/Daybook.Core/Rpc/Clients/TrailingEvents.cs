@@ -5,8 +5,8 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>
 /// Lets a sender expect the version of the last event that readers see, although the same command went on to record
-/// <see cref="AggregateModel.TrailingEvents"/> (decision 55). A partition does not keep that in memory, so it hands the request back
-/// instead of recording a conflict.
+/// <see cref="AggregateModel.TrailingEvents"/> (docs/design/readers.md#what-readers-see). A partition does not keep that in memory, so it
+/// hands the request back instead of recording a conflict.
 /// </summary>
 internal static class TrailingEvents
 {
