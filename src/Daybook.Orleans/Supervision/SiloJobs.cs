@@ -21,6 +21,7 @@ internal sealed class SiloJobs(ILoggerFactory logging) : IDisposable
     public static void AddToBook(IServiceCollection services)
     {
         services.TryAddSingleton<SiloJobs>();
+        DirectoryShutdown.AddTo(services);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, BookLink>());
     }
 

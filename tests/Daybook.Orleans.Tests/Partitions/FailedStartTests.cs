@@ -8,18 +8,28 @@ namespace Daybook.Orleans.Tests.Partitions;
 public sealed class FailedStartTests
 {
     [Fact]
-    public async Task Grain_directory_ends_with_a_silo_whose_start_has_failed()
+    public async Task Grain_directories_end_with_a_silo_whose_start_has_failed()
     {
         await using var cluster = new MemoryCluster();
-        IGrainDirectory? directory = null;
+        object? distributed = null, local = null;
 
         await Assert.ThrowsAsync<NotSupportedException>(() => cluster.AddAsync(book => book.Setup.AddServices((services, _) =>
-            services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider =>
-                new Refusal(() => directory = provider.GetRequiredKeyedService<IGrainDirectory>(PartitionGrain.Directory))))));
+            services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => new Refusal(() =>
+            {
+                distributed = provider.GetRequiredKeyedService<IGrainDirectory>(PartitionGrain.Directory);
+                local = provider.GetServices<ILifecycleParticipant<ISiloLifecycle>>()
+                    .Single(each => each?.GetType().Name == "LocalGrainDirectory");
+            })))));
 
-        // Orleans has no public way to tell whether the loop runs.
-        var loop = directory!.GetType().GetField("_runTask", BindingFlags.Instance | BindingFlags.NonPublic)!;
-        await Wait.UntilAsync(() => loop.GetValue(directory) is Task { IsCompleted: true }, "the directory's loop ended", Wait.Limit);
+        await EndsAsync(distributed!, "_runTask");
+        await EndsAsync(local!, "membershipUpdatesTask");
+    }
+
+    /// <summary>Orleans has no public way to tell whether a directory's loop runs.</summary>
+    private static Task EndsAsync(object directory, string field)
+    {
+        var loop = directory.GetType().GetField(field, BindingFlags.Instance | BindingFlags.NonPublic)!;
+        return Wait.UntilAsync(() => loop.GetValue(directory) is Task { IsCompleted: true }, $"{field} had ended", Wait.Limit);
     }
 
     private sealed class Refusal(Action first) : ILifecycleParticipant<ISiloLifecycle>
