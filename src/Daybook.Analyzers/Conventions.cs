@@ -43,6 +43,13 @@ internal sealed class Conventions
                 i => i is { Name: "IRequestHandler", TypeArguments.Length: 2 } && IsDecision(i.TypeArguments[1]));
     }
 
+    /// <summary>Whether a command's handler takes several aggregates. It is looked for here and in the command's assembly.</summary>
+    public bool IsTransaction(ITypeSymbol command) => new[] { _compilation.Assembly, command.ContainingAssembly }.OfType<IAssemblySymbol>()
+        .SelectMany(assembly => Symbols.In(assembly.GlobalNamespace)).SelectMany(type => type.GetMembers("Handle")).OfType<IMethodSymbol>()
+        .Where(method => IsHandler(method) && SymbolEqualityComparer.Default.Equals(method.Parameters[0].Type, command))
+        .Select(handler => handler.Parameters.Skip(1).Where(p => p.Type.Name != "CommandContext" && StateOf(p) is not null).ToList())
+        .Any(states => states.Count > 1 || states.Exists(each => each.Type.Name == "IReadOnlyDictionary"));
+
     /// <summary>Whether a method folds events into a state.</summary>
     public bool IsFold(IMethodSymbol method) => HasFormOfFold(method) && IsState(method.ContainingType);
 

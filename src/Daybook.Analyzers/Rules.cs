@@ -63,6 +63,10 @@ internal static class Rules
 
     public static readonly DiagnosticDescriptor Ineffective = Warning("DAYBOOK014", "Attributes must stand where they take effect", "{0}");
 
+    public static readonly DiagnosticDescriptor OneSide = Warning(
+        "DAYBOOK015", "A wait must cover all sides of a transaction",
+        "'{0}' names several aggregates, and its position covers only one partition; pass the outcome itself to WaitForAsync");
+
     private static DiagnosticDescriptor Error(string id, string title, string message) =>
         new(id, title, message, "Daybook", DiagnosticSeverity.Error, isEnabledByDefault: true, helpLinkUri: Page(id));
 

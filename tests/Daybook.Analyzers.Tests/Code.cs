@@ -6,6 +6,7 @@ using Daybook.Analyzers.Models;
 using Daybook.Analyzers.Names;
 using Daybook.Analyzers.Purity;
 using Daybook.Analyzers.States;
+using Daybook.Analyzers.Waits;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeActions;
 using Microsoft.CodeAnalysis.CodeFixes;
@@ -38,7 +39,7 @@ internal sealed class Code
         """;
 
     private static readonly DiagnosticAnalyzer[] s_analyzers = [new PurityAnalyzer(), new EventNameAnalyzer(), new StateAnalyzer(),
-        new EventLockAnalyzer(), new ModelAnalyzer(), new BehaviorAnalyzer(), new MarkAnalyzer()];
+        new EventLockAnalyzer(), new ModelAnalyzer(), new BehaviorAnalyzer(), new MarkAnalyzer(), new WaitAnalyzer()];
     private static readonly CodeFixProvider[] s_fixes = [new CommandContextFix(), new EventNameFix(), new EventLockFix(), new ModelFix()];
 
     private static readonly MetadataReference[] s_references =
