@@ -13,7 +13,8 @@ public partial interface IDaybook
     /// own type counts.</param>
     /// <param name="id">The client's id for this intention; use the same for every retry of it.</param>
     /// <param name="options">Correlation, tenant, expected version; may be null.</param>
-    /// <param name="cancellationToken">Honoured until the command is handed to its partition; after that point it has no effect.</param>
+    /// <param name="cancellationToken">Honoured until the command is handed to its partition. After that, it only ends a wait for
+    /// projections (<see cref="CommandOptions.WaitFor"/>), and the outcome is still returned.</param>
     /// <returns>The outcome, with what the handler returned (<see cref="Outcome.Accepted.Result"/>). <see cref="Outcome.InDoubt"/> when the
     /// owner was lost before it could answer.</returns>
     /// <exception cref="DaybookException">The command was not carried out and left nothing behind: unknown type, invalid argument, too

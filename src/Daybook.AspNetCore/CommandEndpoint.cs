@@ -8,12 +8,20 @@ namespace Daybook.AspNetCore;
 internal sealed class NoBody;
 
 /// <summary>An endpoint that sends the commands of one type.</summary>
-/// <param name="commandOf">Makes the command of a body, the id that the client chose and the rest of the request.</param>
+/// <param name="factory">Makes the command of a body, the id that the client chose and the rest of the request.</param>
 /// <param name="json">How the body is read, and the result written.</param>
-internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, HttpCommandContext, TCommand> commandOf, GatewayJson json)
+internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCommand> factory, GatewayJson json)
     where TBody : notnull
     where TCommand : notnull
 {
+    public CommandEndpoint(Func<TBody, CommandId, HttpCommandContext, TCommand> commandOf, GatewayJson json)
+        : this(new PureFactory<TBody, TCommand>(commandOf), json)
+    {
+        if (typeof(TCommand).IsAssignableTo(typeof(Task)))
+            throw new ArgumentException("An asynchronous function must also take a service and a CancellationToken: " +
+                "(body, id, request, service, token), or (id, request, service, token) without a body.", nameof(commandOf));
+    }
+
     /// <summary>The address of what a command creates; null when it creates nothing.</summary>
     public Func<HttpRequest, TCommand, string>? Created { get; init; }
 
@@ -44,16 +52,16 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         var retries = new CommandRetries(context, key, options);
         var request = new HttpCommandContext(context, tenant);
         using var body = HasBody ? await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false) : new BufferedBody();
-        (TCommand Command, CommandId Id) sent;
+        CreatedCommand<TCommand> sent;
         try
         {
             var read = (TBody)(HasBody ? json.Parse(body, typeof(TBody)) : new NoBody());
-            sent.Id = await retries.IdAsync(CommandOf(read, request)).ConfigureAwait(false);
-            sent.Command = commandOf(read, sent.Id, request);
+            var id = await factory.IdAsync(read, request, retries).ConfigureAwait(false);
+            sent = await factory.CreateAsync(read, id, request, options).ConfigureAwait(false);
         }
         catch (HttpProblemException e) when (e.IsAboutJson)
         {
-            if (await retries.RecordedAsync(LenientReadings(body, request)).ConfigureAwait(false) is not { } recorded)
+            if (await retries.RecordedAsync(LenientReadings(body, request, options)).ConfigureAwait(false) is not { } recorded)
                 throw;
             sent = recorded;
         }
@@ -66,7 +74,9 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         }
         try
         {
-            var outcome = await book.SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false);
+            var outcome = ReferenceEquals(sent.Options, options)
+                ? await book.SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false)
+                : await SendIdentifiedAsync(book, sent, options, cancellationToken).ConfigureAwait(false);
             return ResultOf(outcome, outcome is Outcome.Accepted ? Created?.Invoke(context.Request, sent.Command) : null, false);
         }
         catch (DaybookException e) when (JsonBody.TooDeep(body, e) is { } problem)
@@ -75,7 +85,19 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         }
     }
 
-    private Func<CommandId, TCommand> CommandOf(TBody body, HttpCommandContext request) => id => commandOf(body, id, request);
+    /// <summary>The first attempt may have been recorded by its content, before the route became asynchronous.</summary>
+    private static async ValueTask<Outcome> SendIdentifiedAsync(
+        IDaybook book, CreatedCommand<TCommand> sent, CommandOptions byContent, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await book.SendAsync(sent.Command, sent.Id, sent.Options, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused)
+        {
+            return await book.SendAsync(sent.Command, sent.Id, byContent, cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     private OutcomeResult ResultOf(Outcome outcome, string? created, bool isWithheld) => new(outcome, created)
     {
@@ -86,7 +108,10 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         IsWithheld = isWithheld,
     };
 
-    private IEnumerable<Func<CommandId, TCommand>> LenientReadings(BufferedBody body, HttpCommandContext request) =>
-        json.Lenient.Select(lenient =>
-            (Func<CommandId, TCommand>)(id => commandOf((TBody)JsonBody.Deserialize(body, typeof(TBody), lenient), id, request)));
+    private IEnumerable<Func<CommandId, ValueTask<CreatedCommand<TCommand>>>> LenientReadings(
+        BufferedBody body, HttpCommandContext request, CommandOptions options)
+    {
+        foreach (var lenient in json.Lenient)
+            yield return id => factory.CreateAsync((TBody)JsonBody.Deserialize(body, typeof(TBody), lenient), id, request, options);
+    }
 }

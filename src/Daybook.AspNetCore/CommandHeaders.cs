@@ -47,7 +47,8 @@ public static class CommandHeaders
     /// <summary>
     /// The options of the command: the versions that <c>If-Match</c> and <c>If-None-Match</c> allow for its aggregate (RFC 9110), and the
     /// ids in <see cref="CorrelationId"/> and <see cref="CausationId"/>. Each header may be missing. In a gateway's group with
-    /// <see cref="DaybookHttpOptions.RecordUser"/>, they also have the authenticated user.
+    /// <see cref="DaybookHttpOptions.RecordUser"/>, they also have the authenticated user. They wait for the projections that the endpoint
+    /// names with <see cref="ProjectionConventions.WaitForProjections"/>.
     /// </summary>
     /// <exception cref="HttpProblemException">400: a precondition is neither <c>*</c> nor a list of entity tags.</exception>
     public static CommandOptions OptionsOf(HttpRequest request)
@@ -62,6 +63,7 @@ public static class CommandHeaders
         CorrelationId = TextOf(request, CorrelationId),
         CausationId = TextOf(request, CausationId),
         Tenant = tenant,
+        WaitFor = ProjectionConventions.WaitedAt(request.HttpContext),
         User = ServedBook.OptionsOf(request.HttpContext) is { RecordUser: true } ? UserOf(request.HttpContext.User) : null,
     };
 

@@ -21,27 +21,31 @@ internal sealed class CommandRetries(HttpContext context, RequestKey key, Comman
         where TCommand : notnull =>
         key.Former is { } former && ServedBook.IsConnected(context) ? ChooseAsync(former, commandOf) : new(key.Announce());
 
+    /// <summary>The id, where the book looks up the former one itself.</summary>
+    public CommandId Announce() => key.Announce();
+
     /// <summary>The recorded command that a body stands for, although it is not valid today; null when there is none. Sending it has no
     /// second effect, and lets behaviors deny access to its outcome.</summary>
     /// <param name="readings">Each makes a command of the body and an id, or throws.</param>
-    public async ValueTask<(TCommand Command, CommandId Id)?> RecordedAsync<TCommand>(IEnumerable<Func<CommandId, TCommand>> readings)
+    public async ValueTask<CreatedCommand<TCommand>?> RecordedAsync<TCommand>(
+        IEnumerable<Func<CommandId, ValueTask<CreatedCommand<TCommand>>>> readings)
         where TCommand : notnull
     {
         if (await ServedBook.GatewayAsync(context).ConfigureAwait(false) is not { } gateway)
             return null;
         foreach (var (read, id) in from read in readings from id in key.Ids select (read, id))
         {
-            TCommand command;
+            CreatedCommand<TCommand> created;
             try
             {
-                command = read(id);
+                created = await read(id).ConfigureAwait(false);
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
                 continue;
             }
-            if (await gateway.IsRecordedAsync(command, id, options, context.RequestAborted).ConfigureAwait(false))
-                return (command, id);
+            if (await gateway.IsRecordedAsync(created.Command, id, created.Options, context.RequestAborted).ConfigureAwait(false))
+                return created;
         }
         return null;
     }

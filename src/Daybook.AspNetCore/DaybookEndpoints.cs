@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Daybook.AspNetCore;
 
 /// <summary>Serves a book over HTTP.</summary>
-public static class DaybookEndpoints
+public static partial class DaybookEndpoints
 {
     /// <summary>
     /// Maps <c>POST {prefix}/commands/{name}</c>, which sends a command by the name of its type, and

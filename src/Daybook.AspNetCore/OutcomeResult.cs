@@ -14,7 +14,12 @@ namespace Daybook.AspNetCore;
 /// <param name="Result">What the handler returned (<see cref="Decision{TResult}"/>); left out for nothing.</param>
 public sealed record AcceptedCommand(
     Guid CommandId, string Outcome, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] long Version, string Position,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Result = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Result = null)
+{
+    /// <summary>The projections that the response waited for, but that may not show the command yet; left out for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Behind { get; init; }
+}
 
 /// <summary>Describes an <see cref="AcceptedCommand"/> with the type of its result, in OpenAPI documents and for clients.</summary>
 /// <param name="CommandId">Its id.</param>
@@ -27,6 +32,10 @@ public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, lo
     /// <summary>What the handler returned. It is missing only if the command was recorded before its handler had a result, or in a
     /// retry that cannot be shown to come from the same user.</summary>
     public TResult Result { get; init; } = default!;
+
+    /// <inheritdoc cref="AcceptedCommand.Behind"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Behind { get; init; }
 }
 
 /// <summary>
@@ -87,7 +96,10 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
         if (created is not null)
             response.Headers.Location = string.Concat(created.EnumerateRunes().Select(Escaped));
         var body = new AcceptedCommand(accepted.CommandId.Value, "accepted", accepted.Version.Value, accepted.Position.ToString(),
-            IsWithheld ? null : accepted.Result is EventData stored ? GatewayJson.OfStored(stored.Data) : accepted.Result);
+            IsWithheld ? null : accepted.Result is EventData stored ? GatewayJson.OfStored(stored.Data) : accepted.Result)
+        {
+            Behind = accepted.Behind,
+        };
         var status = IsCreating ? StatusCodes.Status201Created : StatusCodes.Status200OK;
         return Json is not null && body.Result is null
             ? new SmallJson(JsonSerializer.SerializeToUtf8Bytes(body, Json.GetTypeInfo(typeof(AcceptedCommand))), status)

@@ -53,7 +53,7 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
             var retries = new CommandRetries(context, key, given);
             if (!e.IsAboutJson && await retries.OutcomeAsync(name).ConfigureAwait(false) is { } found)
                 (outcome, isWithheld) = (found, retries.MayBeOfOtherUser);
-            else if (await retries.RecordedAsync(served.LenientReadings(name, body)).ConfigureAwait(false) is var (command, id))
+            else if (await retries.RecordedAsync(served.LenientReadings(name, body, given)).ConfigureAwait(false) is var (command, id, _))
                 outcome = await book!.SendAsync(command, id, given, cancellationToken).ConfigureAwait(false);
             else
                 throw;
@@ -78,7 +78,11 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
             return (type, Json.Parse(body, type));
         }
 
-        public IEnumerable<Func<CommandId, object>> LenientReadings(string name, BufferedBody body) =>
-            Json.Lenient.Select(lenient => (Func<CommandId, object>)(_ => JsonBody.Deserialize(body, Catalog.Command(name), lenient)));
+        public IEnumerable<Func<CommandId, ValueTask<CreatedCommand<object>>>> LenientReadings(
+            string name, BufferedBody body, CommandOptions given)
+        {
+            foreach (var lenient in Json.Lenient)
+                yield return id => new(new CreatedCommand<object>(JsonBody.Deserialize(body, Catalog.Command(name), lenient), id, given));
+        }
     }
 }

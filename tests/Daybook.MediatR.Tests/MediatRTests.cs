@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Hosting;
+using Daybook.Projections;
 using Daybook.Reactions;
 using MediatR;
 using Microsoft.Extensions.DependencyInjection;
@@ -30,6 +31,20 @@ public sealed class MediatRTests : IAsyncLifetime
         var refused = await Assert.ThrowsAsync<DaybookException>(() => host.StartAsync());
 
         Assert.Contains($"handles '{typeof(Greeted)}', but would never get", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Send_returns_when_a_marked_projection_shows_the_command()
+    {
+        using var host = Build(book => book.AddProjection<Sums, Moved>().ConfigureProjections(options => options with
+        {
+            ReplyTimeout = TimeSpan.FromMinutes(2),
+        }));
+        await host.StartAsync();
+        using var scope = host.Services.CreateScope();
+        await scope.ServiceProvider.GetRequiredService<IMediator>().Send(new Open("hal", 100));
+        Assert.True((await host.Services.GetRequiredService<IReadModel<Moved>>().GetAsync("hal"))?.Amount >= 100);
+        await host.StopAsync();
     }
 
     [Fact]
@@ -184,4 +199,17 @@ public sealed record Greeted : INotification;
 public sealed class GreetedHandler : INotificationHandler<Greeted>
 {
     public Task Handle(Greeted notification, CancellationToken cancellationToken) => Task.CompletedTask;
+}
+
+/// <summary>Its first attempt fails, so it is behind a reply that does not wait.</summary>
+[Projection("sums", RepliesWait = true)]
+public sealed class Sums : IDocumentProjection<Moved>
+{
+    private int _calls;
+
+    public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Moved ? [projected.Recorded.Stream.Key] : [];
+
+    public Moved Apply(string key, Moved? document, ProjectedEvent projected) => Interlocked.Increment(ref _calls) == 1
+        ? throw new DaybookException(ErrorCode.Unavailable, "not yet")
+        : new((document?.Amount ?? 0) + ((Moved)projected.Body).Amount);
 }

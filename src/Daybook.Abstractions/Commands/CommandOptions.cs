@@ -30,6 +30,14 @@ public sealed record CommandOptions
     /// Refused for several aggregates.</summary>
     public ExpectedVersion ExpectedVersion { get; init; } = ExpectedVersion.Any;
 
+    /// <summary>The projections that must show the command before it returns as accepted. An empty list waits for none. Null means those
+    /// marked <c>RepliesWait</c>, except for appends, reactions and timers. Default null.</summary>
+    public IReadOnlyList<string>? WaitFor { get; init; }
+
+    /// <summary>A hash of the request that the command was created from. A retry is then recognized by that instead of by the command's
+    /// content. 0 for none.</summary>
+    internal ulong RequestHash { get; init; }
+
     /// <summary>The activity in which the command was sent, in the form of W3C Trace Context; null for none.</summary>
     internal string? TraceParent { get; init; }
 

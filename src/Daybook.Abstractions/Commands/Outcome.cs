@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Serialization;
 
 namespace Daybook;
@@ -31,8 +32,8 @@ public abstract record Outcome
             : base(commandId) => (Position, Version) = (position, version);
 
         /// <summary>
-        /// The journal record that made it so; wait for it to read your own write from a projection. For a transaction over several
-        /// partitions ask <see cref="IDaybook.PositionsOfAsync"/> for the others'.
+        /// The journal record that made it so. A transaction across partitions has further positions, so wait for the whole outcome to
+        /// read your own write, or use <see cref="CommandOptions.WaitFor"/>.
         /// </summary>
         [JsonConverter(typeof(IdentifierConverter))]
         public Position Position { get; }
@@ -48,6 +49,30 @@ public abstract record Outcome
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public object? Result { get; init; }
+
+        /// <summary>
+        /// The projections that this reply waited for, but that may not show the command yet because they are late or parked. Null if all
+        /// show it, or if the reply waited for none. It is not recorded, and equality ignores it.
+        /// </summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public IReadOnlyList<string>? Behind { get; init; }
+
+        /// <inheritdoc/>
+        public bool Equals(Accepted? other) => other is not null && CommandId == other.CommandId && Position == other.Position
+            && Version == other.Version && Equals(Result, other.Result);
+
+        /// <inheritdoc/>
+        public override int GetHashCode() => HashCode.Combine(CommandId, Position, Version, Result);
+
+        /// <inheritdoc/>
+        protected override bool PrintMembers(StringBuilder builder)
+        {
+            base.PrintMembers(builder);
+            builder.Append(", Position = ").Append(Position).Append(", Version = ").Append(Version).Append(", Result = ").Append(Result);
+            if (Behind is not null)
+                builder.Append(", Behind = ").AppendJoin(' ', Behind);
+            return true;
+        }
     }
 
     /// <summary>The handler refused; nothing was recorded but the refusal itself.</summary>

@@ -11,7 +11,7 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
 {
     private static readonly TimeSpan s_longestPause = TimeSpan.FromDays(30);
     private static readonly TimeSpan s_longestStop = TimeSpan.FromSeconds(20);
-    private static readonly AsyncLocal<StrongBox<JobProgress?>?> s_current = new();
+    private static readonly AsyncLocal<StrongBox<Job?>?> s_current = new();
 
     private readonly Lock _lock = new();
     private readonly TimeProvider _time;
@@ -38,6 +38,11 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
         _log = new(options, _time, supervisor.Logger);
     }
 
+    /// <summary>The job whose step the caller is part of; null for none.</summary>
+    public static Job? Current => s_current.Value?.Value;
+
+    private static JobProgress? Watched => Current is { Options.CancelsHungSteps: true } job ? job.Progress : null;
+
     public JobOptions Options { get; }
 
     public JobProgress Progress { get; }
@@ -53,11 +58,11 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
 
     /// <summary>A <see cref="JobProgress.Heartbeat"/> of the step that the caller is part of, if any. Code that reads or writes in bulk
     /// calls it, so that a long scan never looks like a hang.</summary>
-    public static void Heartbeat() => s_current.Value?.Value?.Heartbeat();
+    public static void Heartbeat() => Watched?.Heartbeat();
 
     /// <summary>Keeps that step from counting as hung while it waits for another job, which reports itself, or for local work that cannot
     /// be interrupted.</summary>
-    public static IDisposable? SuspendWatch() => s_current.Value?.Value?.SuspendWatch();
+    public static IDisposable? SuspendWatch() => Watched?.SuspendWatch();
 
     public JobStatus Status() =>
         _hang.IgnoresCancellation ? Progress.Status() with { IsStuck = true, NeedsRestart = true } : Progress.Status();
@@ -149,7 +154,7 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
     private async Task RunAsync()
     {
         var (next, failure) = (NextRun.Done, (Exception?)null);
-        var current = s_current.Value = Options.CancelsHungSteps ? new(Progress) : null;
+        var current = s_current.Value = new(this);
         try
         {
             var token = BeginStep();
@@ -160,7 +165,7 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
         {
             failure = e;
         }
-        current?.Value = null; // work that the step has left running does not speak for the next one
+        current.Value = null; // work that the step has left running does not speak for the next one
         failure = Interlocked.Exchange(ref _interruption, null) ?? failure;
         _hang.StepEnded(succeeded: failure is null);
         if (!_isStopped)

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Daybook.Projections;
 
 /// <summary>The projections that run here: how they are, and how to wait for them or set a parked one going.</summary>
@@ -27,6 +29,14 @@ public interface IProjections
         foreach (var position in positions)
             await WaitForAsync(projection, position, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Waits until a projection shows an accepted command, on every partition of its transaction. It returns at once for a
+    /// rejection or a conflict. Bound the wait with the token.</summary>
+    /// <exception cref="DaybookException">As for one position. <see cref="ErrorCode.InvalidArgument"/>: the outcome is in doubt.
+    /// </exception>
+    [OverloadResolutionPriority(-1)]
+    ValueTask WaitForAsync(string projection, Outcome outcome, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>Makes the check that <see cref="IReadModel{TDocument}"/> makes before each read: the read model has been built, and shows
     /// no less than another version has shown. Call it before you query a projection's tables yourself. It waits for a few seconds at

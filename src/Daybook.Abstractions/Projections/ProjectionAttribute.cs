@@ -28,6 +28,14 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// started. Default false.</summary>
     public bool ServePreviousVersion { get; init; }
 
+    /// <summary>Whether an accepted command returns only when this read model shows it, in every process that adds the projection. The
+    /// wait is bounded (<see cref="Outcome.Accepted.Behind"/>), and <see cref="CommandOptions.WaitFor"/> overrides it. Changing it needs no
+    /// new version. Default false.</summary>
+    public bool RepliesWait { get; init; }
+
+    internal static bool HoldsReplies(Type projection) =>
+        GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute { RepliesWait: true };
+
     internal static bool ServesPrevious(Type projection) =>
         GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute { ServePreviousVersion: true };
 

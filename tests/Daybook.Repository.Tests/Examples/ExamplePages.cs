@@ -23,6 +23,7 @@ internal static class ExamplePages
         ("docs/backup.md", 3, "new DateTimeOffset(2026, 12, 22, 12, 0, 0, TimeSpan.Zero)", "afterPayment"),
         ("docs/backup.md", 6, "book.Admin.Repartition", "restored.Admin.Repartition"), // the promotion has closed the first book
         ("docs/hosting.md", 1, "await host.StopAsync();", $"$0\n{TypesOfTheReadme()}"),
+        ("docs/hosting.md", 2, "var app", "builder.Services.AddScoped<PriceList>(); $0"),
         ("docs/hosting.md", 3, "var settings", $"{NewBuilder} $0"),
         ("docs/hosting.md", 5, "builder.AddDaybook", $"{NewBuilder} $0"),
         ("docs/messaging.md", 4, """default/shop-events"));""", """

@@ -84,6 +84,9 @@ public sealed partial class DaybookBuilder
     /// <summary>The projections that were added so far.</summary>
     internal ProjectionRegistrations Projections { get; private set; } = new();
 
+    /// <inheritdoc cref="ProjectionOptions.ReplyTimeout"/>
+    internal TimeSpan ReplyTimeout => _projectionOptions.ReplyTimeout;
+
     /// <summary>Forgets projections, reactions and plugins, for a program that only reads what is stored.</summary>
     internal DaybookBuilder WithoutProjections()
     {
@@ -107,6 +110,7 @@ public sealed partial class DaybookBuilder
             Options = _projectionOptions,
             Documents = projections.Documents,
             Names = [.. projections.Names.Select(each => each.Name)],
+            Waited = projections.Waited,
             Reactions = projections.Starts,
             SendsTimers = projections.SendsTimers,
             Decoder = decoder,

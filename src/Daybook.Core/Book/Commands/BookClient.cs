@@ -47,6 +47,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <summary>Opens readers by transaction.</summary>
     public required TransactionReaders Transactions { get; init; }
 
+    public required WaitedReplies Replies { get; init; }
+
     public required Scheduler Scheduler { get; init; }
 
     public required DaybookOptions Options { get; init; }
@@ -60,9 +62,10 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <param name="time">The clock.</param>
     /// <param name="observedAs">As <see cref="BookSeams.ObservedAs"/>.</param>
     /// <param name="jobs">Supervises subscriptions; null in a client of silos.</param>
+    /// <param name="waits">The projections that replies can wait for; null if this process knows none.</param>
     public static BookClient For(
         CurrentModel models, IPartitionClient partitions, IFeedSource feeds, DaybookOptions options, Scheduler scheduler, TimeProvider time,
-        string? observedAs, JobSupervisor? jobs = null)
+        string? observedAs, JobSupervisor? jobs = null, ReplySetup? waits = null)
     {
         var retries = new Retries(options.RequestTimeout, scheduler, time);
         var reader = new BookReader(feeds, models, retries, scheduler);
@@ -74,21 +77,22 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
             IsObserved = observedAs is not null, Jobs = jobs,
         };
         var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
-        var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry);
+        var replies = new WaitedReplies(partitions, waits ?? ReplySetup.None, scheduler, time, () => models.Objects.Logger);
+        var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry, replies);
         return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry)
         {
-            Transactions = transactions, Time = time, Scheduler = scheduler, Options = options,
+            Transactions = transactions, Time = time, Scheduler = scheduler, Options = options, Replies = replies,
         };
     }
 
     /// <summary>Makes a client that owns nothing: it sends everything, reads included, as questions through a network.</summary>
     public static BookClient Remote(
         CurrentModel models, Guid book, IPartitionNetwork network, BookClosing closing, DaybookOptions options, Scheduler scheduler,
-        TimeProvider time, string? observedAs)
+        TimeProvider time, string? observedAs, ReplySetup? waits = null)
     {
         var partitions = new RemotePartitions(models, () => book, options, network.AskAsync, closing, scheduler, time);
         closing.Token.Register(network.Close);
-        return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs);
+        return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs, waits: waits);
     }
 
     public ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CommandId id, CommandOptions? options,
@@ -204,18 +208,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         }
     }
 
-    /// <summary>Nothing is kept for this: the coordinator's journal names the participants,
-    /// and each of those knows whether it has resolved.</summary>
-    public async ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(accepted);
-        if (await partitions.TransactionAtAsync(accepted.Position, cancellationToken).ConfigureAwait(false) is not { } transaction)
-            return [accepted.Position];
-        var others = await Task.WhenAll(transaction.Participants.Select(async participant => new Position(
-            participant, await partitions.ResolvedAsync(participant, transaction.Id, cancellationToken).ConfigureAwait(false))))
-            .ConfigureAwait(false);
-        return [accepted.Position, .. others];
-    }
+    public ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken) =>
+        Replies.Projections.PositionsOfAsync(accepted, cancellationToken);
 
     public async ValueTask<Aggregate<TState>> ReadAsync<TState>(
         object key, StreamVersion? at, CancellationToken cancellationToken, TenantScope scope = default)

@@ -8,7 +8,7 @@ namespace Daybook;
 
 /// <summary>The event store of a book.</summary>
 internal sealed class BookStreams(CurrentModel models, IPartitionClient partitions, BookReader reader, TransactionReaders transactions,
-    NamedSubscriptions subscriptions, int maxRecordBytes, CommandTelemetry telemetry)
+    NamedSubscriptions subscriptions, int maxRecordBytes, CommandTelemetry telemetry, WaitedReplies replies)
     : IEventStore, ITransactionStore
 {
     public ValueTask<Outcome> AppendAsync(
@@ -17,8 +17,12 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         ReadOnlyMemory<EventData> events,
         CommandId id,
         CommandOptions? options = null,
-        CancellationToken cancellationToken = default) => telemetry.IsOn
-        ? AppendTracedAsync(stream, expected, events, id, options, cancellationToken)
+        CancellationToken cancellationToken = default) => options?.WaitFor is { Count: > 0 } names
+        ? replies.SendAsync(names,
+            static sent => sent.store.AppendAsync(sent.stream, sent.expected, sent.events, sent.id, sent.options, sent.token),
+            (store: this, stream, expected, events, id, options: options with { WaitFor = null }, token: cancellationToken),
+            cancellationToken)
+        : telemetry.IsOn ? AppendTracedAsync(stream, expected, events, id, options, cancellationToken)
         : AppendPlainAsync(stream, expected, events, id, options, cancellationToken);
 
     private ValueTask<Outcome> AppendTracedAsync(StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id,

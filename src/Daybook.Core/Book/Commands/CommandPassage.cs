@@ -83,9 +83,13 @@ internal sealed partial class CommandPassage(
         return await OverruleAsync(step, options, outcome).ConfigureAwait(false) ?? outcome;
     }
 
-    /// <summary>A behavior that replaces the headers or the tenant must not move the command into another scope.</summary>
-    private static CommandOptions InSameScope(CommandOptions? changed, CommandOptions options) =>
-        TenantScope.Of(options).Qualify(changed ?? CommandOptions.None);
+    /// <summary>A behavior that replaces the headers or the tenant must not move the command into another scope, or change how
+    /// its retries are recognized.</summary>
+    private static CommandOptions InSameScope(CommandOptions? changed, CommandOptions options)
+    {
+        var scoped = TenantScope.Of(options).Qualify(changed ?? CommandOptions.None);
+        return scoped.RequestHash == options.RequestHash ? scoped : scoped with { RequestHash = options.RequestHash };
+    }
 
     /// <summary>What replaces the failure of a behavior; null when the failure stands.</summary>
     private async ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, object failure)

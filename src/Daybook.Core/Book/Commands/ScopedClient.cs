@@ -10,16 +10,17 @@ internal sealed class ScopedClient(BookClient client)
 
     public ValueTask<Outcome> SendAsync<TCommand>(
         TCommand command, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
-        where TCommand : notnull => _ambient.Scope is { IsNone: false } scope
-        ? LocalAsync(client.SendAsync(command, scope.Qualify(id), TenantBook.OptionsIn(scope, options), cancellationToken), scope, id)
-        : client.SendAsync(command, id, options, cancellationToken);
+        where TCommand : notnull => client.Replies.NamesFor(options) is { } names
+        ? client.Replies.SendAsync(names, static sent => sent.self.DecideAsync(sent.command, sent.id, sent.options, sent.token),
+            (self: this, command, id, options, token: cancellationToken), cancellationToken)
+        : DecideAsync(command, id, options, cancellationToken);
 
     public ValueTask<Outcome> SendAsync(
         string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options, CancellationToken cancellationToken) =>
-        _ambient.Scope is { IsNone: false } scope
-            ? LocalAsync(
-                client.SendAsync(name, body, scope.Qualify(id), TenantBook.OptionsIn(scope, options), cancellationToken), scope, id)
-            : client.SendAsync(name, body, id, options, cancellationToken);
+        client.Replies.NamesFor(options) is { } names
+            ? client.Replies.SendAsync(names, static sent => sent.self.DecideAsync(sent.name, sent.body, sent.id, sent.options, sent.token),
+                (self: this, name, body, id, options, token: cancellationToken), cancellationToken)
+            : DecideAsync(name, body, id, options, cancellationToken);
 
     public async ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate, CancellationToken cancellationToken)
     {
@@ -46,6 +47,19 @@ internal sealed class ScopedClient(BookClient client)
         _ambient.RequireNone();
         return client.TruncateAsync(partition, before, cancellationToken);
     }
+
+    private ValueTask<Outcome> DecideAsync<TCommand>(
+        TCommand command, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
+        where TCommand : notnull => _ambient.Scope is { IsNone: false } scope
+        ? LocalAsync(client.SendAsync(command, scope.Qualify(id), TenantBook.OptionsIn(scope, options), cancellationToken), scope, id)
+        : client.SendAsync(command, id, options, cancellationToken);
+
+    private ValueTask<Outcome> DecideAsync(
+        string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options, CancellationToken cancellationToken) =>
+        _ambient.Scope is { IsNone: false } scope
+            ? LocalAsync(
+                client.SendAsync(name, body, scope.Qualify(id), TenantBook.OptionsIn(scope, options), cancellationToken), scope, id)
+            : client.SendAsync(name, body, id, options, cancellationToken);
 
     private static async ValueTask<Outcome> LocalAsync(ValueTask<Outcome> sending, TenantScope scope, CommandId id) =>
         scope.Local(await sending.ConfigureAwait(false), id);

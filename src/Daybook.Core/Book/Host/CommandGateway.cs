@@ -64,6 +64,13 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     /// It applies until the calling async method returns.</summary>
     public static void SetFormerId(CommandId id, CommandId former) => FormerIds.Set(id, former);
 
+    /// <summary>Options by which a retry is recognized by its request, because its command may have other content by then.</summary>
+    /// <param name="options">The other options.</param>
+    /// <param name="body">The body of the request.</param>
+    /// <param name="origin">Its address and its sender.</param>
+    public static CommandOptions IdentifiedBy<TBody>(CommandOptions options, TBody body, string origin) =>
+        options with { RequestHash = HashMix.Chain(new CommandFingerprint.For<TBody>().Of(body), HashMix.Text(origin)) | 1 };
+
     /// <inheritdoc cref="RecordedOutcomes.MayOverrule"/>
     public static bool MayOverrule(Exception failure, CancellationToken cancellationToken) =>
         RecordedOutcomes.MayOverrule(failure, cancellationToken);
@@ -77,12 +84,19 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     /// <param name="id">Its id.</param>
     /// <param name="options">Its options.</param>
     /// <param name="cancellationToken">Has an effect until it is sent to its partition.</param>
-    public async ValueTask<Outcome> SendAsync(string name, Func<BookCatalog, (Type Type, object Command)> read, CommandId id,
-        CommandOptions options, CancellationToken cancellationToken) => scope.Local(await client.SendAsync(model =>
+    public ValueTask<Outcome> SendAsync(string name, Func<BookCatalog, (Type Type, object Command)> read, CommandId id,
+        CommandOptions options, CancellationToken cancellationToken)
     {
-        var (type, command) = read(BookCatalog.Of(model));
-        return SentCommand.Of(model, type, command);
-    }, scope.Qualify(id), scope.Qualify(options), name, cancellationToken).ConfigureAwait(false), id);
+        return client.Replies.NamesFor(options) is { } names
+            ? client.Replies.SendAsync(names, DecideAsync, options, cancellationToken)
+            : DecideAsync(options);
+
+        async ValueTask<Outcome> DecideAsync(CommandOptions given) => scope.Local(await client.SendAsync(model =>
+        {
+            var (type, command) = read(BookCatalog.Of(model));
+            return SentCommand.Of(model, type, command);
+        }, scope.Qualify(id), scope.Qualify(given), name, cancellationToken).ConfigureAwait(false), id);
+    }
 
     /// <summary>Whether a command must be sent with its former id, because its tenant has used that id.</summary>
     public ValueTask<bool> HasUsedAsync<TCommand>(
@@ -102,7 +116,10 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     public async ValueTask<Outcome?> FindOutcomeAsync(
         string name, CommandId id, CommandOptions options, CancellationToken cancellationToken) =>
         await client.Recorded.OfNameAsync(name, scope.Qualify(id), scope.Qualify(options), cancellationToken).ConfigureAwait(false)
-            is { } outcome ? scope.Local(outcome, id) : null;
+            is { } outcome
+            ? await client.Replies.HoldAsync(client.Replies.NamesFor(options), scope.Local(outcome, id), cancellationToken)
+                .ConfigureAwait(false)
+            : null;
 
     /// <summary>Runs the pipeline of another library. If it fails for a command that was accepted before, and not because access is
     /// denied, the command is sent again without it.</summary>

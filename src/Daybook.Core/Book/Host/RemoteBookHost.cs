@@ -111,6 +111,8 @@ internal sealed class RemoteBookHost(
         var options = builder.Setup.Options;
         (options.Partitions, options.Placement) = (partitions, placement);
         var models = new CurrentModel(_model, new InjectedObjects(services) { Time = time }) { Ambient = Ambient };
-        Client = BookClient.Remote(models, book, Connection, _closing, options, builder.Scheduler, time, observedAs: "");
+        var declared = builder.Projections.Waited;
+        var waits = new ReplySetup(_readModels, () => _readModels?.Waited ?? declared, builder.ReplyTimeout);
+        Client = BookClient.Remote(models, book, Connection, _closing, options, builder.Scheduler, time, observedAs: "", waits);
     }
 }

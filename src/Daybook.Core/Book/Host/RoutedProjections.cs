@@ -21,25 +21,21 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
     public async ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
     {
         var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        var stored = Models is { } models && (uint)position.Partition.Value < (uint)client.Partitions.Map.Count
-            ? await models.StoredWaitAsync(projection, cancellationToken).ConfigureAwait(false)
-            : null;
-        for (var wasAsked = false; ; wasAsked = true)
-        {
-            if (stored is not null && await stored.TryAsync(position, wasAsked, cancellationToken).ConfigureAwait(false))
-                return;
-            try
-            {
-                var isLocal = stored is null || stored.RunsHere(position);
-                await client.Partitions.ProjectedAsync(projection, position, cancellationToken).ConfigureAwait(false);
-                if (stored is null || (isLocal && stored.RunsHere(position)))
-                    return;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.UnknownType && stored is not null && !wasAsked)
-            {
-                // The owner runs a release without this projection.
-            }
-        }
+        await client.Replies.Projections.ForPositionAsync(projection, position, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask WaitForAsync(string projection, Outcome outcome, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(projection);
+        ArgumentNullException.ThrowIfNull(outcome);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (outcome is Outcome.InDoubt)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"It is not known whether command {outcome.CommandId} took effect. Retry it with the same id, and wait for that outcome.");
+        if (outcome is not Outcome.Accepted accepted)
+            return;
+        var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+        await client.Replies.Projections.ForCommandAsync(projection, accepted, cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default)

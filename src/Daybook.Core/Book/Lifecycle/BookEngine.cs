@@ -62,7 +62,8 @@ internal sealed class BookEngine
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         _closing.Token.Register(() => Network?.Close());
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
-        Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs);
+        Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs,
+            new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout) { MayExist = Projections.MayHave });
         Projections.Owners = partitions;
         _atomic.Connect(AtomicReaders(), partitions, Router.HeadOf);
         Node = NewNode(remote);

@@ -42,6 +42,22 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Why some read models cannot be read; null when all can.</summary>
     public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);
 
+    /// <inheritdoc cref="ReadModels.Waited"/>
+    public string[] Waited()
+    {
+        string[] all = [];
+        foreach (var set in _sets)
+        {
+            if (set.Models.Waited is { Length: > 0 } names)
+                all = all.Length == 0 ? names : [.. all, .. names];
+        }
+        return all;
+    }
+
+    /// <summary>False if nothing has this name. Some names are known only once their sink is open.</summary>
+    public bool MayHave(string projection) => _sets.Any(set =>
+        set.Models.Plan.Names.Contains(projection) || set.Host?.Registered.Any(id => id.Name == projection) != false);
+
     public async ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
     {
         RequestCheck.Position(position, partitions);

@@ -16,6 +16,9 @@ internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, 
     /// <summary>Which events it gets.</summary>
     public EventAudience Audience { get; init; } = (Writer as SideEffect)?.Audience ?? EventAudience.Default;
 
+    /// <inheritdoc cref="ProjectionAttribute.RepliesWait"/>
+    public bool RepliesWait { get; init; }
+
     /// <summary>Returns the <see cref="ReadModel"/> behind a gate; null when it has no documents.</summary>
     public Func<ReadModelGate, object>? Gated { get; init; }
 

@@ -50,6 +50,9 @@ internal sealed partial class ProjectionRegistrations
         // What the container makes of an interface is known only then.
         _all.Where(r => !r.Class.IsAbstract).Select(r => (r.IdOf(r.Class).Name, r.Class));
 
+    /// <inheritdoc cref="ReadModelPlan.Waited"/>
+    internal string[] Waited => [.. Names.Where(each => ProjectionAttribute.HoldsReplies(each.Class)).Select(each => each.Name)];
+
     /// <inheritdoc cref="ReadModelPlan.Reactions"/>
     internal Dictionary<string, ReactionStart> Starts =>
         _all.Where(r => r.Start is not null).ToDictionary(r => r.IdOf(r.Class).Name, r => r.Start!.Value);
@@ -69,6 +72,7 @@ internal sealed partial class ProjectionRegistrations
                 Audience = AudienceOf(projection.GetType(), each => projection.KeysOf(TenantEvents.Open(each).Local).Any())
                     with { KeepsDocuments = true },
                 Gated = gate => GatedReadModel<TDocument>.Of(model, gate),
+                RepliesWait = ProjectionAttribute.HoldsReplies(projection.GetType()),
                 NotIndexed = QueryIndex.UnprovedIn(projection, model),
             };
         }));
@@ -83,6 +87,7 @@ internal sealed partial class ProjectionRegistrations
             return new OpenProjection(writer, null, null)
             {
                 Audience = AudienceOf(projection.GetType(), each => (writer as IGroupedWriter)?.Ignores(each) != true),
+                RepliesWait = ProjectionAttribute.HoldsReplies(projection.GetType()),
             };
         }));
 

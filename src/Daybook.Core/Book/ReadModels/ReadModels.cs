@@ -22,6 +22,9 @@ internal sealed record ReadModelPlan
     /// <summary>The names of the projections, reactions and outlets, as far as they are known before the sink is open.</summary>
     public required IReadOnlyCollection<string> Names { get; init; }
 
+    /// <summary>The projections that replies wait for by default, as far as they are known before the sink is open.</summary>
+    public string[] Waited { get; init; } = [];
+
     /// <summary>The reactions and outlets whose progress the book keeps, by name, and where each starts.</summary>
     public required IReadOnlyDictionary<string, ReactionStart> Reactions { get; init; }
 
@@ -47,6 +50,8 @@ internal sealed record ReadModelPlan
 internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, BookClosing closing, TimeProvider time,
     ILoggerFactory logging) : IAsyncDisposable
 {
+    private string[]? _waited;
+
     /// <summary>Opens their store.</summary>
     public Opening<OpenProjections> Opening { get; } = new(
         "read models' store", token => OpenProjections.OpenAsync(plan, readiness, time, logging, token), readiness, plan.Scheduler,
@@ -56,6 +61,11 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     };
 
     public ReadModelPlan Plan => plan;
+
+    /// <summary>The projections that replies wait for by default.</summary>
+    public string[] Waited => _waited ?? (Opening.Value is { } opened
+        ? _waited = [.. opened.Projections.Where(each => each.RepliesWait).Select(each => each.Writer.Projection.Name)]
+        : plan.Waited);
 
     /// <inheritdoc cref="ReadModelPlan.Decoder"/>
     public IEventDecoder Decoder => plan.Decoder;

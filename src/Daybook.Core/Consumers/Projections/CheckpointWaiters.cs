@@ -62,9 +62,21 @@ internal sealed class CheckpointWaiters(Scheduler scheduler)
     }
 
     /// <summary>A job that waits here is not stuck: the consumer reports that itself.</summary>
-    private static async Task PassedAsync(Promise<bool> waiter, CancellationToken cancellationToken)
+    private async Task PassedAsync(Promise<bool> waiter, CancellationToken cancellationToken)
     {
         using var unwatched = Job.SuspendWatch();
-        await waiter.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await waiter.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            lock (_lock)
+            {
+                if (_waiting.Count > 1) // replies that time out must not pile up behind a stuck projection
+                    _waiting.Remove(waiter, out _, out _);
+            }
+            throw;
+        }
     }
 }

@@ -43,6 +43,10 @@ public sealed record ProjectionOptions
     /// Default 5 s.</summary>
     public TimeSpan ReadModelWait { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long the reply to an accepted command waits for read models, before it reports them as behind. From 1 ms to an hour.
+    /// Default 5 s.</summary>
+    public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
     /// <summary>How long a new replica or silo may fail the <c>ready</c> check while it builds read models next to the running release. It
     /// gives up earlier if they park, or make no progress for <see cref="OverdueAfter"/>. With <c>Timeout.InfiniteTimeSpan</c> it never
     /// gives up, and with zero it does not wait. Default 600 s.</summary>
@@ -72,6 +76,8 @@ public sealed record ProjectionOptions
         Require(OverdueAfter > TimeSpan.Zero, nameof(OverdueAfter), "must be greater than zero");
         Require(ReadModelWait >= TimeSpan.Zero && ReadModelWait <= TimeSpan.FromHours(1), nameof(ReadModelWait),
             "must be from zero to an hour");
+        Require(ReplyTimeout >= TimeSpan.FromMilliseconds(1) && ReplyTimeout <= TimeSpan.FromHours(1), nameof(ReplyTimeout),
+            "must be from 1 ms to an hour");
         Require(MaxReadinessDelay >= TimeSpan.Zero || MaxReadinessDelay == Timeout.InfiniteTimeSpan, nameof(MaxReadinessDelay),
             "must not be negative, except for Timeout.InfiniteTimeSpan");
         Require(MaxDeadLetters is >= 1 and <= 10_000, nameof(MaxDeadLetters), "must be from 1 to 10,000");

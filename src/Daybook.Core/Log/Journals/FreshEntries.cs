@@ -11,7 +11,11 @@ internal sealed class FreshEntries
     private readonly Lock _lock = new();
     private readonly Queue<JournalEntry> _entries = [];
     private volatile bool _isWanted;
+    private RecentEntries? _recent;
     private int _bytes;
+
+    /// <summary>The last entries, even if readers have passed them. They are kept only from the first use on.</summary>
+    public RecentEntries Recent => LazyInitializer.EnsureInitialized(ref _recent, static () => new RecentEntries());
 
     /// <summary>Takes an entry in when somebody wants it. Called in the order of the entries;
     /// the bytes are copied before it returns.</summary>
@@ -23,6 +27,7 @@ internal sealed class FreshEntries
         lock (_lock)
         {
             _entries.Enqueue(copy);
+            _recent?.Add(copy);
             _bytes += copy.Data.Length;
             if (_bytes > MostBytes)
                 Clear();
@@ -34,7 +39,7 @@ internal sealed class FreshEntries
     {
         lock (_lock)
         {
-            _isWanted = false;
+            (_isWanted, _recent) = (false, null);
             _entries.Clear();
             _bytes = 0;
         }

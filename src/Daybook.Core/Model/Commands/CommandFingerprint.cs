@@ -24,6 +24,10 @@ internal static class CommandFingerprint
         return With(s_append, hash);
     }
 
+    /// <summary>Replaces the content in a fingerprint with <see cref="CommandOptions.RequestHash"/>, if there is one.</summary>
+    public static ulong Under(CommandOptions options, ulong fingerprint) =>
+        options.RequestHash == 0 ? fingerprint : With(fingerprint >> BodyBits << BodyBits, options.RequestHash);
+
     /// <summary>Whether both are known and differ.</summary>
     public static bool Differ(ulong one, ulong other) => one != 0 && other != 0 && one != other;
 

@@ -38,7 +38,7 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
         {
             targets.Clear();
         }
-        Fingerprint = fingerprint ?? binding.FingerprintOf(command);
+        Fingerprint = fingerprint ?? CommandFingerprint.Under(options, binding.FingerprintOf(command));
         HasTwoSpellings = binding.HasTwoSpellings;
     }
 

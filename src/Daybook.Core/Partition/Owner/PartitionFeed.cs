@@ -46,6 +46,9 @@ internal sealed class PartitionFeed(
     /// <summary>Stops the owner when a write of the manifest for a reader loses its compare-and-set (invariant J2).</summary>
     public Action<DaybookException>? Fenced { get; set; }
 
+    /// <inheritdoc cref="FreshEntries.Recent"/>
+    public RecentEntries Recent => reader.Fresh.Recent;
+
     public bool IsStopped => _stopped is not null;
 
     /// <summary>Why the owner is gone; null while it is not.</summary>

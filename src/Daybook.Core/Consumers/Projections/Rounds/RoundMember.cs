@@ -18,6 +18,14 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
     private volatile bool _isEntering;
     private long _tick;
     private long _flush;
+    private long _called;
+    private long _answered;
+
+    /// <summary>The same for all partitions of a build.</summary>
+    public IGroupedWriter Writer => writer;
+
+    /// <summary>Whether it has records that are in no round yet, and is free to read them.</summary>
+    public bool HasUnread => _isEntering || (_isReading && source.HasBatch);
 
     /// <summary>Whether a caller is waiting for the runner.</summary>
     public bool IsWanted => source.Status.IsWaitedFor;
@@ -30,6 +38,8 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
 
     private bool IsUrgent => IsFlushDue || IsWanted;
 
+    private bool MustRead => IsUrgent || !HasAnswered(Volatile.Read(ref _called));
+
     /// <summary>Readers are switched to another build only when its stored checkpoints are level, so those must not lag.</summary>
     private bool MustStore => IsUrgent || source.Setup.Build is not { IsCurrent: true, Pace: null };
 
@@ -39,7 +49,7 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
         if (source.Setup is not { Context.Rounds: { } rounds, Writer: IGroupedWriter writer, Build.Feed: null })
             return null;
         var member = new RoundMember(rounds, source, writer);
-        source.Status.WaitBegun = member.Wake;
+        source.Status.WaitBegun = (Action)rounds.NoteWait + member.Wake;
         rounds.Add(member);
         return member;
     }
@@ -64,6 +74,7 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
                 Volatile.Write(ref _flush, rounds.Flushes.Request());
             (passed, source.Status.Passed) = (read, read.Next);
             source.PassOver();
+            Answer();
             source.Status.Report?.Passed(read.Next.Sum);
             rounds.Changed();
         }
@@ -88,6 +99,7 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
     {
         (_isReading, _isEntering) = (false, false);
         Volatile.Write(ref _flush, 0);
+        Answer();
         rounds.Changed();
     }
 
@@ -99,18 +111,30 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
         InterruptIfDue();
     }
 
+    /// <summary>Ends its pause, so that it reads once for a round.</summary>
+    public void Call(long round)
+    {
+        if (Interlocked.Exchange(ref _called, round) != round)
+            _woken.Raise();
+    }
+
+    /// <summary>Whether it has finished a read since a round called it.</summary>
+    public bool HasAnswered(long round) => Volatile.Read(ref _answered) >= round;
+
     public void Dispose() => rounds.Remove(this);
+
+    private void Answer() => Volatile.Write(ref _answered, Volatile.Read(ref _called));
 
     private async ValueTask PauseAsync(CancellationToken stop)
     {
-        for (var ticks = 0; ticks < MostTicks && rounds.Load.IsBusy && !IsUrgent; ticks++)
+        for (var ticks = 0; ticks < MostTicks && rounds.Load.IsBusy && !MustRead; ticks++)
         {
             if (source.Behind >= (ticks == 0 ? source.Setup.Context.Options.BatchRecords : 1))
                 break;
             var tick = rounds.Reads.Request();
             Volatile.Write(ref _tick, tick);
             rounds.Changed();
-            await _woken.WaitForAsync(() => rounds.Reads.HasTicked(tick) || IsUrgent, stop).ConfigureAwait(false);
+            await _woken.WaitForAsync(() => rounds.Reads.HasTicked(tick) || MustRead, stop).ConfigureAwait(false);
         }
         Volatile.Write(ref _tick, 0);
     }

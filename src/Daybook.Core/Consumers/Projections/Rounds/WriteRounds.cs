@@ -20,6 +20,7 @@ internal sealed class WriteRounds
     private readonly Signal _closing;
     private volatile RoundMember[] _members = [];
     private long _closed;
+    private long _waitsExpectedUntil;
 
     internal WriteRounds(TimeSpan interval, Scheduler scheduler, TimeProvider time)
     {
@@ -55,6 +56,9 @@ internal sealed class WriteRounds
     /// <summary>Call it when a member is no longer expected, or somebody has begun to wait for it.</summary>
     public void Changed() => _changed.Raise();
 
+    /// <summary>A caller has begun to wait, so the next transactions are likely to be waited for too.</summary>
+    public void NoteWait() => Volatile.Write(ref _waitsExpectedUntil, Reads.Periods + 2);
+
     /// <summary>Adds a batch to the open round, or opens one.</summary>
     /// <returns>Completes when the round has closed.</returns>
     [Unsupervised("The runners of the round wait for it to close.")]
@@ -87,17 +91,28 @@ internal sealed class WriteRounds
 
     private bool IsComplete()
     {
+        RoundMember[] missing;
+        long round;
         lock (_lock)
         {
-            return _entered.Exists(static entry => entry.Member.IsWanted)
-                || (!AwaitsBranch() && !Array.Exists(_members, static member => member.IsExpected));
+            if (!_entered.Exists(static entry => entry.Member.IsWanted))
+                return !AwaitsBranch() && !Array.Exists(_members, static member => member.IsExpected);
+            (round, missing) = (_closed + 1, Array.FindAll(_members, IsMissing));
         }
+        foreach (var member in missing)
+            member.Call(round);
+        return missing.Length == 0;
     }
+
+    /// <summary>A caller that waits for one partition of a read model is about to wait for the others of its transaction. So the round
+    /// takes all that this read model can read now, and all that other callers wait for.</summary>
+    private bool IsMissing(RoundMember member) => member.HasUnread && (member.IsWanted || (!member.HasAnswered(_closed + 1)
+        && _entered.Exists(entry => entry.Member.Writer == member.Writer && entry.Member.IsWanted)));
 
     /// <summary>The other partitions of a transaction show its events one commit of the journal later than the first.</summary>
     private bool AwaitsBranch() =>
         _entered.TrueForAll(entry => entry.Partition == _entered[0].Partition) && _entered.Exists(static entry => entry.EndsInBranch)
-        && !Load.IsBusy;
+        && (!Load.IsBusy || Reads.Periods < Volatile.Read(ref _waitsExpectedUntil));
 
     private void WakeAll()
     {

@@ -10,6 +10,8 @@ namespace Daybook.Projections;
 internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IProjectionRunner> create, ProjectionRunnerContext context)
     : IAsyncDisposable
 {
+    private const string ProjectionJob = "projection", StandInJob = "stand-in";
+
     private readonly Lock _lock = new();
     private ProjectionBuild _build = build;
     private volatile IProjectionRunner _runner = create(build);
@@ -25,6 +27,9 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
         ? _runner.Statuses.Select(status => AsHung(status, job))
         : _runner.Statuses;
 
+    /// <summary>Whether the caller is a projection's own code, which would wait for itself if it waited for a read model.</summary>
+    public static bool IsInsideProjection => Job.Current?.Options.Name is ProjectionJob or StandInJob;
+
     /// <summary>The options of a job that calls the application's code.</summary>
     public static JobOptions OptionsOf(string name, PartitionId partition, ProjectionOptions options) => new(name)
     {
@@ -39,8 +44,8 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
         var (name, instance) = _build.Writer switch
         {
             SideEffect effect => (effect.JobName, effect.Name),
-            StandInWriter standIn => ("stand-in", standIn.Projection.Name),
-            var writer => ("projection", _build.IsCurrent ? writer.Projection.Name : $"{writer.Projection.Name} (build {writer.Build})"),
+            StandInWriter standIn => (StandInJob, standIn.Projection.Name),
+            var writer => (ProjectionJob, _build.IsCurrent ? writer.Projection.Name : $"{writer.Projection.Name} (build {writer.Build})"),
         };
         _job = context.Jobs.Start(
             OptionsOf(name, partition, context.Options) with { Instance = instance, HasWork = () => _runner.HasWork }, StepAsync,

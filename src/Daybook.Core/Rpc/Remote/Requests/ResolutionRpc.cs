@@ -20,8 +20,17 @@ internal sealed class ResolutionRpc(PartitionId participant, TransactionId trans
         encoder.WriteTransaction(transaction);
     }
 
-    public override ValueTask<JournalOffset> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.AskAsync(Partition, new ResolutionRequest(transaction), cancellationToken);
+    /// <summary>The machine answers with the end of its journal, which under load is a commit later than the record itself.</summary>
+    public override async ValueTask<JournalOffset> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        if (owner.Router.FeedOf(Partition) is { } feed && feed.Recent.CommitOf(transaction) is { } offset)
+        {
+            await feed.WaitForRecordAsync(offset, cancellationToken).ConfigureAwait(false);
+            if (offset < feed.Head)
+                return offset;
+        }
+        return await owner.AskAsync(Partition, new ResolutionRequest(transaction), cancellationToken).ConfigureAwait(false);
+    }
 
     public override JournalOffset ReadResponse(ref RecordDecoder decoder) => new(decoder.ReadVarint());
 

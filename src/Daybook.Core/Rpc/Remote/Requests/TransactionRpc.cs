@@ -18,8 +18,11 @@ internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTran
     }
 
     public override ValueTask<DecidedTransaction?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.Router.Closing.EndsAsync(
-            (at, token) => FindAsync(owner.Router.OwnerOf(at.Partition), at, token), position, cancellationToken);
+        !cancellationToken.IsCancellationRequested && owner.Router.FeedOf(Partition) is { IsStopped: false } feed
+        && position.Offset < feed.Head && feed.Recent.Holding(position.Offset) is { } entry
+            ? new(DecisionOf(entry.RecordAt(position.Offset)))
+            : owner.Router.Closing.EndsAsync(
+                (at, token) => FindAsync(owner.Router.OwnerOf(at.Partition), at, token), position, cancellationToken);
 
     public override DecidedTransaction? ReadResponse(ref RecordDecoder decoder)
     {

@@ -1,0 +1,61 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook.AspNetCore;
+
+// Routes that create their command asynchronously, with a service of the application.
+public static partial class DaybookEndpoints
+{
+    /// <summary>
+    /// Maps an endpoint that looks up data, such as a price, to create its command. A retry with the same key, body, address and user gets
+    /// the first outcome, even if that data has changed. Otherwise it behaves like the overload without a service.
+    /// </summary>
+    /// <remarks>The application's gateways stop serving <typeparamref name="TCommand"/> at <c>commands/{name}</c>, where a client could
+    /// send any price, unless it is listed with <see cref="DaybookHttpOptions.Expose"/>.</remarks>
+    /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
+    /// <param name="pattern">The route, such as <c>/rooms/{room}/holds</c>.</param>
+    /// <param name="commandOf">Creates the command, with a service from the request's scope; take <see cref="IServiceProvider"/> for
+    /// several. It may be called more than once, and must name the same first aggregate for a retry. An
+    /// <see cref="HttpProblemException"/> fails the request. A recorded outcome takes precedence, except over 401 and 403.</param>
+    /// <param name="created">The address of what the command has created, for a 201 response; null if it creates nothing.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the service is not registered.</exception>
+    public static RouteHandlerBuilder MapCommand<TBody, TService, TCommand>(this RouteGroupBuilder group, string pattern,
+        Func<TBody, CommandId, HttpCommandContext, TService, CancellationToken, Task<TCommand>> commandOf,
+        Func<TCommand, string>? created = null)
+        where TBody : notnull
+        where TService : notnull
+        where TCommand : notnull
+    {
+        ArgumentNullException.ThrowIfNull(group);
+        ArgumentNullException.ThrowIfNull(commandOf);
+        var services = ((IEndpointRouteBuilder)group).ServiceProvider;
+        if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(TService)) == false)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The route '{pattern}' needs the service {typeof(TService)}, which is not registered. Add it to builder.Services.");
+        ContextCommands.Of(services).Add(typeof(TCommand));
+        var factory = new LookupFactory<TBody, TCommand>((body, id, request) => commandOf(
+            body, id, request, request.HttpContext.RequestServices.GetRequiredService<TService>(), request.HttpContext.RequestAborted));
+        return new CommandEndpoint<TBody, TCommand>(factory, new GatewayJson(services, null))
+        {
+            Created = created is null ? null : (_, command) => created(command),
+            ShowsStream = false,
+        }.Map(group, pattern).DescribesRoute();
+    }
+
+    /// <summary>Maps an endpoint that looks up data to create its command. It ignores any body, and otherwise behaves like the overload
+    /// that takes a body and a service.</summary>
+    /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
+    /// <param name="pattern">The route, such as <c>/holds/{hold}/pay</c>.</param>
+    /// <param name="commandOf">Creates the command. It must name the same first aggregate for a retry.</param>
+    /// <param name="created">The address of what the command has created, for a 201 response; null if it creates nothing.</param>
+    public static RouteHandlerBuilder MapCommand<TService, TCommand>(this RouteGroupBuilder group, string pattern,
+        Func<CommandId, HttpCommandContext, TService, CancellationToken, Task<TCommand>> commandOf, Func<TCommand, string>? created = null)
+        where TService : notnull
+        where TCommand : notnull
+    {
+        ArgumentNullException.ThrowIfNull(commandOf);
+        return group.MapCommand<NoBody, TService, TCommand>(
+            pattern, (_, id, request, service, token) => commandOf(id, request, service, token), created);
+    }
+}

@@ -1,0 +1,27 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+
+namespace Daybook.AspNetCore;
+
+/// <summary>Lets responses wait for read models.</summary>
+public static class ProjectionConventions
+{
+    /// <summary>
+    /// Responds to an accepted command only when these projections show it. If one is late or parked, the status is the same, and the body
+    /// names it in <see cref="AcceptedCommand.Behind"/>.
+    /// </summary>
+    /// <param name="builder">A route or a group. A route's own list replaces its group's.</param>
+    /// <param name="projections">Their names. They replace those marked <c>RepliesWait</c>, so an empty list turns waiting off.</param>
+    public static TBuilder WaitForProjections<TBuilder>(this TBuilder builder, params string[] projections)
+        where TBuilder : IEndpointConventionBuilder
+    {
+        ArgumentNullException.ThrowIfNull(projections);
+        foreach (var projection in projections)
+            ArgumentException.ThrowIfNullOrEmpty(projection, nameof(projections));
+        return builder.WithMetadata(new Waited([.. projections]));
+    }
+
+    internal static IReadOnlyList<string>? WaitedAt(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<Waited>()?.Names;
+
+    private sealed record Waited(IReadOnlyList<string> Names);
+}

@@ -1,0 +1,116 @@
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+using Daybook.Diagnostics;
+using Daybook.Jobs;
+using Daybook.Projections;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <summary>What a process knows about the projections that its replies can wait for.</summary>
+/// <param name="Models">Its read models; null in a client without any.</param>
+/// <param name="Defaults">The projections that are marked <see cref="ProjectionAttribute.RepliesWait"/>. Plugins change them.</param>
+/// <param name="Timeout">See <see cref="ProjectionOptions.ReplyTimeout"/>.</param>
+internal sealed record ReplySetup(ReadModels? Models, Func<string[]> Defaults, TimeSpan Timeout)
+{
+    public static ReplySetup None { get; } = new(null, static () => [], new ProjectionOptions().ReplyTimeout);
+
+    /// <summary>False for a name that is certainly wrong. A client does not know all projections of its silos.</summary>
+    public Func<string, bool> MayExist { get; init; } = static _ => true;
+}
+
+/// <summary>
+/// Holds back the reply to an accepted command until read models show it. This happens in the sender's process, after the commit, so it
+/// holds no lock. A wait that fails never fails the command: the outcome names the projection as behind.
+/// </summary>
+internal sealed partial class WaitedReplies(
+    IPartitionClient partitions, ReplySetup setup, Scheduler scheduler, TimeProvider time, Func<ILogger> logger)
+{
+    private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(500));
+
+    private readonly TimeProvider _time = scheduler.RunningClock(time);
+    private readonly ConditionLog<string> _behind = new(time);
+
+    public ProjectionWaits Projections { get; } = new(partitions, setup.Models);
+
+    /// <summary>What a command of the calling code waits for; null for nothing. Background work waits only if it asks to.</summary>
+    public IReadOnlyList<string>? NamesFor(CommandOptions? options) =>
+        options?.WaitFor is { } named ? (named.Count > 0 ? named : null)
+        : setup.Defaults() is { Length: > 0 } marked && Job.Current is null && CommandCause.Time == 0 ? marked
+        : null;
+
+    /// <summary>Checks the names, sends a command, and waits if it is accepted.</summary>
+    public async ValueTask<Outcome> SendAsync<TSent>(
+        IReadOnlyList<string> names, Func<TSent, ValueTask<Outcome>> send, TSent sent, CancellationToken cancellationToken)
+    {
+        foreach (var name in names)
+        {
+            if (string.IsNullOrEmpty(name) || name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal)
+                || !setup.MayExist(name))
+                throw new DaybookException(ErrorCode.InvalidArgument, $"The reply cannot wait for '{name}', because the book has no " +
+                    "projection of that name. Use the name in its [Projection] attribute. The command was not sent.");
+        }
+        return await HoldAsync(names, await send(sent).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns an outcome when the projections show it, the time is up, or the token is cancelled. Never throws.</summary>
+    public async ValueTask<Outcome> HoldAsync(IReadOnlyList<string>? names, Outcome outcome, CancellationToken cancellationToken)
+    {
+        if (names is null || outcome is not Outcome.Accepted accepted)
+            return outcome;
+        if (RunnerJob.IsInsideProjection)
+            return accepted with { Behind = [.. names.Distinct()] };
+        using var limit = new CancellationTokenSource(setup.Timeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        var failures = await Task.WhenAll(names.Select(name => TryWaitAsync(name, accepted, either.Token))).ConfigureAwait(false);
+        for (var i = 0; i < failures.Length && !cancellationToken.IsCancellationRequested; i++)
+            Report(names[i], failures[i]);
+        return Array.TrueForAll(failures, failure => failure is null)
+            ? accepted
+            : accepted with { Behind = [.. names.Where((_, i) => failures[i] is not null).Distinct()] };
+    }
+
+    /// <summary>Waits through transient errors, such as those of a failover.</summary>
+    /// <returns>Why the projection may not show the command; null if it does.</returns>
+    private async Task<string?> TryWaitAsync(string projection, Outcome.Accepted accepted, CancellationToken limit)
+    {
+        string? transient = null;
+        for (var attempt = 1; !limit.IsCancellationRequested; attempt++)
+        {
+            try
+            {
+                await Projections.ForCommandAsync(projection, accepted, limit).WaitAsync(limit).ConfigureAwait(false);
+                return null;
+            }
+            catch (DaybookException e) when (e.IsTransient)
+            {
+                transient = e.Message;
+                await scheduler.DelayAsync(s_pauses.After(attempt), _time, limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            catch (Exception e)
+            {
+                if (!limit.IsCancellationRequested)
+                    return e is DaybookException { Code: ErrorCode.PoisonEvent } ? "It is parked." : ExceptionText.Of(e);
+            }
+        }
+        return transient ?? $"It did not show a command within {nameof(ProjectionOptions.ReplyTimeout)} ({setup.Timeout}).";
+    }
+
+    private void Report(string projection, string? failure)
+    {
+        if (!(failure is null ? _behind.End(projection, out var episode) : _behind.Observe(projection, out episode)))
+            return;
+        var log = logger();
+        if (failure is null)
+            LogCurrent(log, projection, episode.Count);
+        else
+            LogBehind(log, projection, episode.Count, failure);
+    }
+
+    [LoggerMessage(1870, LogLevel.Warning, "Replies report projection '{Projection}' as behind ({Count} so far): {Reason}")]
+    private static partial void LogBehind(ILogger logger, string projection, long count, string reason);
+
+    [LoggerMessage(1871, LogLevel.Information, "Projection '{Projection}' shows commands in time again, after {Count} late replies")]
+    private static partial void LogCurrent(ILogger logger, string projection, long count);
+}
