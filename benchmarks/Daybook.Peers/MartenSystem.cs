@@ -90,6 +90,13 @@ internal static class MartenSystem
         await session.SaveChangesAsync();
     }
 
+    /// <summary>Reads the inline snapshot.</summary>
+    public static async Task<long> BalanceAsync(IDocumentStore store, string account)
+    {
+        await using var session = store.QuerySession();
+        return (await session.LoadAsync<MartenAccount>(account))!.Balance;
+    }
+
     private static void Change(JasperFx.Events.IEventStream<MartenAccount> account, long amount)
     {
         if (account.Aggregate!.Balance + amount < 0)

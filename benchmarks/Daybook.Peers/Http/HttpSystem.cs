@@ -8,10 +8,14 @@ internal static class HttpSystem
     public const string Postgres = PostgresSystem.Name;
     public const string Sql = "postgres-transfer";
     public const string WithModel = $"{PostgresSystem.Name}-model";
+    public const string Waited = $"{PostgresSystem.Name}-waited";
     public const string WithEvents = $"{PostgresSystem.Name}-events";
     public const string Marten = "marten";
 
-    public static IReadOnlyList<string> All { get; } = [Empty, Folder, Postgres, Sql, WithModel, WithEvents, Marten];
+    public static IReadOnlyList<string> All { get; } = [Empty, Folder, Postgres, Sql, WithModel, Waited, WithEvents, Marten];
+
+    /// <summary>Whether it keeps a document for each account, and serves lists of them.</summary>
+    public static bool HasLists(string system) => system is WithModel or Waited or Marten;
 
     public static bool HasDatabase(string system) => system is not (Empty or Folder);
 }

@@ -28,7 +28,8 @@ internal sealed class RunningServer : IAsyncDisposable
     public async Task StartAsync(string system, BenchmarkArguments arguments, string folder)
     {
         var store = HttpSystem.HasDatabase(system) ? await StartDatabaseAsync(arguments.Delay) : folder;
-        var settings = new ServerSettings(system, store, arguments.Accounts, arguments.Groups, arguments.Partitions, arguments.Allocations);
+        var settings = new ServerSettings(
+            system, store, arguments.Accounts + ListCheck.Accounts, arguments.Groups, arguments.Partitions, arguments.Allocations);
         _process = ServerProcess.Start("env",
         [
             "DOTNET_gcServer=1", // the default of an ASP.NET Core application

@@ -6,6 +6,7 @@ using Daybook.Benchmarks.Scenarios;
 using Daybook.Embedded;
 using Daybook.Hosting;
 using Daybook.Postgres;
+using Daybook.Projections;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
@@ -22,6 +23,9 @@ internal static class TransferServer
     public const string Verb = "transfer-server";
 
     public const string Route = "/daybook/commands/Transfer";
+
+    /// <summary>Lists the amounts of the accounts <c>from</c> and <c>to</c>, as the read model has them.</summary>
+    public const string ListRoute = "/accounts";
 
     public static async Task<int> RunAsync(string json)
     {
@@ -44,13 +48,13 @@ internal static class TransferServer
     }
 
     private static bool HasBook(ServerSettings settings) =>
-        settings.System is HttpSystem.Folder or HttpSystem.Postgres or HttpSystem.WithModel or HttpSystem.WithEvents;
+        settings.System is HttpSystem.Folder or HttpSystem.Postgres or HttpSystem.WithModel or HttpSystem.Waited or HttpSystem.WithEvents;
 
     private static void Configure(DaybookBuilder book, ServerSettings settings)
     {
         (settings.System == HttpSystem.Folder ? book.UseEmbedded(settings.Store) : book.UsePostgres(settings.Store))
             .UseAccounts().UseGroups(settings.Groups).Configure(options => options.Partitions = settings.Partitions);
-        if (settings.System == HttpSystem.WithModel)
+        if (settings.System is HttpSystem.WithModel or HttpSystem.Waited)
             book.AddProjection<AccountTotals, AccountTotal>();
         if (settings.System == HttpSystem.WithEvents)
             book.AddEventsTable();
@@ -70,12 +74,27 @@ internal static class TransferServer
             case HttpSystem.Marten:
                 var store = await MartenSystem.OpenAsync(settings.Store, settings.Accounts, settings.Groups);
                 MapPeer(app, (transfer, key) => MartenSystem.TransferAsync(store, transfer, key));
+                MapList(app, account => MartenSystem.BalanceAsync(store, account));
                 break;
             default:
-                app.MapDaybook(configure: options => options.Expose<Transfer>());
+                MapBook(app, settings.System);
                 break;
         }
     }
+
+    private static void MapBook(WebApplication app, string system)
+    {
+        var gateway = app.MapDaybook(configure: options => options.Expose<Transfer>());
+        if (system == HttpSystem.Waited)
+            gateway.WaitForProjections("totals");
+        if (!HttpSystem.HasLists(system))
+            return;
+        var totals = app.Services.GetRequiredService<IReadModel<AccountTotal>>();
+        MapList(app, async account => (await totals.GetAsync(StreamId.For("account", account).Value))?.Amount ?? 0);
+    }
+
+    private static void MapList(WebApplication app, Func<string, Task<long>> amountOf) =>
+        app.MapGet(ListRoute, (string from, string to) => Task.WhenAll(amountOf(from), amountOf(to)));
 
     private static void MapPeer(WebApplication app, Func<Transfer, Guid, ValueTask> run) =>
         app.MapPost(Route, async (Transfer transfer, [FromHeader(Name = CommandHeaders.IdempotencyKey)] Guid key) =>
