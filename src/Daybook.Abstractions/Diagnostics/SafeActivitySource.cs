@@ -48,6 +48,22 @@ internal sealed class SafeActivity(Activity activity, Activity? previous) : IDis
     /// <summary>Takes tags and a status. Null if the activity is not sampled, and only carries its context.</summary>
     public Activity? Details => activity.IsAllDataRequested ? activity : null;
 
+    /// <summary>Continues a stored trace, even if nobody listens to the source. Null if there is no trace.</summary>
+    public static SafeActivity? Continue(SafeActivitySource source, string name, string? parentId)
+    {
+        var previous = Activity.Current;
+        try
+        {
+            return parentId is null ? null : source.StartActivity(name, ActivityKind.Consumer, parentId)
+                ?? new(new Activity(name).SetParentId(parentId).Start(), previous);
+        }
+        catch (Exception)
+        {
+            Restore(previous);
+            return null;
+        }
+    }
+
     public void AddEvent(ActivityEvent step) => activity.AddEvent(step);
 
     public void Stop()

@@ -91,7 +91,7 @@ public sealed partial class DaybookBuilder
     internal DaybookBuilder WithoutProjections()
     {
         (Projections, _sink) = (new(), null);
-        Setup.Extension = null;
+        (Setup.Extension, Setup.IsStandIn) = (null, true);
         return this;
     }
 

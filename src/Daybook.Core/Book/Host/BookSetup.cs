@@ -50,6 +50,9 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>The plugins; null for none.</summary>
     public IBookExtension? Extension { get; set; }
 
+    /// <summary>Whether a test or tool opens it in place of the application's book. It must not take that book's work.</summary>
+    public bool IsStandIn { get; set; }
+
     /// <summary>Configures the book of a <see cref="WarmUp"/> to keep its data in a folder; null to keep it in memory.</summary>
     public Action<DaybookBuilder, string>? WarmUpStore { get; set; }
 
@@ -84,7 +87,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>Undoes tiers, the joining of a cluster with the services that it adds, and lookups in the container.</summary>
     public void LeaveOutServers()
     {
-        Tiers = null;
+        (Tiers, IsStandIn) = (null, true);
         UseSeams(static _ => new());
         _services.Clear();
         Deferred = new();
@@ -94,7 +97,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// registered. For a program that a build tool runs only to inspect it.</summary>
     public void Disconnect()
     {
-        (Tiers, Extension) = (null, null);
+        (Tiers, Extension, IsStandIn) = (null, null, true);
         UseSeams(static _ => new());
         builder.Projections.KeepDocumentsOnly();
         builder.UseMemory().UseSubjectKeys(new MemorySubjectKeyStore())

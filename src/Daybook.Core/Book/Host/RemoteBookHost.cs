@@ -26,6 +26,8 @@ internal sealed class RemoteBookHost(
     /// <summary>Null until it has connected.</summary>
     public RemotePartitions? Remote => Client?.Partitions as RemotePartitions;
 
+    public DaybookBuilder Builder => builder;
+
     public override Book? Local => null;
 
     public override IPartitionNetwork Network => network;
@@ -47,6 +49,9 @@ internal sealed class RemoteBookHost(
     public override AmbientTenant Ambient => builder.Ambient;
 
     public override ISupervisedSink? Builds => _readModels?.Builds;
+
+    /// <summary>A supervisor for short jobs that end by themselves.</summary>
+    public JobSupervisor NewJobs() => new(builder.Scheduler, time, logging.CreateLogger(JobSupervisor.LogCategory));
 
     public override async ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken)
     {

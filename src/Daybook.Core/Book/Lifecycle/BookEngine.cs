@@ -169,7 +169,9 @@ internal sealed class BookEngine
         new LetterContext(
             Storage, Level, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Jobs, Plan.Time,
             Plan.Logging.CreateLogger<ProjectionHost>()),
-        Projections.ReplayTargetOf);
+        name => !Progress.Switch.IsOff && Services.Features.OfType<ILetterSource>().FirstOrDefault(each => each.Name == name) is { } source
+            ? source
+            : Projections.ReplayTargetOf(name));
 
     /// <summary>Atomic projections may start before all partitions have an owner, and must retry even if a test has stopped the book's
     /// clock. Only a simulation has its own scheduler.</summary>

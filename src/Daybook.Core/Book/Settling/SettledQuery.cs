@@ -11,6 +11,13 @@ namespace Daybook;
 /// <param name="Pending">What has not finished there, as sentences; empty if everything has.</param>
 internal readonly record struct SettledPartition(JournalOffset Next, string Pending);
 
+/// <summary>A feature's service with commands that have not reached the book yet.</summary>
+internal interface IPendingCommands
+{
+    /// <returns>A sentence about those that the owner of a partition has to send; null if there are none.</returns>
+    ValueTask<string?> DescribeAsync(PartitionId partition, CancellationToken cancellationToken);
+}
+
 /// <summary>Waits briefly until a partition has no open transaction and no due timer, and its projections and reactions have handled all of
 /// its records. It fails with the error of one that is parked.</summary>
 internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPartition>(Number, partition)
@@ -26,6 +33,11 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
 
     public override async ValueTask<SettledPartition> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
+        foreach (var source in owner.Features.OfType<IPendingCommands>())
+        {
+            if (await source.DescribeAsync(Partition, cancellationToken).ConfigureAwait(false) is { } waiting)
+                return new SettledPartition(default, waiting);
+        }
         var last = new Position(Partition, await ResolveAllAsync(owner, cancellationToken).ConfigureAwait(false));
         var projections = (BookProjections)owner.Projections;
         await projections.AllOpenedAsync(Partition, cancellationToken).ConfigureAwait(false);

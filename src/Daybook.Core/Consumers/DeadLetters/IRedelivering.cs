@@ -10,8 +10,22 @@ internal interface IRedelivering
     ValueTask RedeliverAsync(ProjectedEvent projected, int attempt, CancellationToken cancellationToken);
 }
 
+/// <summary>Where a dead letter goes when it is replayed.</summary>
+internal interface IReplayTarget
+{
+    /// <returns>Why the attempt failed; null if it succeeded.</returns>
+    ValueTask<Exception?> DeliverAsync(RecordedEvent recorded, int attempt, CancellationToken cancellationToken);
+}
+
+/// <summary>A feature's service that keeps dead letters as if it were a reaction.</summary>
+internal interface ILetterSource : IReplayTarget
+{
+    /// <inheritdoc cref="DeadLetter.Reaction"/>
+    string Name { get; }
+}
+
 /// <summary>A reaction of this process, with the way its events are read.</summary>
-internal sealed record ReplayTarget(string Name, IRedelivering Reaction, IEventDecoder Decoder, EventAudience Audience)
+internal sealed record ReplayTarget(string Name, IRedelivering Reaction, IEventDecoder Decoder, EventAudience Audience) : IReplayTarget
 {
     /// <summary>Decodes an event as the reaction's runner would, and delivers it.</summary>
     /// <returns>Why that failed; null if it succeeded.</returns>

@@ -33,6 +33,10 @@ internal sealed class LetterIndex(LetterContext context)
     public ProjectionStatus Annotate(ProjectionStatus status) =>
         _letters?.PendingIn(status.Projection, status.Partition) is int count and > 0 ? status with { DeadLetters = count } : status;
 
+    /// <summary>How many letters of a reaction wait in the partitions that are owned here.</summary>
+    public int CountOwned(string reaction) => context.Router.Map.All.Where(context.Router.Owns)
+        .Sum(partition => _letters?.PendingIn(ProjectionId.OfReaction(reaction), partition) ?? 0);
+
     /// <summary>Lists the letters, unless that was done since the partition was taken over.</summary>
     public async ValueTask LoadAsync(PartitionId partition, CancellationToken cancellationToken)
     {

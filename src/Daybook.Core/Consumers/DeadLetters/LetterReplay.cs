@@ -13,7 +13,7 @@ internal sealed class LetterReplay(LetterContext context, LetterIndex index, Let
     private const int LongestPauseMinutes = 24 * 60;
 
     /// <summary>Once the attempt has ended, its result is recorded even if the caller has stopped waiting.</summary>
-    public async ValueTask<ReplayResult> RunAsync(ReplayTarget target, CancellationToken cancellationToken)
+    public async ValueTask<ReplayResult> RunAsync(IReplayTarget target, CancellationToken cancellationToken)
     {
         var letter = await store.ReadAsync(key, cancellationToken).ConfigureAwait(false)
             ?? throw new DaybookException(ErrorCode.InvalidArgument, "The dead letter has just been dropped.");

@@ -9,14 +9,14 @@ namespace Daybook.Reactions;
 internal sealed class LocalDeadLetters : IDeadLetters
 {
     private readonly LetterContext _context;
-    private readonly Func<string, ReplayTarget> _targetOf;
+    private readonly Func<string, IReplayTarget> _targetOf;
     private readonly LetterIndex _index;
     private readonly LetterIntake _intake;
     private readonly ConcurrentDictionary<LetterKey, bool> _busy = new();
 
     /// <param name="context">The book.</param>
     /// <param name="targetOf">Finds a reaction by its name, or throws.</param>
-    public LocalDeadLetters(LetterContext context, Func<string, ReplayTarget> targetOf)
+    public LocalDeadLetters(LetterContext context, Func<string, IReplayTarget> targetOf)
     {
         (_context, _targetOf, _index) = (context, targetOf, new LetterIndex(context));
         (_intake, Parked) = (new LetterIntake(context, _index), new ParkedLetters(context, _index));
@@ -35,6 +35,9 @@ internal sealed class LocalDeadLetters : IDeadLetters
 
     /// <inheritdoc cref="LetterIndex.Annotate"/>
     public ProjectionStatus Annotate(ProjectionStatus status) => _index.Annotate(status);
+
+    /// <inheritdoc cref="LetterIndex.CountOwned"/>
+    public int CountOwned(string reaction) => _index.CountOwned(reaction);
 
     /// <summary>Stores a letter durably, which must happen before the reaction's progress passes the event. Can be repeated.</summary>
     /// <param name="reaction">The name of the reaction, without its prefix.</param>

@@ -12,6 +12,10 @@ internal sealed record LetterRecord
 {
     public const int NewestFormat = 1;
 
+    /// <summary>Begins the stream of a letter that holds a command of the outbox. It has no place in a journal, so it is stored as
+    /// <see cref="Moved"/> from offset 0, and a restore goes by its time.</summary>
+    public const string OutboxPrefix = "daybook.outbox/";
+
     private const int MostErrorChars = 1000;
 
     public required int Format { get; init; }
@@ -67,9 +71,10 @@ internal sealed record LetterRecord
         Version = recorded.Version.Value,
         Partition = recorded.Position.Partition.Value,
         Offset = recorded.Position.Offset.Value,
+        Moved = IsOfOutbox(recorded),
         Type = recorded.Type,
         Time = recorded.Metadata.Time,
-        Id = IdempotencyId.Of(reaction, recorded).Value,
+        Id = IsOfOutbox(recorded) ? recorded.Metadata.CommandId.Value : IdempotencyId.Of(reaction, recorded).Value,
         Attempts = failure.Attempts,
         FailedAt = failure.At,
         Error = failure.Error,
@@ -101,6 +106,8 @@ internal sealed record LetterRecord
         FailedAt = FailedAt,
         Error = Error,
     };
+
+    private static bool IsOfOutbox(RecordedEvent recorded) => recorded.Stream.Value.StartsWith(OutboxPrefix, StringComparison.Ordinal);
 }
 
 /// <summary>The replays of a letter that began, one after the other, and recorded no result.</summary>

@@ -85,6 +85,9 @@ internal sealed class BookModelBuilder
     /// <summary>Whether handlers may schedule commands.</summary>
     public bool HasTimers { get; set; }
 
+    /// <summary>Whether commands wait in an outbox. They are stored and checked like those of timers.</summary>
+    public bool HasOutbox { get; set; }
+
     /// <summary>The changes of shapes that are accepted, and later the shapes that the book has recorded.</summary>
     public KnownShapes Shapes { get; } = new();
 
@@ -238,7 +241,7 @@ internal sealed class BookModelBuilder
         if (TypeReflection.IsSupported)
             MarkAudit.Run(this, _handlers.Values.OfType<HandlerCode>());
         var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes).Compile(_events, _aggregates.Values, _commands.Values)
-            with { HasTimers = HasTimers, IsTrial = IsTrial };
+            with { HasTimers = HasTimers || HasOutbox, IsTrial = IsTrial };
         return new(_commands, _aggregates, _engineAggregates, codec, shapes, ChecksFolds)
         {
             Behaviors = [.. _behaviors], Warnings = Warnings,

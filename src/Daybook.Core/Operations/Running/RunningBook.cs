@@ -115,7 +115,8 @@ internal sealed class RunningBook : IBookSource, IDisposable
         var running = (await Watch.LookNowAsync(cancellationToken).ConfigureAwait(false)).Report.Projections;
         var recorded = Stored is { } stored ? await stored.Progress.ListAsync(cancellationToken).ConfigureAwait(false) : [];
         return running.Select(status => status.Projection.Name).Concat(recorded.Select(each => each.Reaction))
-            .Where(name => name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal));
+            .Where(name => name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal))
+            .Concat(Host.Local?.Features.Services.OfType<ILetterSource>().Select(source => source.Name) ?? []);
     }
 
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => Admin.AreSideEffectsOffAsync(cancellationToken);

@@ -73,7 +73,8 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
             return true;
         var stored = model.Bindings.SelectMany(command => new[]
         {
-            model.HasTimers ? command.CommandType : null, command.Result?.Type, command.Preparation?.GenericTypeArguments[1],
+            model.HasTimers || model.HasOutbox ? command.CommandType : null,
+            command.Result?.Type, command.Preparation?.GenericTypeArguments[1],
         });
         foreach (var type in stored.OfType<Type>().Where(type => PropertyMarks.ByName<PersonalDataAttribute>(type).Any()))
             model.Warnings.Add($"[PersonalData] in '{type}' has no effect. {(keys is null ? NoKeys : "It needs the JSON serializer.")}");
