@@ -23,6 +23,7 @@ internal static class FeatureList
         new EventsTableFeature(),
         new AsOfFeature(),
         new LookupFeature(),
+        new OutboxFeature(),
     ]);
 
     private sealed class ModelOnlyFeature(Func<IModelFeature> create) : BookFeature

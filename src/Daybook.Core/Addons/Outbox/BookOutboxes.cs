@@ -1,0 +1,64 @@
+using System.Collections.Concurrent;
+using Daybook.Coordination;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+
+namespace Daybook.Outboxes;
+
+/// <summary>The outboxes of a running book. The owner of one partition relays all of them.</summary>
+internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> tables) : IPendingCommands
+{
+    private const string Relaying = "The process that owns the book's partitions";
+
+    private readonly ConcurrentDictionary<string, OutboxRelay> _relays = new();
+
+    /// <summary>The partition whose owner runs the relays.</summary>
+    public static PartitionId Lead => new(0);
+
+    public Dictionary<string, IOutboxTable> Tables => tables;
+
+    public OutboxLetters Letters { get; } = new(book);
+
+    public static BookOutboxes At(LocalPartitionClient owner, string name) =>
+        owner.Features.Find<BookOutboxes>() is { } found && found.Tables.ContainsKey(name) ? found
+            : throw OutboxTables.Missing(name, Relaying);
+
+    public void Start(PartitionOwner owner)
+    {
+        if (owner.Id != Lead)
+            return;
+        foreach (var (name, table) in tables)
+        {
+            var relay = _relays[name] = new OutboxRelay(book, name, table, owner.Ended);
+            relay.Wake(null);
+        }
+    }
+
+    /// <returns>Null if it does not run in this process.</returns>
+    public OutboxRelay? FindRelay(string name) => _relays.GetValueOrDefault(name) is { HasEnded: false } relay ? relay : null;
+
+    public OutboxRelay RelayOf(string name) =>
+        FindRelay(name) ?? throw new DaybookException(ErrorCode.NotOwner, $"This process does not relay the outbox '{name}' now.");
+
+    public async ValueTask<string?> DescribeAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        foreach (var (name, table) in partition == Lead ? tables : [])
+        {
+            if (await table.ReadAsync("", 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false))
+                return $"Commands wait in the outbox '{name}'.";
+        }
+        return null;
+    }
+
+    /// <inheritdoc cref="OutboxBodies.SealAsync"/>
+    public async ValueTask<OutboxEntry?> SealAsync(OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        // A book that cannot reach its store yet must not fail the application's transaction. The relay checks the level too.
+        if (book.Storage.Value is not null && book.Level.Value < BookLevels.V04)
+        {
+            var stored = await book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
+            BookLevels.Require(stored.Level, BookLevels.V04, "The outbox");
+        }
+        return await OutboxBodies.SealAsync(book.Client, entry, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,30 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Daybook.Outboxes;
+
+/// <summary>
+/// The outbox table in an application's database. Calls may be concurrent, and see committed rows only. A call that throws may have taken
+/// effect, and is repeated. Several rows may have one key; they are copies that a retried transaction has left.
+/// </summary>
+[Experimental("DAYBOOK900")]
+public interface IOutboxTable
+{
+    /// <summary>Reads the first rows whose keys are at least <paramref name="first"/>, in key order and from one snapshot.</summary>
+    IAsyncEnumerable<OutboxRow> ReadAsync(string first, int limit, CancellationToken cancellationToken);
+
+    /// <summary>Whether a row has the key.</summary>
+    Task<bool> ContainsAsync(string key, CancellationToken cancellationToken);
+
+    /// <summary>Replaces the content of the rows with a key, if there are any.</summary>
+    Task UpdateAsync(OutboxRow row, CancellationToken cancellationToken);
+
+    /// <summary>Deletes the rows with these keys.</summary>
+    Task DeleteAsync(IReadOnlyList<string> keys, CancellationToken cancellationToken);
+}
+
+/// <summary>A row of an outbox table.</summary>
+/// <param name="Key">32 hexadecimal digits that name the transaction and begin with its time, a hyphen, and the command's number in that
+/// transaction as 9 decimal digits, from 1.</param>
+/// <param name="Content">The command with its metadata, as JSON.</param>
+[Experimental("DAYBOOK900")]
+public readonly record struct OutboxRow(string Key, string Content);

@@ -1,0 +1,77 @@
+using System.Collections.Frozen;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+
+namespace Daybook.Outboxes;
+
+/// <summary>Writes, encrypts and reads queued commands, with the code that timers use.</summary>
+internal static class OutboxBodies
+{
+    /// <summary>Checks a command as far as that is possible without sending it, and serializes it.</summary>
+    /// <exception cref="DaybookException">It has no handler, names no aggregate, or cannot be stored.</exception>
+    public static OutboxEntry Write(OutboxSite site, object command, CommandId id, CommandOptions? options)
+    {
+        var (given, model) = (TenantScope.Checked(RequestCheck.Command(id, options)), site.Model);
+        var binding = model.Command(command.GetType());
+        var request = SentCommand.Of(model, binding.CommandType, command).Unprepared(id, TenantScope.Of(given));
+        RequestCheck.Targets(request, site.Options.MaxStreamsPerTransaction);
+        return new()
+        {
+            Format = OutboxEntry.NewestFormat, Id = id.Value, At = site.Time.GetUtcNow(),
+            Type = CommandNames.FullNameOf(binding.CommandType), Stream = request.First.Stream.Value,
+            Body = Serialize(binding, command, site.Options.MaxRecordBytes),
+            Tenant = given.Tenant, User = given.User, CorrelationId = given.CorrelationId, CausationId = given.CausationId,
+            TraceParent = given.TraceParent, Expected = given.ExpectedVersion.Named?.Value, Headers = given.Headers?.ToDictionary(),
+        };
+    }
+
+    /// <summary>Encrypts the marked members. Their subject is the first aggregate, unless the command names one.</summary>
+    /// <returns>Null if commands of this type have no personal data.</returns>
+    public static async ValueTask<OutboxEntry?> SealAsync(BookClient client, OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        var model = client.Models.Now;
+        if (model.Codec.Personal.Values is not { } values || !values.Has(model.Names.Find(entry.Type).CommandType))
+            return null;
+        var sent = await ReadAsync(model, entry, cancellationToken).ConfigureAwait(false);
+        var request = sent.Unprepared(new(entry.Id), entry.Scope());
+        if (request.HasTwoSpellings)
+            await new KeyedStreams(client.Models, client.Partitions).RespellAsync(request).ConfigureAwait(false);
+        while (true)
+        {
+            try
+            {
+                return entry with { Body = values.SealTimer(sent.Command, entry.Body, request.First.Stream, FrozenSet<string>.Empty) };
+            }
+            catch (LoadNeededException needed)
+            {
+                await LoadNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <exception cref="DaybookException">This release cannot read the command.</exception>
+    public static async ValueTask<SentCommand> ReadAsync(BookModel model, OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        var binding = model.Names.Find(entry.Type);
+        var body = await SealedCommands.OpenAsync(model.Codec, entry.Body, binding.CommandType, cancellationToken).ConfigureAwait(false);
+        return binding.Accept(new CommandBody(body, model.Codec.Serializer));
+    }
+
+    private static byte[] Serialize(CommandBinding binding, object command, int limit)
+    {
+        byte[] body;
+        try
+        {
+            body = binding.Form.Store(command);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The command '{binding.CommandType}' cannot be serialized for the outbox: {ExceptionText.Of(e)}", e);
+        }
+        return body.Length <= limit ? body : throw new DaybookException(ErrorCode.TooLarge,
+            $"The command '{binding.CommandType}' has {body.Length} bytes; the limit is {limit} " +
+            $"(option {nameof(DaybookOptions.MaxRecordBytes)}).");
+    }
+}

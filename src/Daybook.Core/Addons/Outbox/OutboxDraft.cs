@@ -1,0 +1,68 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Daybook.Outboxes;
+
+/// <summary>A command on its way into an outbox table, for the packages that write the row. Not thread-safe.</summary>
+[Experimental("DAYBOOK900")]
+public sealed class OutboxDraft
+{
+    /// <summary>Checks and serializes a command, with the tenant and trace of the caller.</summary>
+    /// <exception cref="DaybookException">The book has no such outbox, or the command is invalid.</exception>
+    public OutboxDraft(IDaybook book, string outbox, object command, CommandId? id, CommandOptions? options)
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        ArgumentNullException.ThrowIfNull(outbox);
+        ArgumentNullException.ThrowIfNull(command);
+        var host = ((book as TenantBook)?.Host ?? ITenantHost.Behind(book)) as IBookHost ?? throw new DaybookException(
+            ErrorCode.InvalidArgument, "The outbox needs an opened or injected book, or a wrapper that forwards its Streams.");
+        var scope = (book as TenantBook)?.Scope ?? host.Ambient.Scope;
+        Site = OutboxSite.Of(host, outbox);
+        Id = id ?? new CommandId(Guid.CreateVersion7(Site.Clock.GetUtcNow()));
+        Entry = OutboxBodies.Write(Site, command, scope.Qualify(Id), scope.IsNone ? options : TenantBook.OptionsIn(scope, options))
+            with { IsIdGiven = id is not null };
+    }
+
+    /// <summary>The table that the relay reads.</summary>
+    public IOutboxTable Table => Site.Table;
+
+    /// <summary>The key of its row; null until that is written.</summary>
+    public string? Key { get; set; }
+
+    /// <summary>Whether its transaction may still commit after it has seemed to end.</summary>
+    public bool IsInDoubt { get; set; }
+
+    internal OutboxSite Site { get; }
+
+    internal OutboxEntry Entry { get; }
+
+    internal CommandId Id { get; }
+
+    /// <summary>The key that follows another in its transaction; after null, the first of a new transaction.</summary>
+    public string KeyAfter(string? previous) =>
+        previous is null ? OutboxKey.First(Site.Clock.GetUtcNow(), Site.Scheduler.NewId()) : OutboxKey.Next(previous);
+
+    /// <summary>Returns the content of its row, with personal data encrypted.</summary>
+    public async Task<string> SealAsync(CancellationToken cancellationToken)
+    {
+        using var outside = OutcomeWait.OutsideTransaction(); // a key must not roll back with the application's transaction
+        return (await Site.SealAsync(Entry, cancellationToken).ConfigureAwait(false)).ToJson();
+    }
+
+    /// <summary>Tells the relay that the row is committed, or soon will be. It does not wait or throw.</summary>
+    public void Announce() => Site.Announce(Key ?? "");
+
+    /// <summary>Notes that a commit threw. After a lost connection or a cancellation, it may have succeeded.</summary>
+    public void NoteFailure(Exception failure)
+    {
+        ArgumentNullException.ThrowIfNull(failure);
+        IsInDoubt |= TransientErrors.Is(failure);
+    }
+
+    /// <summary>Creates what the application gets.</summary>
+    /// <param name="hasEnded">Finds out whether the row's transaction has ended.</param>
+    public QueuedCommand ToQueued(Func<CancellationToken, ValueTask<bool>> hasEnded)
+    {
+        ArgumentNullException.ThrowIfNull(hasEnded);
+        return new(Id, new OutcomeWait(this, hasEnded));
+    }
+}

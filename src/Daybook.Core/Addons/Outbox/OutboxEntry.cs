@@ -1,0 +1,81 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+
+namespace Daybook.Outboxes;
+
+/// <summary>A queued command as its row and its dead letter store it. The layout is in docs/journal-format.md.</summary>
+internal sealed record OutboxEntry
+{
+    public const int NewestFormat = 1;
+
+    public required int Format { get; init; }
+
+    /// <summary>The id under which the book records it.</summary>
+    public required Guid Id { get; init; }
+
+    /// <summary>Whether the application chose the id, so that another command may have it too.</summary>
+    public bool IsIdGiven { get; init; }
+
+    public required DateTimeOffset At { get; init; }
+
+    public required string Type { get; init; }
+
+    /// <summary>The stored name of its first aggregate.</summary>
+    public required string Stream { get; init; }
+
+    /// <summary>The command as a timer stores it: with its shape, and its personal data encrypted.</summary>
+    [JsonConverter(typeof(CommandBodyConverter))]
+    public required byte[] Body { get; init; }
+
+    public string? Tenant { get; init; }
+
+    public string? User { get; init; }
+
+    public string? CorrelationId { get; init; }
+
+    public string? CausationId { get; init; }
+
+    public string? TraceParent { get; init; }
+
+    public long? Expected { get; init; }
+
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    /// <summary>In a dead letter, the reason of the rejection.</summary>
+    public string? Rejection { get; init; }
+
+    /// <summary>In a dead letter, the code of the failure.</summary>
+    public ErrorCode? Failure { get; init; }
+
+    /// <exception cref="DaybookException">The content is damaged, or of a later format.</exception>
+    public static OutboxEntry Parse(string content)
+    {
+        try
+        {
+            var entry = JsonSerializer.Deserialize(content, OutboxJson.Default.OutboxEntry) ?? throw new JsonException();
+            return entry.Format == NewestFormat ? entry : throw new DaybookException(ErrorCode.NewerFormat,
+                $"A command in the outbox has format {entry.Format}. Run the release of Daybook that queued it.");
+        }
+        catch (JsonException e)
+        {
+            throw new DaybookException(ErrorCode.Corrupted, "A command in the outbox is damaged. Repair or delete it.", e);
+        }
+    }
+
+    public string ToJson() => JsonSerializer.Serialize(this, OutboxJson.Default.OutboxEntry);
+
+    public TenantScope Scope() => Headers?.GetValueOrDefault(TenantScope.Header) is { } tenant ? TenantScope.Named(tenant) : default;
+
+    public CommandOptions Options() => Scope().Qualify(new CommandOptions
+    {
+        Tenant = Tenant, User = User, CorrelationId = CorrelationId, CausationId = CausationId, Headers = Headers,
+        ExpectedVersion = Expected is { } version ? ExpectedVersion.Exactly(new(version)) : ExpectedVersion.Any,
+    });
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault, UseStringEnumConverter = true, MaxDepth = 128)]
+[JsonSerializable(typeof(OutboxEntry))]
+internal sealed partial class OutboxJson : JsonSerializerContext;

@@ -1,0 +1,38 @@
+using Daybook.Core.Rpc;
+using Daybook.Outboxes;
+using Daybook.Projections;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Sends the commands that applications queue in their own database transactions.</summary>
+internal sealed class OutboxFeature : BookFeature
+{
+    public override IEnumerable<RequestType> Requests =>
+    [
+        new(RelayQuery.Number, RelayQuery.Read),
+        new(AddLetterQuery.Number, AddLetterQuery.Read),
+        new(FindLetterQuery.Number, FindLetterQuery.Read),
+        new(SealQuery.Number, SealQuery.Read),
+    ];
+
+    public override void Prepare(DaybookBuilder builder, BookPlan plan)
+    {
+        if (builder.Settings.Find<OutboxTables>() is not { } tables || builder.Setup.IsStandIn)
+            return;
+        if (plan.ReadModels.Names.Contains(ProjectionId.ReactionPrefix + OutboxLetters.Reaction))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The outbox keeps its dead letters under the name '{OutboxLetters.Reaction}', which a reaction has. Rename the reaction.");
+        plan.Features.Services.Add(tables.All.ToDictionary(each => each.Key, each => each.Value()));
+    }
+
+    public override void Attach(Book book, FeatureParts parts)
+    {
+        if (parts.Services.Find<Dictionary<string, IOutboxTable>>() is not { } tables)
+            return;
+        var outboxes = parts.Services.Add(new BookOutboxes(book, tables));
+        parts.Services.Add(outboxes.Letters);
+        parts.Owned.Add(outboxes.Start);
+        parts.Places.Add(new OutboxRemoval(book, outboxes));
+        book.Findings.Report(OutboxLetters.Reaction, outboxes.Letters.Describe);
+    }
+}

@@ -1,0 +1,46 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook.Outboxes;
+
+/// <summary>The outbox tables of a book, for the packages that implement them.</summary>
+[Experimental("DAYBOOK900")]
+public sealed class OutboxTables
+{
+    private OutboxTables()
+    {
+    }
+
+    internal Dictionary<string, Func<IOutboxTable>> All { get; } = [];
+
+    /// <summary>Adds a table under a name that is the same in all processes.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is taken.</exception>
+    public static void Register(DaybookBuilder builder, string name, IOutboxTable table)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(table);
+        Add(builder, name, () => table);
+    }
+
+    /// <summary>The same for a table that needs the container. <paramref name="addServices"/> receives the book's service key.</summary>
+    public static void Register(
+        DaybookBuilder builder, string name, Func<IServiceProvider, IOutboxTable> table, Action<IServiceCollection, string?>? addServices)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(table);
+        Add(builder, name, builder.Setup.Deferred.Add(table));
+        if (addServices is not null)
+            builder.Projections.Services.Add(addServices);
+    }
+
+    internal static DaybookException Missing(string name, string process) => new(ErrorCode.InvalidArgument,
+        $"{process} has no outbox '{name}'. Call AddOutbox or AddPostgresOutbox in every process of the book, including silos.");
+
+    private static void Add(DaybookBuilder builder, string name, Func<IOutboxTable> table)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        if (!(builder.Settings.Find<OutboxTables>() ?? builder.Settings.Add(new OutboxTables())).All.TryAdd(name, table))
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The outbox '{name}' was added twice. Remove one of the calls.");
+        builder.Register(model => model.HasOutbox = true);
+    }
+}

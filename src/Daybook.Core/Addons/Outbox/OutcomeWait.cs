@@ -1,0 +1,110 @@
+using System.Transactions;
+using Daybook.Core.Rpc;
+using Daybook.Scheduling;
+
+namespace Daybook.Outboxes;
+
+/// <summary>
+/// Finds out what became of a queued command. A row is deleted only after its outcome or dead letter is durable. So if the transaction has
+/// ended, the row is gone, and the book has neither, the row was never committed.
+/// </summary>
+internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, ValueTask<bool>> hasEnded)
+{
+    private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(500));
+
+    private string _obstacle = "The database has not responded.";
+
+    private OutboxSite Site => draft.Site;
+
+    private string Key => draft.Key ?? throw new DaybookException(ErrorCode.InvalidArgument,
+        "The command has not been saved, so it will not be sent. Call SaveChangesAsync, and commit, before you wait for it.");
+
+    public static TransactionScope? OutsideTransaction() =>
+        Transaction.Current is null ? null : new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
+
+    public async ValueTask<Outcome> RunAsync(CancellationToken cancellationToken)
+    {
+        using var outside = OutsideTransaction();
+        using var late = new CancellationTokenSource(Site.Options.RequestTimeout, Site.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        try
+        {
+            for (var attempts = 1; ; attempts++)
+            {
+                if (await TryFindAsync(Key, either.Token).ConfigureAwait(false) is { } outcome)
+                    return draft.Entry.Scope().Local(outcome, draft.Id);
+                await Site.Scheduler.DelayAsync(s_pauses.After(attempts), Site.Clock, either.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return new Outcome.InDoubt(draft.Id, $"{_obstacle} Do not queue the command again under another id.");
+        }
+    }
+
+    public async ValueTask<bool> DismissAsync(CancellationToken cancellationToken)
+    {
+        using var outside = OutsideTransaction();
+        var partitions = await Site.Host.PartitionsAsync(cancellationToken).ConfigureAwait(false);
+        var drop = new DropLetterQuery(OutboxLetters.AddressOf(Key, draft.Entry, partitions.Map));
+        return await LetterAsync(partitions, cancellationToken).ConfigureAwait(false) is not null
+            && await partitions.QueryAsync(drop, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<Outcome?> TryFindAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!await hasEnded(cancellationToken).ConfigureAwait(false))
+            {
+                _obstacle = "The command's transaction is still open. Commit it before you wait.";
+                return null;
+            }
+            _obstacle = "The command has not left the outbox yet; see the job 'outbox-relay'.";
+            var client = await Site.Host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+            var query = new RelayQuery(Site.Name, key, awaitsRow: true);
+            return await client.Partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false)
+                ? await ResultAsync(client, cancellationToken).ConfigureAwait(false)
+                : null;
+        }
+        catch (Exception e) when (TransientErrors.Is(e) && e is not DaybookException { Code: ErrorCode.Closed })
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            _obstacle = ExceptionText.Of(e);
+            return null;
+        }
+    }
+
+    private async ValueTask<Outcome?> ResultAsync(BookClient client, CancellationToken cancellationToken)
+    {
+        var id = new CommandId(draft.Entry.Id);
+        var outcome = await client.OutcomeOfAsync(id, new StreamId(draft.Entry.Stream), cancellationToken).ConfigureAwait(false)
+            ?? await client.OutcomeOfAsync(id, null, cancellationToken).ConfigureAwait(false); // its key may have another spelling
+        if (outcome is not null && !draft.Entry.IsIdGiven)
+            return outcome;
+        var letter = await LetterAsync(client.Partitions, cancellationToken).ConfigureAwait(false);
+        if (letter?.Entry.Failure is { } code && (outcome is null || code == ErrorCode.CommandIdReused))
+            throw new DaybookException(code, $"{letter.Error} It is kept as a dead letter of '{OutboxLetters.Reaction}'.");
+        return outcome ?? (letter?.Entry.Rejection is { } reason ? new Outcome.Rejected(id, reason, null)
+            : await WithoutTraceAsync(cancellationToken).ConfigureAwait(false));
+    }
+
+    private async ValueTask<Outcome?> WithoutTraceAsync(CancellationToken cancellationToken) =>
+        (await Site.Table.ContainsAsync(Key, cancellationToken).ConfigureAwait(false), draft.IsInDoubt) switch
+        {
+            (false, false) => new Outcome.Rejected(draft.Id, "rolled-back", "The transaction that queued the command did not commit."),
+            (false, true) => new Outcome.InDoubt(draft.Id, "The command's transaction has not committed so far, but it still may."),
+            (true, true) => null,
+            (true, false) => throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The relay does not see the committed row '{Key}'. Give the outbox '{Site.Name}' the same database in all processes."),
+        };
+
+    /// <summary>After a rollback to a savepoint, another command may have the key.</summary>
+    private async ValueTask<OutboxLetter?> LetterAsync(IPartitionClient partitions, CancellationToken cancellationToken)
+    {
+        var query = new FindLetterQuery(Site.Name, OutboxLetters.AddressOf(Key, draft.Entry, partitions.Map));
+        var letter = await partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        return letter?.Entry.Id == draft.Entry.Id ? letter : null;
+    }
+}

@@ -1,0 +1,29 @@
+using Daybook.Outboxes;
+
+namespace Daybook;
+
+/// <summary>A command in the outbox. It is sent once its database transaction commits, whether or not anybody waits for it.</summary>
+public sealed class QueuedCommand
+{
+    private readonly OutcomeWait _wait;
+
+    internal QueuedCommand(CommandId id, OutcomeWait wait) => (Id, _wait) = (id, wait);
+
+    /// <summary>The id of the command, as <see cref="IDaybook.OutcomeOfAsync(CommandId, StreamId?, CancellationToken)"/> takes it.
+    /// </summary>
+    public CommandId Id { get; }
+
+    /// <summary>Waits for the outcome, whichever process sends the command. Call it after the transaction has ended.</summary>
+    /// <param name="cancellationToken">Stops waiting. The command stays queued.</param>
+    /// <returns>The command's outcome; a rejection with the reason <c>rolled-back</c> if the transaction did not commit; or
+    /// <see cref="Outcome.InDoubt"/> if neither is known within <see cref="DaybookOptions.RequestTimeout"/>. You can then call it again.
+    /// </returns>
+    /// <exception cref="DaybookException">The command failed and is a dead letter, its tenant was deleted, or it has not been saved.
+    /// </exception>
+    public ValueTask<Outcome> OutcomeAsync(CancellationToken cancellationToken = default) => _wait.RunAsync(cancellationToken);
+
+    /// <summary>Drops the command's dead letter. Call it once you have handled the rejection or failure that
+    /// <see cref="OutcomeAsync"/> reported.</summary>
+    /// <returns>False if it has none.</returns>
+    public ValueTask<bool> DismissAsync(CancellationToken cancellationToken = default) => _wait.DismissAsync(cancellationToken);
+}

@@ -1,0 +1,23 @@
+namespace Daybook.Outboxes;
+
+/// <summary>Consecutive rows of a table, limited in number and size.</summary>
+/// <param name="Rows">The rows in key order.</param>
+/// <param name="IsCut">Whether more may follow.</param>
+internal sealed record OutboxPage(List<OutboxRow> Rows, bool IsCut)
+{
+    public const int MostRows = 1000;
+
+    private const int MostChars = 8 << 20;
+
+    public static async ValueTask<OutboxPage> ReadAsync(IOutboxTable table, string first, CancellationToken cancellationToken)
+    {
+        var (rows, chars) = (new List<OutboxRow>(), 0L);
+        await foreach (var row in table.ReadAsync(first, MostRows, cancellationToken).ConfigureAwait(false))
+        {
+            rows.Add(row);
+            if ((chars += row.Content.Length) >= MostChars)
+                return new(rows, IsCut: true);
+        }
+        return new(rows, rows.Count == MostRows);
+    }
+}

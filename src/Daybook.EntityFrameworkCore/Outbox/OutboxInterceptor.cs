@@ -1,0 +1,100 @@
+using System.Data.Common;
+using System.Runtime.CompilerServices;
+using Daybook.Outboxes;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Daybook.EntityFrameworkCore;
+
+/// <summary>Reports the saves and transactions of each context to its <see cref="ContextOutbox"/>.</summary>
+internal sealed class OutboxInterceptor(string name, Func<IDaybook> book) : ISaveChangesInterceptor, IDbTransactionInterceptor
+{
+    private readonly ConditionalWeakTable<DbContext, ContextOutbox> _contexts = [];
+
+    public QueuedCommand Enqueue(DbContext context, object command, CommandId? id, CommandOptions? options)
+    {
+        var draft = new OutboxDraft(book(), name, command, id, options);
+        ((EntityOutboxTable)draft.Table).RequireSameDatabase(context);
+        return Of(context).Add(draft);
+    }
+
+    public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
+    {
+        Of(eventData.Context!).BeginSaveAsync(CancellationToken.None).GetAwaiter().GetResult();
+        return result;
+    }
+
+    public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
+        DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+    {
+        await Of(eventData.Context!).BeginSaveAsync(cancellationToken).ConfigureAwait(false);
+        return result;
+    }
+
+    public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
+    {
+        Of(eventData.Context!).EndSave(null);
+        return result;
+    }
+
+    public ValueTask<int> SavedChangesAsync(
+        SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken = default) =>
+        new(SavedChanges(eventData, result));
+
+    public void SaveChangesFailed(DbContextErrorEventData eventData) => Of(eventData.Context!).EndSave(eventData.Exception);
+
+    public Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default) =>
+        Run(() => SaveChangesFailed(eventData));
+
+    public void SaveChangesCanceled(DbContextEventData eventData) => Of(eventData.Context!).EndSave(new OperationCanceledException());
+
+    public Task SaveChangesCanceledAsync(DbContextEventData eventData, CancellationToken cancellationToken = default) =>
+        Run(() => SaveChangesCanceled(eventData));
+
+    public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
+    {
+        if (eventData.Context is { } context)
+            Of(context).Borrowed = eventData.TransactionId;
+        return result;
+    }
+
+    public ValueTask<DbTransaction> TransactionUsedAsync(
+        DbConnection connection, TransactionEventData eventData, DbTransaction result, CancellationToken cancellationToken = default) =>
+        new(TransactionUsed(connection, eventData, result));
+
+    public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) => EndCommit(eventData, null);
+
+    public Task TransactionCommittedAsync(
+        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) =>
+        Run(() => EndCommit(eventData, null));
+
+    public void TransactionFailed(DbTransaction transaction, TransactionErrorEventData eventData)
+    {
+        if (eventData.Action == "Commit")
+            EndCommit(eventData, eventData.Exception);
+    }
+
+    public Task TransactionFailedAsync(
+        DbTransaction transaction, TransactionErrorEventData eventData, CancellationToken cancellationToken = default) =>
+        Run(() => TransactionFailed(transaction, eventData));
+
+    private static Task Run(Action action)
+    {
+        action();
+        return Task.CompletedTask;
+    }
+
+    private void EndCommit(TransactionEventData eventData, Exception? failure)
+    {
+        if (eventData.Context is { } context)
+            Of(context).EndCommit(eventData.TransactionId, failure);
+    }
+
+    /// <summary>Each lease of a pooled context starts afresh.</summary>
+    private ContextOutbox Of(DbContext context)
+    {
+        if (!_contexts.TryGetValue(context, out var outbox) || outbox.Lease != context.ContextId)
+            _contexts.AddOrUpdate(context, outbox = new(context));
+        return outbox;
+    }
+}

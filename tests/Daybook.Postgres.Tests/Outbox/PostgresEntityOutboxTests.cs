@@ -1,0 +1,87 @@
+using System.Text;
+using System.Transactions;
+using Daybook.EntityFrameworkCore;
+using Daybook.Postgres.Tests.Support;
+using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
+using Microsoft.EntityFrameworkCore;
+using Npgsql;
+
+namespace Daybook.Postgres.Tests.Outbox;
+
+[Collection(SharedPostgresCollection.Name), Integration]
+public sealed class PostgresEntityOutboxTests(SharedPostgres postgres)
+{
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Strategy_that_repeats_a_committed_transaction_causes_one_effect()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var proxy = FaultProxy.Start(new NpgsqlConnectionStringBuilder(database).Port);
+        await using var club = new ClubHost();
+        await club.StartAsync(options => options.UseNpgsql(
+            $"{database};Port={proxy.Port};Pooling=false", npgsql => npgsql.EnableRetryOnFailure(9, TimeSpan.FromMilliseconds(10), null)));
+        await using var db = club.Open();
+        var (strategy, id) = (db.Database.CreateExecutionStrategy(), ClubHost.NewId());
+
+        LoseNextAcknowledgement(proxy);
+        db.Enqueue(new Jot("ann", "a"));
+        var saved = db.Enqueue(new Jot("ann", "b"));
+        await db.SaveChangesAsync();
+        Assert.IsType<Outcome.Accepted>(await saved.OutcomeAsync());
+
+        LoseNextAcknowledgement(proxy);
+        await strategy.ExecuteAsync(async () =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            Assert.Matches("pass it to Enqueue", Assert.Throws<DaybookException>(() => db.Enqueue(new Jot("ann", "x"))).Message);
+            db.Enqueue(new Jot("ann", "c"), id);
+            await db.SaveChangesAsync();
+            await transaction.CommitAsync();
+        });
+        await club.EmptiedAsync();
+
+        Assert.Equal("6", await Sql.QueryAsync(database, "select last_value from daybook_outbox_id_seq")); // each was written twice
+        Assert.Equal("abc", await club.TextAsync("ann"));
+        Assert.Empty(await club.Book.DeadLetters.ListAsync());
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Ambient_and_borrowed_transactions_decide_whether_a_command_is_sent()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var club = new ClubHost();
+        await club.StartAsync(options => options.UseNpgsql(database));
+        QueuedCommand abandoned, completed;
+        using (new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+            abandoned = await club.QueueAsync(new Jot("ann", "x"));
+        using (var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+        {
+            completed = await club.QueueAsync(new Jot("ann", "a"));
+            scope.Complete();
+        }
+        Assert.True(await abandoned.OutcomeAsync() is Outcome.Rejected { Reason: "rolled-back" });
+        Assert.IsType<Outcome.Accepted>(await completed.OutcomeAsync());
+
+        await using var db = club.Open();
+        await db.Database.OpenConnectionAsync();
+        await using var own = await db.Database.GetDbConnection().BeginTransactionAsync();
+        await db.Database.UseTransactionAsync(own);
+        var borrowed = db.Enqueue(new Jot("ann", "b"));
+        await db.SaveChangesAsync();
+        Assert.IsType<Outcome.InDoubt>(await borrowed.OutcomeAsync());
+        await own.CommitAsync();
+
+        Assert.IsType<Outcome.Accepted>(await borrowed.OutcomeAsync());
+        Assert.Equal("ab", await club.TextAsync("ann"));
+    }
+
+    private static void LoseNextAcknowledgement(FaultProxy proxy) => proxy.BeforeClients = bytes =>
+    {
+        if (Encoding.ASCII.GetString(bytes.Span).Contains("COMMIT\0", StringComparison.Ordinal))
+        {
+            proxy.BeforeClients = null;
+            proxy.CutAll();
+        }
+        return Task.CompletedTask;
+    };
+}
