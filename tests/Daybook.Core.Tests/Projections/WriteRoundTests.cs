@@ -103,6 +103,36 @@ public sealed class WriteRoundTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Wait_for_one_partition_takes_the_others_into_its_round()
+    {
+        await MakeBusyAsync();
+        _feeds[0].Append("s", new Added(1, "a"));
+        var waiting = _host.WaitForAsync("tally", new Position(new PartitionId(1), default), Runs.Limit).AsTask();
+        _feeds[1].Append("t", new Added(1, "b"));
+        await waiting;
+        await WrittenAsync("0:9-10", "1:0-1");
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Round_is_held_for_a_command_in_flight_and_a_slow_one_holds_only_one(bool isSlow)
+    {
+        await MakeBusyAsync();
+        var expected = _host.Context.Rounds!.Expected;
+        var command = expected.Add();
+        var waiting = _host.WaitForAsync("tally", _feeds[0].Append("s", new Added(1, "a")), Runs.Limit).AsTask();
+        await Wait.UntilAsync(async () => await _time.NextTimerAsync(Runs.Limit) == ExpectedWaits.LongestHold, "the read was held");
+        _feeds[0].Append("s", new Added(1, "a"));
+        if (isSlow)
+            _time.Advance(ExpectedWaits.LongestHold);
+        else
+            expected.Remove(command);
+        await waiting;
+
+        await _host.WaitForAsync("tally", _feeds[0].Append("s", new Added(1, "a")), Runs.Limit);
+        await WrittenAsync("0:11-12", "0:9-11");
+    }
+
+    [Fact]
     public async Task J8_event_that_fails_after_ignored_ones_parks_at_its_own_offset()
     {
         _feeds[0].Append("s", "ignored");

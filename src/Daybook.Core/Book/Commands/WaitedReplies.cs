@@ -51,7 +51,18 @@ internal sealed partial class WaitedReplies(
                 throw new DaybookException(ErrorCode.InvalidArgument, $"The reply cannot wait for '{name}', because the book has no " +
                     "projection of that name. Use the name in its [Projection] attribute. The command was not sent.");
         }
-        return await HoldAsync(names, await send(sent).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+        var expected = setup.Models?.Opening.Value?.Host.Context.Rounds?.Expected;
+        var generation = expected?.Add() ?? 0;
+        Outcome outcome;
+        try
+        {
+            outcome = await send(sent).ConfigureAwait(false);
+        }
+        finally
+        {
+            expected?.Remove(generation);
+        }
+        return await HoldAsync(names, outcome, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns an outcome when the projections show it, the time is up, or the token is cancelled. Never throws.</summary>

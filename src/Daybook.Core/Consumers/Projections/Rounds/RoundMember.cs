@@ -136,6 +136,8 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
             rounds.Changed();
             await _woken.WaitForAsync(() => rounds.Reads.HasTicked(tick) || MustRead, stop).ConfigureAwait(false);
         }
+        if (IsWanted)
+            await rounds.GatherAsync().WaitAsync(stop).ConfigureAwait(false);
         Volatile.Write(ref _tick, 0);
     }
 

@@ -30,6 +30,7 @@ internal sealed class WriteRounds
         Reads = new Beat(interval, scheduler, _time, WakeAll);
         Flushes = new Beat(s_flushInterval, scheduler, _time, WakeAll);
         Load = new JournalLoad(Reads);
+        Expected = new ExpectedWaits(scheduler, _time);
     }
 
     /// <summary>When runners read while the journals are busy.</summary>
@@ -39,6 +40,8 @@ internal sealed class WriteRounds
     public Beat Flushes { get; }
 
     public JournalLoad Load { get; }
+
+    public ExpectedWaits Expected { get; }
 
     public void Add(RoundMember member)
     {
@@ -59,6 +62,13 @@ internal sealed class WriteRounds
     /// <summary>A caller has begun to wait, so the next transactions are likely to be waited for too.</summary>
     public void NoteWait() => Volatile.Write(ref _waitsExpectedUntil, Reads.Periods + 2);
 
+    /// <summary>Lets more waiters arrive before a member reads, unless a round is open already.</summary>
+    public Task GatherAsync()
+    {
+        lock (_lock)
+            return _entered.Count == 0 ? Expected.HoldAsync() : Task.CompletedTask;
+    }
+
     /// <summary>Adds a batch to the open round, or opens one.</summary>
     /// <returns>Completes when the round has closed.</returns>
     [Unsupervised("The runners of the round wait for it to close.")]
@@ -78,6 +88,7 @@ internal sealed class WriteRounds
 
     private async Task CloseAsync()
     {
+        Expected.Release();
         using var late = new CancellationTokenSource(_longest, _time);
         await _scheduler.YieldAsync().ConfigureAwait(false);
         await _changed.WaitForAsync(IsComplete, late.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
