@@ -1,6 +1,10 @@
 using Daybook.Hosting.Tests.Waiting;
 using Daybook.Orleans.Tests.Partitions;
+using Daybook.Postgres;
 using Daybook.Projections;
+using Daybook.Servers.Debian;
+using Daybook.Servers.Postgres;
+using Daybook.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
@@ -22,13 +26,19 @@ public sealed class WaitedReplyTests(ITestOutputHelper output) : ClusterTest(out
         Assert.Equal(["laps"], await Laps.BehindAsync(book, Laps.Parks));
     }
 
-    [Fact]
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Silos_and_their_client_wait_for_the_receiving_side()
     {
-        await using var cluster = await MemoryCluster.StartAsync(2, book => Laps.AddTo(book));
+        await using var server = await PostgresServer.StartAsync();
+        await using var cluster = await MemoryCluster.StartAsync(2, book => Laps.AddTo(book).UsePostgresProjections(server.ConnectionString));
         var books = cluster.Silos.Prepend(await cluster.ConnectAsync()).Select(MemoryCluster.BookOf).ToList();
-        foreach (var book in books)
+        var laps = cluster.Silos[0].Services.GetRequiredService<IReadModel<Lap>>();
+        await books[1].WaitUntilSettledAsync(Wait.Limit);
+        foreach (var (earlier, book) in books.Index())
+        {
             Assert.Null(await Laps.BehindAsync(book, 0));
+            Assert.Equal((earlier + 1, earlier + 1), await Laps.CountsAsync(laps));
+        }
         Assert.Equal(["lapse"], await Laps.BehindAsync(books[0], 0, new() { WaitFor = ["lapse"] }));
         foreach (var book in books)
             Assert.Equal(["laps"], await Laps.BehindAsync(book, Laps.Parks));
