@@ -50,6 +50,9 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["subscribe"] = new SubscribeScenario(),
     ["reaction"] = new ReactionScenario(),
     ["timers"] = new TimersScenario(),
+#if !WITHOUT_OUTBOX
+    ["outbox"] = new OutboxScenario(),
+#endif
     ["tags"] = new TagsScenario(),
     ["dashboard"] = new DashboardScenario(),
     ["rebuild"] = new RebuildScenario(),

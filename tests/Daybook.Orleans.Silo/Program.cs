@@ -17,6 +17,12 @@ if (args is ["replica", var postgres, var kind])
     return;
 }
 
+if (args is [OutboxReplica.Mode, var visits])
+{
+    await OutboxReplica.RunAsync(visits);
+    return;
+}
+
 if (args is [DefaultNode.Mode, var deployment, var ensemble, var readModels, var self])
 {
     await DefaultNode.RunAsync(deployment, ensemble, readModels, IPEndPoint.Parse(self));
