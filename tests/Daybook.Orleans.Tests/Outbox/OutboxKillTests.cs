@@ -17,7 +17,7 @@ namespace Daybook.Orleans.Tests.Outbox;
 [Soak]
 public sealed class OutboxKillTests(ITestOutputHelper output)
 {
-    private const int Kills = 6, CutsPerKill = 3;
+    private const int CutsPerKill = 3;
 
     private static readonly TimeSpan s_limit = 3 * Wait.Limit;
 
@@ -58,7 +58,7 @@ public sealed class OutboxKillTests(ITestOutputHelper output)
         var replicas = Array.ConvertAll(proxies, Start);
         try
         {
-            for (var fault = 1; fault <= Kills * (CutsPerKill + 1); fault++)
+            for (var fault = 1; fault <= Tier.Size(1, 6) * (CutsPerKill + 1); fault++)
             {
                 var (victim, goal) = (Random.Shared.Next(2), await CountAsync(database, "verdicts") + Random.Shared.Next(20, 100));
                 await Wait.UntilAsync(async () => await CountAsync(database, "verdicts") >= goal, "commands were relayed", s_limit);

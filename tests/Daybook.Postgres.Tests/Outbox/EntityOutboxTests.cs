@@ -89,6 +89,16 @@ public sealed class EntityOutboxTests
     }
 
     [Fact]
+    public async Task Outcome_names_a_read_model_that_it_waited_for_in_vain()
+    {
+        await using var club = new ClubHost();
+        await club.StartAsync();
+        var queued = await club.QueueAsync(new Jot("ann", "a"), options: new() { WaitFor = ["missing"] });
+
+        Assert.Equal("missing", Assert.Single(Assert.IsType<Outcome.Accepted>(await queued.OutcomeAsync()).Behind!));
+    }
+
+    [Fact]
     public async Task Interceptors_can_queue_before_and_after_that_of_the_outbox()
     {
         await using var club = new ClubHost();

@@ -16,7 +16,7 @@ public sealed class OutboxDraft
         var host = ((book as TenantBook)?.Host ?? ITenantHost.Behind(book)) as IBookHost ?? throw new DaybookException(
             ErrorCode.InvalidArgument, "The outbox needs an opened or injected book, or a wrapper that forwards its Streams.");
         var scope = (book as TenantBook)?.Scope ?? host.Ambient.Scope;
-        Site = OutboxSite.Of(host, outbox);
+        (Site, Options) = (OutboxSite.Of(host, outbox), options);
         Id = id ?? new CommandId(Guid.CreateVersion7(Site.Clock.GetUtcNow()));
         Entry = OutboxBodies.Write(Site, command, scope.Qualify(Id), scope.IsNone ? options : TenantBook.OptionsIn(scope, options))
             with { IsIdGiven = id is not null };
@@ -36,6 +36,8 @@ public sealed class OutboxDraft
     internal OutboxEntry Entry { get; }
 
     internal CommandId Id { get; }
+
+    internal CommandOptions? Options { get; }
 
     /// <summary>The key that follows another in its transaction; after null, the first of a new transaction.</summary>
     public string KeyAfter(string? previous) =>

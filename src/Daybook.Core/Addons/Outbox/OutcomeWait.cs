@@ -13,6 +13,7 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(500));
 
     private string _obstacle = "The database has not responded.";
+    private WaitedReplies? _replies;
 
     private OutboxSite Site => draft.Site;
 
@@ -25,6 +26,23 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
     public async ValueTask<Outcome> RunAsync(CancellationToken cancellationToken)
     {
         using var outside = OutsideTransaction();
+        var outcome = await FindAsync(cancellationToken).ConfigureAwait(false);
+        return _replies is { } replies
+            ? await replies.HoldAsync(replies.NamesFor(draft.Options), outcome, cancellationToken).ConfigureAwait(false)
+            : outcome;
+    }
+
+    public async ValueTask<bool> DismissAsync(CancellationToken cancellationToken)
+    {
+        using var outside = OutsideTransaction();
+        var partitions = await Site.Host.PartitionsAsync(cancellationToken).ConfigureAwait(false);
+        var drop = new DropLetterQuery(OutboxLetters.AddressOf(Key, draft.Entry, partitions.Map));
+        return await LetterAsync(partitions, cancellationToken).ConfigureAwait(false) is not null
+            && await partitions.QueryAsync(drop, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<Outcome> FindAsync(CancellationToken cancellationToken)
+    {
         using var late = new CancellationTokenSource(Site.Options.RequestTimeout, Site.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
@@ -43,15 +61,6 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
         }
     }
 
-    public async ValueTask<bool> DismissAsync(CancellationToken cancellationToken)
-    {
-        using var outside = OutsideTransaction();
-        var partitions = await Site.Host.PartitionsAsync(cancellationToken).ConfigureAwait(false);
-        var drop = new DropLetterQuery(OutboxLetters.AddressOf(Key, draft.Entry, partitions.Map));
-        return await LetterAsync(partitions, cancellationToken).ConfigureAwait(false) is not null
-            && await partitions.QueryAsync(drop, cancellationToken).ConfigureAwait(false);
-    }
-
     private async ValueTask<Outcome?> TryFindAsync(string key, CancellationToken cancellationToken)
     {
         try
@@ -63,6 +72,7 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
             }
             _obstacle = "The command has not left the outbox yet; see the job 'outbox-relay'.";
             var client = await Site.Host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+            _replies = client.Replies;
             var query = new RelayQuery(Site.Name, key, awaitsRow: true);
             return await client.Partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false)
                 ? await ResultAsync(client, cancellationToken).ConfigureAwait(false)
