@@ -370,6 +370,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         }
         _sender.Send(_output.Replies, _gauges.TurnStarted);
         Feed.Stop(failure);
+        Journal.Outdated = null; // the stopped feed keeps the journal, which must not keep this owner with its states and plugins
         _ticks.Dispose();
         _deadlines.Dispose();
         _ended.Cancel();
