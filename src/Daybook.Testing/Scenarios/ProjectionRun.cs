@@ -17,8 +17,9 @@ internal sealed class ProjectionRun<TDocument>(
         var builder = new DaybookBuilder().UseMemory().Configure(o => o.Partitions = 2)
             .AddProjection<IDocumentProjection<TDocument>, TDocument>();
         history.Register(builder);
-        await using var book = await builder.OpenAsync(services: this);
-        Parking.Check("The projection", failure, await ProjectAsync(book, await history.WriteAsync(book)));
+        var clock = history.CreateClock();
+        await using var book = await builder.OpenAsync(time: clock, services: this);
+        Parking.Check("The projection", failure, await ProjectAsync(book, await history.WriteAsync(book, clock)));
         await CheckAsync(book.ReadModel<TDocument>());
     }
 

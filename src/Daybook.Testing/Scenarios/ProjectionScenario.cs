@@ -28,6 +28,23 @@ public sealed class ProjectionScenario<TDocument>
 
     internal ProjectionScenario(IDocumentProjection<TDocument> projection) => _projection = projection;
 
+    /// <summary>Sets the time of the events that are given next. In a scenario that calls this or <see cref="After"/>, the clock begins on
+    /// 1 January 2026, 00:00 UTC, and stands still between calls. Other scenarios use the system's clock.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The time is before that of an event that was given already.</exception>
+    public ProjectionScenario<TDocument> At(DateTimeOffset time)
+    {
+        _history.MoveTo(time);
+        return this;
+    }
+
+    /// <summary>Advances the clock for the events that are given next; see <see cref="At"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The span is negative, or the clock has no such time.</exception>
+    public ProjectionScenario<TDocument> After(TimeSpan span)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero);
+        return At(_history.Now + span);
+    }
+
     /// <summary>Gives the events of a stream; streams are written in the order of these calls.</summary>
     /// <param name="stream">The stream, for example <c>account/alice</c>.</param>
     /// <param name="events">Its next events.</param>
