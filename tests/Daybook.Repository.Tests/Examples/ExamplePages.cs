@@ -44,6 +44,9 @@ internal static class ExamplePages
         ("docs/reading.md", 5, "payments)", "$0.Take(1)"),
         ("docs/reading.md", 6, "payments)", "$0.Take(1)"),
         ("docs/reading.md", 8, "in transactions", "$0.Take(1)"),
+        ("docs/redaction.md", 1, ".OpenAsync()", ".AddEvent<Paid>().AddProjection<Receipts, Receipt>()$0"),
+        ("docs/redaction.md", 1, "var request", $"{ExpectCard("4111111111111111")} $0"),
+        ("docs/redaction.md", 1, "// returns when", $"{ExpectCard("[redacted]")} $0"),
         ("docs/runbooks/changing-an-event.md", 2, "var failures",
             """await (await new DaybookBuilder().UseEmbedded("copy-of-production").OpenAsync()).DisposeAsync(); $0"""),
         ("docs/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
@@ -74,6 +77,11 @@ internal static class ExamplePages
             code.Replace(entry.Text, entry.Instead.Replace("$0", entry.Text, StringComparison.Ordinal), StringComparison.Ordinal));
 
     private static bool Names(int block, int index) => block == All || block == index + 1;
+
+    private static string ExpectCard(string number) => $"""
+        await Daybook.Testing.SettlingExtensions.WaitUntilSettledAsync(book);
+        Xunit.Assert.Equal("{number}", (await book.ReadModel<Receipt>().GetAsync("order/42"))?.CardNumber);
+        """;
 
     private static string TypesOfTheReadme()
     {
