@@ -53,11 +53,13 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         var request = new HttpCommandContext(context, tenant);
         using var body = HasBody ? await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false) : new BufferedBody();
         CreatedCommand<TCommand> sent;
+        var identified = factory.HashesRequest ? null : options;
         try
         {
             var read = (TBody)(HasBody ? json.Parse(body, typeof(TBody)) : new NoBody());
+            identified = factory.Identify(read, request, options);
             var id = await factory.IdAsync(read, request, retries).ConfigureAwait(false);
-            sent = await factory.CreateAsync(read, id, request, options).ConfigureAwait(false);
+            sent = await factory.CreateAsync(read, id, request, identified).ConfigureAwait(false);
         }
         catch (HttpProblemException e) when (e.IsAboutJson)
         {
@@ -68,9 +70,9 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         catch (Exception e) when (e is not DaybookException { IsTransient: true } && CommandGateway.MayOverrule(e, cancellationToken))
         {
             var name = typeof(TCommand).IsAbstract || typeof(TCommand) == typeof(object) ? "" : BookCatalog.NameOf(typeof(TCommand));
-            if (await retries.OutcomeAsync(name).ConfigureAwait(false) is not { } recorded)
+            if (identified is null || await retries.OutcomeAsync(name, identified).ConfigureAwait(false) is not { } recorded)
                 throw;
-            return ResultOf(recorded, null, retries.MayBeOfOtherUser);
+            return ResultOf(recorded, null, !factory.HashesRequest && retries.MayBeOfOtherUser);
         }
         try
         {
@@ -112,6 +114,12 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         BufferedBody body, HttpCommandContext request, CommandOptions options)
     {
         foreach (var lenient in json.Lenient)
-            yield return id => factory.CreateAsync((TBody)JsonBody.Deserialize(body, typeof(TBody), lenient), id, request, options);
+        {
+            yield return id =>
+            {
+                var read = (TBody)JsonBody.Deserialize(body, typeof(TBody), lenient);
+                return factory.CreateAsync(read, id, request, factory.Identify(read, request, options));
+            };
+        }
     }
 }

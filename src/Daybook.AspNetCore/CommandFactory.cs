@@ -1,3 +1,6 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
 namespace Daybook.AspNetCore;
 
 /// <summary>A command that is ready to be sent.</summary>
@@ -7,6 +10,12 @@ internal readonly record struct CreatedCommand<TCommand>(TCommand Command, Comma
 internal abstract class CommandFactory<TBody, TCommand>
     where TCommand : notnull
 {
+    /// <summary>Whether a retry is recognized only by the hash that <see cref="Identify"/> adds.</summary>
+    public virtual bool HashesRequest => false;
+
+    /// <summary>The options to create the command with, and to find its first attempt if that fails.</summary>
+    public virtual CommandOptions Identify(TBody body, HttpCommandContext request, CommandOptions options) => options;
+
     /// <summary>Must not be an async method: see <see cref="CommandRetries.IdAsync"/>.</summary>
     public abstract ValueTask<CommandId> IdAsync(TBody body, HttpCommandContext request, CommandRetries retries);
 
@@ -32,13 +41,24 @@ internal sealed class LookupFactory<TBody, TCommand>(Func<TBody, CommandId, Http
     : CommandFactory<TBody, TCommand>
     where TCommand : notnull
 {
+    private readonly bool _isPersonal =
+        CommandGateway.MayHoldPersonalData(typeof(TCommand)) || CommandGateway.MayHoldPersonalData(typeof(TBody));
+
+    public override bool HashesRequest => true;
+
+    /// <summary>The hash survives forgetting. Any part of the body or address may end up in a personal member, so only the route's
+    /// pattern stands for them then.</summary>
+    public override CommandOptions Identify(TBody body, HttpCommandContext request, CommandOptions options)
+    {
+        var (http, user) = (request.HttpContext, RequestKey.IdOf(request.User));
+        return _isPersonal
+            ? CommandGateway.IdentifiedBy(options, "", $"{(http.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText} {user}")
+            : CommandGateway.IdentifiedBy(options, body, $"{http.Request.Path}{http.Request.QueryString} {user}");
+    }
+
     public override ValueTask<CommandId> IdAsync(TBody body, HttpCommandContext request, CommandRetries retries) => new(retries.Announce());
 
     public override async ValueTask<CreatedCommand<TCommand>> CreateAsync(
-        TBody body, CommandId id, HttpCommandContext request, CommandOptions options)
-    {
-        var http = request.HttpContext.Request;
-        var identified = CommandGateway.IdentifiedBy(options, body, $"{http.Path}{http.QueryString} {RequestKey.IdOf(request.User)}");
-        return new(await commandOf(body, id, request).ConfigureAwait(false), id, identified);
-    }
+        TBody body, CommandId id, HttpCommandContext request, CommandOptions options) =>
+        new(await commandOf(body, id, request).ConfigureAwait(false), id, options);
 }

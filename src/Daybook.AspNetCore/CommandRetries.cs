@@ -51,11 +51,11 @@ internal sealed class CommandRetries(HttpContext context, RequestKey key, Comman
     }
 
     /// <summary>The recorded outcome of a command that the application's code refuses to create now; null when there is none.</summary>
-    public async ValueTask<Outcome?> OutcomeAsync(string command)
+    public async ValueTask<Outcome?> OutcomeAsync(string command, CommandOptions? identified = null)
     {
         var id = key.Announce();
         return await ServedBook.GatewayAsync(context).ConfigureAwait(false) is { } gateway
-            ? await gateway.FindOutcomeAsync(command, id, options, context.RequestAborted).ConfigureAwait(false)
+            ? await gateway.FindOutcomeAsync(command, id, identified ?? options, context.RequestAborted).ConfigureAwait(false)
             : null;
     }
 

@@ -10,6 +10,7 @@ public static partial class DaybookEndpoints
     /// <summary>
     /// Maps an endpoint that looks up data, such as a price, to create its command. A retry with the same key, body, address and user gets
     /// the first outcome, even if that data has changed. Otherwise it behaves like the overload without a service.
+    /// If the command or body can hold personal data, only the key, route pattern and user are compared.
     /// </summary>
     /// <remarks>The application's gateways stop serving <typeparamref name="TCommand"/> at <c>commands/{name}</c>, where a client could
     /// send any price, unless it is listed with <see cref="DaybookHttpOptions.Expose"/>.</remarks>
@@ -17,7 +18,8 @@ public static partial class DaybookEndpoints
     /// <param name="pattern">The route, such as <c>/rooms/{room}/holds</c>.</param>
     /// <param name="commandOf">Creates the command, with a service from the request's scope; take <see cref="IServiceProvider"/> for
     /// several. It may be called more than once, and must name the same first aggregate for a retry. An
-    /// <see cref="HttpProblemException"/> fails the request. A recorded outcome takes precedence, except over 401 and 403.</param>
+    /// <see cref="HttpProblemException"/> fails the request. A retry then gets its recorded outcome without <c>Location</c>, except
+    /// after 401 and 403, or if the book has a behavior that authorizes.</param>
     /// <param name="created">The address of what the command has created, for a 201 response; null if it creates nothing.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the service is not registered.</exception>
     public static RouteHandlerBuilder MapCommand<TBody, TService, TCommand>(this RouteGroupBuilder group, string pattern,

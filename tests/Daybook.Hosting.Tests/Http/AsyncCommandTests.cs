@@ -37,6 +37,33 @@ public sealed class AsyncCommandTests
     }
 
     [Fact]
+    public async Task Failed_lookup_returns_the_recorded_outcome_only_for_the_same_request()
+    {
+        await using var app = await StartAsync();
+        var key = Guid.NewGuid().ToString();
+        Assert.Equal(201, (await BuyAsync(app, "a", 2, key)).Status);
+        _price = null;
+        Assert.Equal(404, (await BuyAsync(app, "b", 2, key)).Status);
+        Assert.Equal(404, (await BuyAsync(app, "a", 3, key)).Status);
+        Assert.Equal(404, (await BuyAsync(app, "a", 2, key, "bob")).Status);
+        Assert.Equal(201, (await BuyAsync(app, "a", 2, key)).Status);
+    }
+
+    [Fact]
+    public async Task Retry_whose_lookup_fails_gets_the_result()
+    {
+        await using var app = await StartAsync();
+        var key = Guid.NewGuid().ToString();
+        await BuyAsync(app, "a", 2, "fill");
+        foreach (var price in new int?[] { 10, null })
+        {
+            _price = price;
+            var answer = await app.Client.PostAsync("/daybook/drain/a", "", key, NamedUser.As("ann"));
+            Assert.Equal(20, answer.Body.GetProperty("result").GetProperty("amount").GetInt32());
+        }
+    }
+
+    [Fact]
     public async Task Route_without_a_body_recognizes_a_command_that_was_recorded_by_its_content()
     {
         await using var app = await StartAsync();
@@ -68,6 +95,11 @@ public sealed class AsyncCommandTests
                 new Put(request.Route("jar"), body.Amount * await list.FindAsync()), put => $"/jars/{put.Jar}");
             all.MapCommand<IServiceProvider, Put>("/one/{jar}", async (_, request, services, _) =>
                 new Put(request.Route("jar"), await services.GetRequiredService<Prices>().FindAsync()));
+            all.MapCommand<Prices, Empty>("/drain/{jar}", async (_, request, list, _) =>
+            {
+                await list.FindAsync();
+                return new Empty(request.Route("jar"));
+            });
         },
         replace: services => services.AddScoped(_ => new Prices(_price)), book: book);
 

@@ -40,7 +40,7 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
         return await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome ? command.Open(outcome) : null;
     }
 
-    /// <summary>The same for a command that cannot be created or has no handler, so that only its name can be compared. No behavior can
+    /// <summary>The same for a command that cannot be created or has no handler, by its name and any request hash. No behavior can
     /// run for it, so a book with one that authorizes finds nothing. All partitions are asked, and those that do not answer are left
     /// out: otherwise one of them would hide every such mistake.</summary>
     public async ValueTask<Outcome?> OfNameAsync(string name, CommandId id, CommandOptions options, CancellationToken cancellationToken)
@@ -58,10 +58,16 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
         {
             try
             {
-                var probe = new RetryProbe(
-                    map.OwnStreamOf(partition), each, options, 0, command, requiresTenant: true, requiresHeaders: true);
-                return await partitions.OutcomeOfAsync(partition, each, cancellationToken).ConfigureAwait(false) is null ? null
-                    : await AskAsync(probe, cancellationToken).ConfigureAwait(false);
+                if (await partitions.OutcomeOfAsync(partition, each, cancellationToken).ConfigureAwait(false) is null)
+                    return null;
+                foreach (var fingerprint in FingerprintsOf(command, options.RequestHash))
+                {
+                    var probe = new RetryProbe(
+                        map.OwnStreamOf(partition), each, options, fingerprint, command, requiresTenant: true, requiresHeaders: true);
+                    if (await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } recorded)
+                        return recorded;
+                }
+                return null;
             }
             catch (DaybookException)
             {
@@ -115,6 +121,17 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
         {
             return true; // the owner runs an earlier release, where all tenants share the id
         }
+    }
+
+    /// <summary>What a request may be recorded with. Without a name, it may have created any command.</summary>
+    private ulong[] FingerprintsOf(string command, ulong requestHash)
+    {
+        if (requestHash == 0)
+            return [0];
+        if (command.Length > 0)
+            return [CommandFingerprint.OfRequest(command, requestHash)];
+        return [.. models.Now.Commands.Select(binding => CommandFingerprint.NameOf(binding.CommandType))
+            .Select(name => CommandFingerprint.OfRequest(name, requestHash))];
     }
 
     private static CommandOptions TenantOf(CommandOptions? options) => new() { Tenant = options?.Tenant };

@@ -71,6 +71,14 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     public static CommandOptions IdentifiedBy<TBody>(CommandOptions options, TBody body, string origin) =>
         options with { RequestHash = HashMix.Chain(new CommandFingerprint.For<TBody>().Of(body), HashMix.Text(origin)) | 1 };
 
+    /// <inheritdoc cref="PersonalContent.MayBeIn"/>
+    public static bool MayHoldPersonalData(Type type)
+    {
+        if (TypeReflection.IsSupported)
+            return PersonalContent.MayBeIn(type);
+        return true;
+    }
+
     /// <inheritdoc cref="RecordedOutcomes.MayOverrule"/>
     public static bool MayOverrule(Exception failure, CancellationToken cancellationToken) =>
         RecordedOutcomes.MayOverrule(failure, cancellationToken);

@@ -28,6 +28,9 @@ internal static class CommandFingerprint
     public static ulong Under(CommandOptions options, ulong fingerprint) =>
         options.RequestHash == 0 ? fingerprint : With(fingerprint >> BodyBits << BodyBits, options.RequestHash);
 
+    /// <summary>The fingerprint of a command of this name that was created from a request.</summary>
+    public static ulong OfRequest(string name, ulong requestHash) => With(BitsOf(name), requestHash);
+
     /// <summary>Whether both are known and differ.</summary>
     public static bool Differ(ulong one, ulong other) => one != 0 && other != 0 && one != other;
 
