@@ -2,6 +2,7 @@ using Daybook.Projections;
 using Daybook.Servers;
 using Daybook.Testing.Projections;
 using Daybook.Testing.Simulation;
+using Daybook.Testing.Time;
 
 namespace Daybook.Core.Tests.Projections;
 
@@ -29,6 +30,27 @@ public sealed class ReadModelGateTests
         await new ReadModelGate(s_read, sink, host, site).PassAsync(default);
 
         Assert.Equal(("lines", new Position(default, new JournalOffset(9))), Assert.Single(asked));
+    }
+
+    [Fact]
+    public async Task Wait_asks_the_owner_but_trusts_only_the_sink_even_if_the_clock_stands_still()
+    {
+        var (sink, asked, stopped) = (new TwoVersions(), 0, new ManualTime());
+        await using var host = new ProjectionHost([], MemoryEventFeed.Decoder, new ProjectionOptions(), stopped, new Random(1));
+        var site = new ReadModelSite(() => 1, IsSpread: false)
+        {
+            WaitAtOwner = (_, position, _) =>
+            {
+                if (++asked == 2)
+                    sink.Stored = position.Offset.Plus(1);
+                return default;
+            },
+        };
+        var wait = new StoredWait(s_read, new VersionSampler(sink, s_read, host.Context.Scheduler, stopped), host, site);
+        using var limit = new CancellationTokenSource(Wait.Limit);
+
+        Assert.True(await wait.TryAsync(new Position(default, new JournalOffset(9)), wasOwnerAsked: false, limit.Token));
+        Assert.Equal(2, asked);
     }
 
     [Theory]

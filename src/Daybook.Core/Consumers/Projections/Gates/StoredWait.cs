@@ -25,7 +25,7 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
     /// <see cref="ErrorCode.Unavailable"/>: no process runs it, and this one cannot.</exception>
     public async ValueTask<bool> TryAsync(Position position, bool wasOwnerAsked, CancellationToken cancellationToken)
     {
-        var (runsOn, time) = (RunnerOf(position), host.Context.Time);
+        var (runsOn, time) = (RunnerOf(position), host.Context.Scheduler.RunningClock(host.Context.Time));
         for (var (attempt, hadRunner) = (1, time.GetTimestamp()); ; attempt++)
         {
             try
@@ -51,11 +51,30 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
                 hadRunner = time.GetTimestamp();
             }
             site.Vacancies?.RequestLook();
-            await host.Context.Scheduler.DelayAsync(s_pauses.After(attempt), time, cancellationToken).ConfigureAwait(false);
+            await PauseAsync(position, s_pauses.After(attempt), time, cancellationToken).ConfigureAwait(false);
         }
         throw new DaybookException(ErrorCode.Unavailable,
             $"No process runs projection {projection} on partition {runsOn}, so it does not show the position. Deploy the same " +
             "version to the book's owners and to this process, and let them use the same read models.");
+    }
+
+    /// <summary>A runner delays the checkpoint of records that it ignores, unless somebody waits for it. Its answer may be about another
+    /// version, so it decides nothing and does not shorten the pause.</summary>
+    private async Task PauseAsync(Position position, TimeSpan length, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var over = new CancellationTokenSource(length, time);
+        using var pausing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, over.Token);
+        await Task.WhenAll(WaitAtRunnerAsync(position, pausing.Token), host.Context.Scheduler.DelayAsync(length, time, cancellationToken))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    private async Task WaitAtRunnerAsync(Position position, CancellationToken cancellationToken)
+    {
+        if (site.Vacancies?.Has(projection.Name, RunnerOf(position)) == true)
+            await host.WaitForAsync(projection.Name, position, cancellationToken).ConfigureAwait(false);
+        else
+            await site.WaitAtOwner(projection.Name, position, cancellationToken).ConfigureAwait(false);
     }
 
     private PartitionId RunnerOf(Position position) => IsAtomic ? AtomicSource.Lead : position.Partition;
