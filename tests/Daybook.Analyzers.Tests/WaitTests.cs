@@ -1,3 +1,5 @@
+using System.Xml.Linq;
+
 namespace Daybook.Analyzers.Tests;
 
 public sealed class WaitTests
@@ -19,6 +21,15 @@ public sealed class WaitTests
     [InlineData("", "rows", "null!")]
     public async Task Wait_that_may_be_right_is_not_reported(string send, string projection, string awaited) =>
         Assert.Empty(await FindingsAsync(send, projection, awaited));
+
+    [Fact]
+    public void Package_exempts_the_rule_from_warnings_as_errors()
+    {
+        var path = Path.Combine(Servers.Checkout.Root!, "src/Daybook.Abstractions/buildTransitive/Daybook.Abstractions.targets");
+        var exempt = XDocument.Parse(File.ReadAllText(path)).Descendants("WarningsNotAsErrors").Single().Value.Split(';');
+        Assert.Contains("DAYBOOK015", exempt);
+        Assert.Contains("$(WarningsNotAsErrors)", exempt);
+    }
 
     private static Task<string[]> FindingsAsync(string send, string projection, string awaited) => Code.Of($$"""
         using System.Threading.Tasks;

@@ -7,7 +7,7 @@ namespace Daybook.Analyzers.Waits;
 
 /// <summary>
 /// Finds waits for the position of a transaction, which cover only its first partition. It reports only what it can trace to such a
-/// command within one method, so that correct programs of earlier releases keep building with warnings as errors.
+/// command within one method. Such a wait can still be correct, so the package exempts the rule from warnings as errors.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class WaitAnalyzer : DiagnosticAnalyzer
