@@ -19,6 +19,24 @@ public sealed record AcceptedCommand(
     /// <summary>The projections that the response waited for, but that may not show the command yet; left out for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Behind { get; init; }
+
+    /// <summary>Compares all members except <see cref="Behind"/>.</summary>
+    public bool Equals(AcceptedCommand? other) => other is not null && CommandId == other.CommandId && Outcome == other.Outcome
+        && Version == other.Version && Position == other.Position && Equals(Result, other.Result);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(CommandId, Outcome, Version, Position, Result);
+
+    internal bool Print(StringBuilder builder)
+    {
+        builder.Append("CommandId = ").Append(CommandId).Append(", Outcome = ").Append(Outcome).Append(", Version = ").Append(Version)
+            .Append(", Position = ").Append(Position).Append(", Result = ").Append(Result);
+        if (Behind is not null)
+            builder.Append(", Behind = ").AppendJoin(' ', Behind);
+        return true;
+    }
+
+    private bool PrintMembers(StringBuilder builder) => Print(builder);
 }
 
 /// <summary>Describes an <see cref="AcceptedCommand"/> with the type of its result, in OpenAPI documents and for clients.</summary>
@@ -36,6 +54,16 @@ public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, lo
     /// <inheritdoc cref="AcceptedCommand.Behind"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Behind { get; init; }
+
+    /// <summary>Compares all members except <see cref="Behind"/>.</summary>
+    public bool Equals(AcceptedCommand<TResult>? other) => other is not null && CommandId == other.CommandId && Outcome == other.Outcome
+        && Version == other.Version && Position == other.Position && EqualityComparer<TResult>.Default.Equals(Result, other.Result);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(CommandId, Outcome, Version, Position, Result);
+
+    private bool PrintMembers(StringBuilder builder) =>
+        new AcceptedCommand(CommandId, Outcome, Version, Position, Result) { Behind = Behind }.Print(builder);
 }
 
 /// <summary>

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Text;
+using System.Text.Json.Serialization;
 
 namespace Daybook;
 
@@ -31,7 +33,8 @@ public sealed record CommandOptions
     public ExpectedVersion ExpectedVersion { get; init; } = ExpectedVersion.Any;
 
     /// <summary>The projections that must show the command before it returns as accepted. An empty list waits for none. Null means those
-    /// marked <c>RepliesWait</c>, except for appends, reactions and timers. Default null.</summary>
+    /// marked <c>RepliesWait</c>, except for appends, reactions and timers. A behavior cannot change it. Default null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? WaitFor { get; init; }
 
     /// <summary>A hash of the request that the command was created from. A retry is then recognized by that instead of by the command's
@@ -57,4 +60,14 @@ public sealed record CommandOptions
     {
         Headers = new Dictionary<string, string>(Headers ?? ImmutableDictionary<string, string>.Empty) { [header] = value },
     };
+
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append("CausationId = ").Append(CausationId).Append(", CorrelationId = ").Append(CorrelationId)
+            .Append(", Tenant = ").Append(Tenant).Append(", User = ").Append(User).Append(", Headers = ").Append(Headers)
+            .Append(", ExpectedVersion = ").Append(ExpectedVersion);
+        if (WaitFor is not null)
+            builder.Append(", WaitFor = ").AppendJoin(' ', WaitFor);
+        return true;
+    }
 }
