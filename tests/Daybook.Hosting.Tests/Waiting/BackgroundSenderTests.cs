@@ -19,12 +19,35 @@ public sealed class BackgroundSenderTests
     public async Task Projection_that_sends_a_command_does_not_wait_for_itself() =>
         Assert.Equal([null, ["sending"]], await SeenAsync(book => book.AddProjection<Sending, Legs>()));
 
-    private async Task<IReadOnlyList<string>?[]> SeenAsync(Action<DaybookBuilder> add)
+    [Fact]
+    public async Task Timer_waits_only_if_it_asks_to() =>
+        Assert.Equal([null, ["laps"]], await SeenAsync(book => book.AddTimers().AddBehavior<Waking>(), new Rest(100, 0)));
+
+    private async Task<IReadOnlyList<string>?[]> SeenAsync(Action<DaybookBuilder> add, Rest? rest = null)
     {
         await using var app = await Gateway.StartAsync(replace: services => services.AddSingleton(_seen),
             book: book => add(AddTo(book).ConfigureProjections(options => options with { ReplyTimeout = TimeSpan.FromHours(1) })));
         await BehindAsync(app.Book, 1, new() { WaitFor = [] });
+        if (rest is not null)
+            Assert.IsType<Outcome.Accepted>(await app.Book.SendAsync(rest, NewId(), new() { WaitFor = [] }));
         return await _seen.Task.WaitAsync(Wait.Limit);
+    }
+
+    /// <summary>Nobody sees the reply to a timer's command, so this sends others from the same call.</summary>
+    [Authorizes(false)]
+    public sealed class Waking(IServiceProvider services, TaskCompletionSource<IReadOnlyList<string>?[]> seen) : ICommandBehavior
+    {
+        public async ValueTask<Outcome> HandleAsync(
+            object command, CommandId id, CommandOptions options, NextBehavior next, CancellationToken cancellationToken)
+        {
+            if (command is Wake)
+            {
+                var book = services.GetRequiredService<IDaybook>();
+                var unasked = await BehindAsync(book, Parks, new() { WaitFor = options.WaitFor });
+                seen.TrySetResult([unasked, await BehindAsync(book, 0, new() { WaitFor = ["laps"] })]);
+            }
+            return await next(options);
+        }
     }
 
     [Reaction("passing")]

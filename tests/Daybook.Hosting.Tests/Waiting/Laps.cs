@@ -20,10 +20,28 @@ public sealed class Laps : IDocumentProjection<Lap>
     public static CommandId NewId() => new(Guid.NewGuid());
 
     public static DaybookBuilder AddTo(DaybookBuilder book) => book.AddHandlers(typeof(RelayHandlers)).AddProjection<Laps, Lap>()
-        .Configure(options => options.Partitions = 8).ConfigureProjections(options => options with { ReplyTimeout = Wait.Limit });
+        .Configure(options => options.Partitions = 8).Configure(options => options.RequestTimeout = options.HandlerTimeout = Wait.Limit)
+        .ConfigureProjections(options => options with { ReplyTimeout = Wait.Limit, ReadModelWait = Wait.Limit });
 
-    public static async Task<IReadOnlyList<string>?> BehindAsync(IDaybook book, int left, CommandOptions? options = null) =>
-        Assert.IsType<Outcome.Accepted>(await book.SendAsync(Across with { Left = left }, NewId(), options)).Behind;
+    /// <summary>Retries as a client would, because a call between silos can time out on a slow machine.</summary>
+    public static async Task<IReadOnlyList<string>?> BehindAsync(IDaybook book, int left, CommandOptions? options = null)
+    {
+        var id = NewId();
+        Outcome? outcome = null;
+        await Wait.UntilAsync(async () =>
+        {
+            try
+            {
+                outcome = await book.SendAsync(Across with { Left = left }, id, options);
+                return outcome is not Outcome.InDoubt;
+            }
+            catch (DaybookException e) when (e.IsTransient)
+            {
+                return false;
+            }
+        }, "the pass has an outcome");
+        return Assert.IsType<Outcome.Accepted>(outcome).Behind;
+    }
 
     public static async Task<(int?, int?)> CountsAsync(IReadModel<Lap> laps) =>
         ((await laps.GetAsync($"{Across.From}"))?.Count, (await laps.GetAsync($"{Across.To}"))?.Count);

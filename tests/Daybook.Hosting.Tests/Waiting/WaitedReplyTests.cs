@@ -62,7 +62,9 @@ public sealed class WaitedReplyTests
     {
         await using var book = await Builder().ConfigureProjections(o => o with { ReplyTimeout = TimeSpan.FromHours(1) }).OpenAsync();
         using var cancel = new CancellationTokenSource();
-        var waiting = book.SendAsync(Across with { Left = Stalls }, NewId(), null, cancel.Token).AsTask();
+        var id = NewId();
+        var waiting = book.SendAsync(Across with { Left = Stalls }, id, null, cancel.Token).AsTask();
+        await Wait.UntilAsync(async () => await book.OutcomeOfAsync(id) is Outcome.Accepted, "the command is accepted");
         Assert.Null(await BehindAsync(book, 0, s_atOnce).WaitAsync(Wait.Limit));
         Assert.False(waiting.IsCompleted);
 

@@ -30,7 +30,8 @@ public sealed class WaitedReplyTests(ITestOutputHelper output) : ClusterTest(out
     public async Task Silos_and_their_client_wait_for_the_receiving_side()
     {
         await using var server = await PostgresServer.StartAsync();
-        await using var cluster = await MemoryCluster.StartAsync(2, book => Laps.AddTo(book).UsePostgresProjections(server.ConnectionString));
+        await using var cluster = await MemoryCluster.StartAsync(
+            2, book => Laps.AddTo(book).UsePostgresProjections(server.ConnectionString));
         var books = cluster.Silos.Prepend(await cluster.ConnectAsync()).Select(MemoryCluster.BookOf).ToList();
         var laps = cluster.Silos[0].Services.GetRequiredService<IReadModel<Lap>>();
         await books[1].WaitUntilSettledAsync(Wait.Limit);
