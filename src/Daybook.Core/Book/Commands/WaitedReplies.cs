@@ -74,7 +74,8 @@ internal sealed partial class WaitedReplies(
             return accepted with { Behind = [.. names.Distinct()] };
         using var limit = new CancellationTokenSource(setup.Timeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        var failures = await Task.WhenAll(names.Select(name => TryWaitAsync(name, accepted, either.Token))).ConfigureAwait(false);
+        string?[] failures = names.Count == 1 ? [await TryWaitAsync(names[0], accepted, either.Token).ConfigureAwait(false)]
+            : await Task.WhenAll(names.Select(name => TryWaitAsync(name, accepted, either.Token))).ConfigureAwait(false);
         for (var i = 0; i < failures.Length && !cancellationToken.IsCancellationRequested; i++)
             Report(names[i], failures[i]);
         return Array.TrueForAll(failures, failure => failure is null)

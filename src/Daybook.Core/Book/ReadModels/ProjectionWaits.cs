@@ -43,7 +43,10 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
         {
             positions = await EndsAsync(cancellationToken).ConfigureAwait(false);
         }
-        await Task.WhenAll(positions.Select(position => ForPositionAsync(projection, position, cancellationToken))).ConfigureAwait(false);
+        var waits = new Task[positions.Count];
+        for (var i = 0; i < waits.Length; i++)
+            waits[i] = ForPositionAsync(projection, positions[i], cancellationToken);
+        await Task.WhenAll(waits).ConfigureAwait(false);
     }
 
     /// <summary>The coordinator's journal names the participants, and each of those knows whether it has resolved.</summary>
@@ -52,6 +55,11 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
         ArgumentNullException.ThrowIfNull(accepted);
         if (await partitions.TransactionAtAsync(accepted.Position, cancellationToken).ConfigureAwait(false) is not { } transaction)
             return [accepted.Position];
+        if (transaction.Participants is [var only])
+        {
+            var offset = await partitions.ResolvedAsync(only, transaction.Id, cancellationToken).ConfigureAwait(false);
+            return [accepted.Position, new Position(only, offset)];
+        }
         var others = await Task.WhenAll(transaction.Participants.Select(async participant => new Position(
             participant, await partitions.ResolvedAsync(participant, transaction.Id, cancellationToken).ConfigureAwait(false))))
             .ConfigureAwait(false);

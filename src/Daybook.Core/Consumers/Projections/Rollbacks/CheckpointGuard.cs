@@ -16,6 +16,8 @@ internal sealed class CheckpointGuard(
     Action<JournalOffset, JournalOffset> rolledBack)
 {
     private readonly Lock _lock = new();
+    private readonly Scheduler _scheduler = scheduler;
+    private readonly CheckpointSampler _stored = new(sink, scheduler);
     private readonly List<Promise<ProjectionStatus?>> _taken = [];
     private Promise<ProjectionStatus?>? _requested;
     private CancellationTokenSource? _idle;
@@ -65,7 +67,7 @@ internal sealed class CheckpointGuard(
     /// <returns>Null, or the status of a runner that halted first.</returns>
     public async Task<ProjectionStatus?> ConfirmAsync(JournalOffset offset, CancellationToken cancellationToken)
     {
-        var stored = await TryReadAsync(cancellationToken).ConfigureAwait(false);
+        var stored = await _stored.ReadAsync(Keys, cancellationToken).ConfigureAwait(false);
         return stored > offset ? null : await RecheckAsync(stored).WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -80,11 +82,11 @@ internal sealed class CheckpointGuard(
         {
             if (_ended is not null)
                 return Task.FromResult<ProjectionStatus?>(_ended);
-            answer = (_requested ??= new(scheduler)).Task;
+            answer = (_requested ??= new(_scheduler)).Task;
             (_found, idle, _idle) = (found ?? _found, _idle, null);
         }
         if (idle is not null)
-            scheduler.Interrupt(idle);
+            _scheduler.Interrupt(idle);
         return answer;
     }
 
@@ -181,19 +183,5 @@ internal sealed class CheckpointGuard(
         foreach (var request in _taken)
             request.TrySetResult(halted);
         _taken.Clear();
-    }
-
-    private async ValueTask<JournalOffset?> TryReadAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return sink is not null && await sink.ReadCheckpointsAsync(Keys, cancellationToken).ConfigureAwait(false) is { } stored
-                ? new JournalOffset(stored.Sum(offset => offset.Value))
-                : null;
-        }
-        catch (Exception) when (!cancellationToken.IsCancellationRequested)
-        {
-            return null; // the runner meets the same failure, and reports it
-        }
     }
 }
