@@ -20,6 +20,9 @@ internal interface IDataPlace
 /// <summary>Takes removed data out of values that were copied from streams. Not thread-safe.</summary>
 internal interface IDataEditor
 {
+    /// <summary>Whether the removal changes the state of the stream with this stored name.</summary>
+    bool IsStale(string stream);
+
     /// <param name="stream">The stored name of the stream that the value comes from.</param>
     /// <param name="json">The value.</param>
     /// <param name="cancellationToken">Stops loading keys.</param>
