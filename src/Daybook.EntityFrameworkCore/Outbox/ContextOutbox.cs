@@ -1,5 +1,6 @@
 using Daybook.Outboxes;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Daybook.EntityFrameworkCore;
 
@@ -8,6 +9,8 @@ namespace Daybook.EntityFrameworkCore;
 internal sealed class ContextOutbox(DbContext context)
 {
     private readonly List<Queued> _tracked = [];
+    private readonly HashSet<Queued> _unrepeated = []; // queued outside _strategy, and saved inside it
+    private ExecutionStrategy? _strategy;
     private OutboxTransaction? _transaction;
     private string? _lastKey;
     private bool _isSaving;
@@ -30,6 +33,7 @@ internal sealed class ContextOutbox(DbContext context)
     public async Task BeginSaveAsync(CancellationToken cancellationToken)
     {
         _tracked.RemoveAll(TryDetach);
+        RequireNoneLostByRetry();
         if (_transaction?.IsCurrent() != true)
         {
             // The rows of a failed save keep their keys, and later ones follow them.
@@ -38,11 +42,13 @@ internal sealed class ContextOutbox(DbContext context)
         foreach (var queued in _tracked)
             await FillAsync(queued, cancellationToken).ConfigureAwait(false);
         _isSaving = true;
+        context.SaveChangesFailed += OnSaveFailed; // interceptors are not told of a concurrency conflict
     }
 
     public void EndSave(Exception? failure)
     {
         _isSaving = false;
+        context.SaveChangesFailed -= OnSaveFailed;
         _transaction?.EndSave(failure);
     }
 
@@ -50,6 +56,27 @@ internal sealed class ContextOutbox(DbContext context)
     {
         if (_transaction?.Id == transaction)
             _transaction.End(failure);
+    }
+
+    private void OnSaveFailed(object? sender, SaveChangesFailedEventArgs e) => EndSave(e.Exception);
+
+    /// <summary>A retry does not write a row again that an earlier attempt has saved, so it would commit without the command.</summary>
+    private void RequireNoneLostByRetry()
+    {
+        var strategy = ExecutionStrategy.Current;
+        if (strategy != _strategy)
+            _unrepeated.Clear();
+        _strategy = strategy;
+        if (strategy is not { RetriesOnFailure: true })
+            return;
+        if (_unrepeated.Except(_tracked).Any(each => each.Transaction?.MayHaveUndoneSaves() == true))
+        {
+            _unrepeated.Clear();
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                "A command was queued before the execution strategy started, and saved in an attempt that may have rolled back. This " +
+                "attempt would commit without it. Call Enqueue inside the strategy, with a CommandId that is created outside.");
+        }
+        _unrepeated.UnionWith(_tracked.Where(each => !each.IsInStrategy));
     }
 
     private bool TryDetach(Queued queued)
@@ -73,6 +100,8 @@ internal sealed class ContextOutbox(DbContext context)
     private sealed class Queued(OutboxDraft draft)
     {
         public OutboxDraft Draft => draft;
+
+        public bool IsInStrategy { get; } = ExecutionStrategy.Current is not null;
 
         /// <summary>Until it is filled, the database rejects it.</summary>
         public Dictionary<string, object> Row { get; } = [];

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Daybook.Outboxes;
 using Microsoft.EntityFrameworkCore;
@@ -10,7 +11,7 @@ internal sealed class EntityOutboxTable(IServiceProvider services, Func<IService
 {
     public const string Entity = "DaybookOutbox", Id = "id", Key = "key", Content = "content";
 
-    private string? _database;
+    private readonly ConcurrentDictionary<TableAddress, bool> _verified = new();
 
     public static IOutboxTable Of<TContext>(IServiceProvider services)
         where TContext : DbContext => services.GetService<IServiceProviderIsService>()?.IsService(typeof(TContext)) == false
@@ -25,15 +26,14 @@ internal sealed class EntityOutboxTable(IServiceProvider services, Func<IService
     /// <summary>Rejects a context whose database depends on the request, since the relay would never see its rows.</summary>
     public void RequireSameDatabase(DbContext context)
     {
-        if (_database is null)
-        {
-            using var scope = services.CreateScope();
-            _database = DatabaseOf(resolve(scope.ServiceProvider));
-        }
-        if (DatabaseOf(context) != _database)
+        var address = TableAddress.Of(context);
+        if (_verified.ContainsKey(address))
+            return;
+        if (IdentifyUnlessAt(address) is { } relayed && relayed != address.Identify(context))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"This {context.GetType().Name} uses another database than one that is created outside a request, so the relay would " +
-                "not find the command. An outbox needs one database for all requests.");
+                $"This {context.GetType().Name} uses another database or schema than one that is created outside a request, so the " +
+                "relay would not find the command. An outbox needs one table for all requests.");
+        _verified[address] = true;
     }
 
     public async IAsyncEnumerable<OutboxRow> ReadAsync(
@@ -75,9 +75,25 @@ internal sealed class EntityOutboxTable(IServiceProvider services, Func<IService
         return UseAsync(rows => rows.Where(row => list.Contains(EF.Property<string>(row, Key))).ExecuteDeleteAsync(cancellationToken));
     }
 
-    private static string DatabaseOf(DbContext context) => context.Database.ProviderName == "Microsoft.EntityFrameworkCore.Sqlite"
-        ? context.Database.GetDbConnection().ConnectionString // all its databases are called "main"
-        : context.Database.GetDbConnection().Database;
+    /// <returns>The identity of the relay's table; null if it has this address, which needs no query.</returns>
+    private string? IdentifyUnlessAt(TableAddress address)
+    {
+        // The relay sees neither the caller's transaction, nor a tenant that flows with the request.
+        Task<string?> identifying;
+#pragma warning disable RS0030 // Enqueue is synchronous, so this must not wait for a thread of the pool
+        using (ExecutionContext.SuppressFlow())
+            identifying = Task.Factory.StartNew<string?>(Identify, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+#pragma warning restore RS0030
+        return identifying.GetAwaiter().GetResult();
+
+        string? Identify()
+        {
+            using var scope = services.CreateScope();
+            var context = resolve(scope.ServiceProvider);
+            var own = TableAddress.Of(context);
+            return own == address ? null : own.Identify(context);
+        }
+    }
 
     private async Task<T> UseAsync<T>(Func<IQueryable<Dictionary<string, object>>, Task<T>> use)
     {

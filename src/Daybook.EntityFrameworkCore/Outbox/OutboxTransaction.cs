@@ -13,17 +13,14 @@ internal sealed class OutboxTransaction
     private readonly DbContextId _lease;
     private readonly Transaction? _ambient;
     private readonly bool _isBorrowed;
-    private volatile bool _hasEnded;
+    private volatile bool _hasEnded, _hasCommitted;
 
     public OutboxTransaction(DbContext context, Guid? borrowed)
     {
         (_context, _lease, Id) = (context, context.ContextId, context.Database.CurrentTransaction?.TransactionId);
         (_isBorrowed, _ambient) = (Id is not null && Id == borrowed, Id is null ? Ambient : null);
         if (_ambient is not null)
-            _ambient.TransactionCompleted += (_, e) =>
-                End(e.Transaction?.TransactionInformation.Status == TransactionStatus.InDoubt ? new TimeoutException() : null);
-        else if (Id is null)
-            context.SaveChangesFailed += OnSaveFailed; // interceptors are not told of a concurrency conflict
+            _ambient.TransactionCompleted += (_, e) => EndAmbient(e.Transaction?.TransactionInformation.Status);
     }
 
     /// <summary>Null unless it is explicit.</summary>
@@ -42,31 +39,34 @@ internal sealed class OutboxTransaction
 
     public bool HasEnded() => _hasEnded || _isBorrowed || (Id is not null && !IsOpenInContext());
 
+    /// <summary>Whether it spanned saves, and has ended without a commit that is known to have succeeded.</summary>
+    public bool MayHaveUndoneSaves() => !_isBorrowed && (Id is not null || _ambient is not null) && HasEnded() && !_hasCommitted;
+
     public void EndSave(Exception? failure)
     {
         if (Id is null && _ambient is null)
-        {
-            _context.SaveChangesFailed -= OnSaveFailed;
             End(failure);
-        }
         else if (_isBorrowed)
-        {
             Announce();
-        }
     }
 
-    public void End(Exception? failure)
+    public void End(Exception? failure) => End(failure, hasCommitted: failure is null);
+
+    private void EndAmbient(TransactionStatus? status) =>
+        End(status == TransactionStatus.InDoubt ? new TimeoutException() : null, status == TransactionStatus.Committed);
+
+    private void End(Exception? failure, bool hasCommitted)
     {
-        if (failure is not null)
+        foreach (var draft in _drafts)
         {
-            foreach (var draft in _drafts)
+            draft.HasCommitted |= hasCommitted;
+            if (failure is not null)
                 draft.NoteFailure(failure);
         }
+        _hasCommitted = hasCommitted;
         _hasEnded = true;
         Announce();
     }
-
-    private void OnSaveFailed(object? sender, SaveChangesFailedEventArgs e) => EndSave(e.Exception);
 
     private void Announce()
     {

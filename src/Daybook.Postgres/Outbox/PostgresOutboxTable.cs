@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using System.Transactions;
 using Daybook.Outboxes;
 using Daybook.Postgres.Schema;
 using Npgsql;
@@ -8,7 +10,11 @@ namespace Daybook.Postgres.Outbox;
 /// <summary>The statements of the outbox. None keeps anything in its session, so they work through a pooler.</summary>
 internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table) : IOutboxTable
 {
-    private readonly string? _database = new NpgsqlConnectionStringBuilder(source.ConnectionString).Database;
+    private const string Identity =
+        "select concat_ws('/', extract(epoch from pg_postmaster_start_time()), current_database(), to_regclass($1)::oid)";
+
+    /// <summary>The connection strings that are known to lead to the table.</summary>
+    private readonly ConcurrentDictionary<string, bool> _verified = new() { [source.ConnectionString] = true };
 
     // The server makes the key, because Npgsql reuses its transaction objects. The setting counts within the transaction.
     private readonly string _insert = $"""
@@ -31,10 +37,8 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table)
     {
         _ = transaction.IsolationLevel; // throws once the transaction has ended, when the insert would commit on its own
         var connection = transaction.Connection!;
-        if (_database is not null && connection.Database != _database)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The transaction is in the database '{connection.Database}', but the outbox is in '{_database}'. Open the connection " +
-                "from the data source of AddPostgresOutbox.");
+        if (!_verified.ContainsKey(connection.ConnectionString))
+            await VerifyAsync(connection, cancellationToken).ConfigureAwait(false);
         using var command = new NpgsqlCommand(_insert, connection, transaction) { Parameters = { new() { Value = content } } };
         var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         await using (reader.ConfigureAwait(false))
@@ -75,6 +79,19 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table)
         foreach (var value in values)
             command.Parameters.Add(new NpgsqlParameter { Value = value });
         return command;
+    }
+
+    /// <summary>Asks the server, because a pooler, an alias or a list of hosts can lead to the same table under other names.</summary>
+    private async Task VerifyAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        using var outside = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
+        using var command = Command(connection, Identity, [table]);
+        var found = await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
+        if (!Equals(found, await RunAsync(Identity, [table], cancellationToken).ConfigureAwait(false)))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The transaction is in the database '{connection.Database}' on '{connection.Host}', but the outbox is in another " +
+                "server, database or schema. Open the connection from the data source of AddPostgresOutbox.");
+        _verified[connection.ConnectionString] = true;
     }
 
     private async Task<object?> RunAsync(string sql, object[] values, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using Daybook.Embedded;
 using Daybook.EntityFrameworkCore;
 using Daybook.Hosting;
+using Daybook.Outboxes;
 using Daybook.Reactions;
 using Daybook.Servers;
 using Daybook.Subjects;
@@ -71,6 +72,13 @@ internal sealed class ClubHost : IAsyncDisposable
     {
         await using var db = Open();
         await db.Database.ExecuteSqlAsync($"insert into daybook_outbox (key, content) values ({key}, {content})");
+    }
+
+    public async Task ChangeRowAsync(Func<OutboxEntry, OutboxEntry> change)
+    {
+        var content = change(OutboxEntry.Parse(Assert.Single(await RowsAsync()))).ToJson();
+        await using var db = Open();
+        await db.Database.ExecuteSqlAsync($"update daybook_outbox set content = {content}");
     }
 
     public Task EmptiedAsync() => new BookSettling(Book).WaitAsync(Wait.Limit, default);

@@ -106,6 +106,25 @@ public sealed class NpgsqlOutboxTests(SharedPostgres postgres)
             CultureInfo.InvariantCulture);
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Another_connection_string_is_accepted_only_if_it_leads_to_the_same_table()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var pooler = await PgBouncer.StartAsync(await postgres.StartedAsync());
+        await using var source = NpgsqlDataSource.Create(pooler.ConnectionStringTo(new NpgsqlConnectionStringBuilder(database).Database!));
+        await using var book = await OpenAsync(source);
+        await using var create = source.CreateCommand("create schema north; " + PostgresOutbox.CreateTableSql("Queued Commands", "north"));
+        await create.ExecuteNonQueryAsync();
+        await using var direct = await Sql.ConnectAsync(database);
+        await using var north = await Sql.ConnectAsync($"{database};Search Path=north");
+        await using NpgsqlTransaction same = await direct.BeginTransactionAsync(), other = await north.BeginTransactionAsync();
+
+        await Assert.ThrowsAsync<DaybookException>(() => other.EnqueueAsync(book, new Jot("ann", "x")).AsTask());
+        var queued = await same.EnqueueAsync(book, new Jot("ann", "a"));
+        await same.CommitAsync();
+        Assert.IsType<Outcome.Accepted>(await queued.OutcomeAsync());
+    }
+
     private static async Task<Book> OpenAsync(NpgsqlDataSource source)
     {
         await using var create = source.CreateCommand(PostgresOutbox.CreateTableSql("Queued Commands"));

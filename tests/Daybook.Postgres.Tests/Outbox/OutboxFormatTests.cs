@@ -57,7 +57,7 @@ public sealed class OutboxFormatTests
         }
 
         Assert.Equal("a", (await club.Book.ForTenant("north").ReadAsync<Diary>("ann")).State?.Text);
-        Assert.Equal(OutboxEntry.Parse(s_row).At.ToUnixTimeSeconds(), club.Doorman.LastPassed!.CausedAt); // keeps the id for ever
+        Assert.Equal(2, club.Doorman.LastPassed!.CausedAt); // keeps the given id for ever, and searches ids of any age
         Assert.Empty(await club.Book.DeadLetters.ListAsync());
     }
 

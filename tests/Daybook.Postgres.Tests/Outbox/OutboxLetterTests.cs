@@ -85,6 +85,10 @@ public sealed class OutboxLetterTests
         await club.StartAsync();
         await club.QueueAsync(new Jot("ann", "a"));
 
+        await club.StartAsync(book: book => book.AddHandlers(typeof(NextRelease)));
+        await club.BlockedAsync("failed:"); // it first waits for a rolling deploy
+        Assert.Empty(await club.Book.DeadLetters.ListAsync());
+        await club.ChangeRowAsync(entry => entry with { At = entry.At.AddHours(-1) });
         await club.ReleaseAsync(book => book.AddHandlers(typeof(NextRelease)));
 
         Assert.Matches("(?i)words", (await club.LetterAsync()).Error);

@@ -1,3 +1,6 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Outboxes;
 using Daybook.Servers;
 
 namespace Daybook.Postgres.Tests.Outbox;
@@ -25,7 +28,7 @@ public sealed class OutboxRemovalTests
     }
 
     [Fact]
-    public async Task Redaction_edits_rows_and_letters_but_keeps_their_aggregates()
+    public async Task Redaction_edits_only_commands_that_name_a_redacted_stream()
     {
         await using var club = new ClubHost();
         await club.StartAsync();
@@ -40,7 +43,7 @@ public sealed class OutboxRemovalTests
         await club.RelayAsync(new Jot("bob", "b"));
         await club.ReplayAsync(await club.LetterAsync());
 
-        Assert.Equal(("##", "b#", "#"), (await club.TextAsync("ann"), await club.TextAsync("bob"), await club.TextAsync(Card)));
+        Assert.Equal(("##", "b" + Card, Card), (await club.TextAsync("ann"), await club.TextAsync("bob"), await club.TextAsync(Card)));
     }
 
     [Fact]
@@ -69,5 +72,73 @@ public sealed class OutboxRemovalTests
         Assert.Matches("kept", Assert.Single(await club.RowsAsync()));
         Assert.Empty(await club.Book.DeadLetters.ListAsync());
         Assert.Equal(ErrorCode.TenantDeleted, (await Assert.ThrowsAsync<DaybookException>(() => waiting.OutcomeAsync().AsTask())).Code);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Redaction_edits_a_large_letter_even_if_a_crash_has_torn_it(bool isTorn)
+    {
+        await using var club = new ClubHost();
+        await club.StartAsync();
+        await club.RelayAsync(new Jot("ann", Card));
+        club.Doorman.Rejects = true;
+        var padding = new string(' ', 20_000);
+        await club.RelayAsync(new Jot("ann", Card + padding));
+        club.Doorman.Rejects = false;
+        var coordinator = club.Book.Storage.Value!.Coordinator;
+        var store = new LetterStore(coordinator);
+        var listed = Assert.Single(await store.ListAsync(default));
+        if (isTorn)
+        {
+            var parts = LetterContent.Split(await store.ReadEventAsync(listed.Key, (await store.ReadAsync(listed.Key, default))!, default));
+            await new LetterRewrite(coordinator, listed).StageAsync(parts, default);
+            await store.ReplaceAsync(listed, [parts[0], ""], error => error, default);
+        }
+
+        await club.Book.Admin.RedactAsync(new(new("diary/ann"), [1], [new("text", "#")], "a test")).AsTask().WaitAsync(Wait.Limit);
+
+        Assert.InRange(Assert.Single(await store.ListAsync(default)).Size, 1, 2);
+        Assert.True((await club.ReplayAsync(await club.LetterAsync())).Succeeded);
+        Assert.DoesNotMatch(Card, await club.TextAsync("ann"));
+    }
+
+    [Fact]
+    public async Task Suspended_rows_do_not_hold_up_settling_nor_damaged_ones_a_deletion()
+    {
+        await using var club = new ClubHost();
+        await club.StartAsync();
+        await club.Book.ForTenant("north").SendAsync(new Jot("ann", "a"), ClubHost.NewId());
+        await club.Book.Admin.SuspendTenantAsync("north");
+        using (club.Book.EnterTenant("north"))
+            await club.QueueAsync(new Jot("ann", "b"));
+        await club.EmptiedAsync();
+        await club.InsertAsync("x", "{");
+
+        await club.Book.Admin.DeleteTenantAsync("north").AsTask().WaitAsync(Wait.Limit);
+
+        Assert.Equal("{", Assert.Single(await club.RowsAsync()));
+    }
+
+    [Fact]
+    public async Task Copy_of_a_book_changes_no_row()
+    {
+        await using var club = new ClubHost { Doorman = { Holds = _ => true } };
+        await club.StartAsync();
+        await club.QueueAsync(new Jot("ann", "a"));
+        await SideEffectRecord.TurnOffAsync(club.Book.Storage.Value!.Coordinator, BookNaming.Exact, club.Book.Level.Value, default);
+        await club.StartAsync();
+        var removal = new OutboxRemoval(club.Book, club.Book.Features.Services.Find<BookOutboxes>()!);
+
+        var error = await Assert.ThrowsAsync<DaybookException>(
+            () => removal.EditAsync(club.Book.OwnerOf(BookOutboxes.Lead), new Eraser(), null!, default).AsTask());
+
+        Assert.Matches("copy of a book", error.Message);
+        Assert.Single(await club.RowsAsync());
+    }
+
+    private sealed class Eraser : IDataEditor
+    {
+        public bool IsStale(string stream) => true;
+
+        public ValueTask<byte[]?> EditAsync(StreamId stream, byte[] json, CancellationToken cancellationToken) => default;
     }
 }

@@ -75,6 +75,47 @@ public sealed class PostgresEntityOutboxTests(SharedPostgres postgres)
         Assert.Equal("ab", await club.TextAsync("ann"));
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Retry_does_not_commit_without_a_command_that_was_queued_before_the_strategy()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var club = new ClubHost();
+        await club.StartAsync(options => options.UseNpgsql(database, npgsql => npgsql.EnableRetryOnFailure(3, TimeSpan.Zero, null)));
+        await using var db = club.Open();
+        var attempts = 0;
+        db.Enqueue(new Jot("ann", "a"));
+
+        var error = await Assert.ThrowsAsync<DaybookException>(() => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            await db.SaveChangesAsync();
+            await db.SaveChangesAsync();
+            if (++attempts == 1)
+                throw new TimeoutException();
+            await transaction.CommitAsync();
+        }));
+
+        Assert.Matches("would commit without it", error.Message);
+        Assert.Equal(1, attempts);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Another_connection_string_is_accepted_only_if_it_leads_to_the_same_table()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var club = new ClubHost();
+        await club.StartAsync(options => options.UseNpgsql(database));
+        await using ClubDb same = club.Open(), other = club.Open();
+        await same.Database.ExecuteSqlRawAsync("create schema north; create table north.daybook_outbox (like daybook_outbox)");
+        same.Database.SetConnectionString($"{database};Search Path=south,public");
+        other.Database.SetConnectionString($"{database};Search Path=north,public");
+
+        Assert.Matches("or schema", Assert.Throws<DaybookException>(() => other.Enqueue(new Jot("ann", "x"))).Message);
+        var queued = same.Enqueue(new Jot("ann", "a"));
+        await same.SaveChangesAsync();
+        Assert.IsType<Outcome.Accepted>(await queued.OutcomeAsync());
+    }
+
     private static void LoseNextAcknowledgement(FaultProxy proxy) => proxy.BeforeClients = bytes =>
     {
         if (Encoding.ASCII.GetString(bytes.Span).Contains("COMMIT\0", StringComparison.Ordinal))

@@ -19,9 +19,11 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
 
     public OutboxLetters Letters { get; } = new(book);
 
-    public static BookOutboxes At(LocalPartitionClient owner, string name) =>
-        owner.Features.Find<BookOutboxes>() is { } found && found.Tables.ContainsKey(name) ? found
-            : throw OutboxTables.Missing(name, Relaying);
+    public static BookOutboxes? Find(LocalPartitionClient owner, string name) =>
+        owner.Features.Find<BookOutboxes>() is { } found && found.Tables.ContainsKey(name) ? found : null;
+
+    public static BookOutboxes At(LocalPartitionClient owner, string name, ErrorCode ifMissing = ErrorCode.InvalidArgument) =>
+        Find(owner, name) ?? throw OutboxTables.Missing(name, Relaying, ifMissing);
 
     public void Start(PartitionOwner owner)
     {
@@ -44,7 +46,7 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
     {
         foreach (var (name, table) in partition == Lead ? tables : [])
         {
-            if (await table.ReadAsync("", 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false))
+            if (await HasWorkAsync(table, cancellationToken).ConfigureAwait(false))
                 return $"Commands wait in the outbox '{name}'.";
         }
         return null;
@@ -60,5 +62,21 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
             BookLevels.Require(stored.Level, BookLevels.V04, "The outbox");
         }
         return await OutboxBodies.SealAsync(book.Client, entry, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>A row of a suspended tenant waits for an operator, and so does the rest of its transaction.</summary>
+    private async ValueTask<bool> HasWorkAsync(IOutboxTable table, CancellationToken cancellationToken)
+    {
+        var tenants = book.Client.Models.Tenants;
+        if (!tenants.HasSuspended)
+            return await table.ReadAsync("", 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
+        for (var first = ""; first is not null;)
+        {
+            var page = await OutboxPage.ReadAsync(table, first, cancellationToken).ConfigureAwait(false);
+            if (page.Rows.DistinctBy(row => OutboxKey.BatchOf(row.Key)).Any(row => !tenants.IsSuspended(OutboxEntry.TenantOf(row))))
+                return true;
+            first = page.IsCut ? OutboxKey.After(OutboxKey.BatchOf(page.Rows[^1].Key)) : null;
+        }
+        return false;
     }
 }

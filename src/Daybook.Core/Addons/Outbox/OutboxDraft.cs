@@ -31,6 +31,9 @@ public sealed class OutboxDraft
     /// <summary>Whether its transaction may still commit after it has seemed to end.</summary>
     public bool IsInDoubt { get; set; }
 
+    /// <summary>Whether its transaction is known to have committed.</summary>
+    public bool HasCommitted { get; set; }
+
     internal OutboxSite Site { get; }
 
     internal OutboxEntry Entry { get; }

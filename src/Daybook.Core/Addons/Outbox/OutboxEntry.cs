@@ -64,6 +64,19 @@ internal sealed record OutboxEntry
         }
     }
 
+    /// <returns>Null if the row has no tenant, or cannot be read.</returns>
+    public static string? TenantOf(OutboxRow row)
+    {
+        try
+        {
+            return Parse(row.Content).Headers?.GetValueOrDefault(TenantScope.Header);
+        }
+        catch (DaybookException)
+        {
+            return null;
+        }
+    }
+
     public string ToJson() => JsonSerializer.Serialize(this, OutboxJson.Default.OutboxEntry);
 
     public TenantScope Scope() => Headers?.GetValueOrDefault(TenantScope.Header) is { } tenant ? TenantScope.Named(tenant) : default;

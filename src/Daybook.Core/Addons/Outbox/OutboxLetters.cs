@@ -66,7 +66,7 @@ internal sealed class OutboxLetters(Book book) : ILetterSource
         try
         {
             var id = new CommandId(entry.Id);
-            while (await book.Client.OutcomeOfAsync(id, null, cancellationToken).ConfigureAwait(false)
+            while (await OutboxTargets.OutcomeOfAsync(book.Client, entry with { Id = id.Value }, cancellationToken).ConfigureAwait(false)
                 is Outcome.Rejected or Outcome.Conflict)
                 id = new IdempotencyId(id.Value).ToCommandId("replay");
             var letter = await new OutboxSender(book.Client).SendAsync(entry, id, cancellationToken).ConfigureAwait(false);

@@ -21,6 +21,8 @@ internal sealed class RelayQuery(string outbox, string key, bool awaitsRow) : Rp
 
     public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
+        if (awaitsRow && BookOutboxes.Find(owner, outbox) is null)
+            return false; // the row is sent once a deploy has brought the outbox here
         var relay = BookOutboxes.At(owner, outbox).RelayOf(outbox);
         relay.Wake(key);
         return awaitsRow && await relay.Waiters.HasLeftAsync(key, cancellationToken).ConfigureAwait(false);
@@ -87,7 +89,7 @@ internal sealed class FindLetterQuery(string outbox, LetterAddress address) : Rp
     }
 
     public override ValueTask<OutboxLetter?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        BookOutboxes.At(owner, outbox).Letters.FindAsync(address, cancellationToken);
+        BookOutboxes.At(owner, outbox, ErrorCode.Unavailable).Letters.FindAsync(address, cancellationToken);
 
     public override OutboxLetter? ReadResponse(ref RecordDecoder decoder) =>
         decoder.ReadByte() == 0 ? null : OutboxLetter.Read(ref decoder);

@@ -19,6 +19,8 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
             await EditRowsAsync(table, editor, cancellationToken).ConfigureAwait(false);
             await outboxes.RelayOf(name).DrainAsync(cancellationToken).ConfigureAwait(false);
         }
+        if (editor is TenantRemoval)
+            return; // the owners of the letters' partitions delete them with all others
         var store = new LetterStore(book.Storage.Value!.Coordinator);
         var letters = await store.ListAsync(cancellationToken).ConfigureAwait(false);
         foreach (var letter in letters.Where(each => each.Key.Reaction == OutboxLetters.Reaction))
@@ -32,10 +34,15 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
             var (page, deleted) = (await OutboxPage.ReadAsync(table, first, cancellationToken).ConfigureAwait(false), new List<string>());
             foreach (var row in page.Rows)
             {
-                var entry = OutboxEntry.Parse(row.Content);
-                if (await EditAsync(entry, editor, cancellationToken).ConfigureAwait(false) is not { } edited)
+                if (Parse(row, editor) is not { } entry)
+                    continue;
+                var edited = await EditAsync(entry, editor, cancellationToken).ConfigureAwait(false);
+                if (edited == entry)
+                    continue;
+                RequireOriginal(row);
+                if (edited is null)
                     deleted.Add(row.Key);
-                else if (edited != entry)
+                else
                     await table.UpdateAsync(row with { Content = edited.ToJson() }, cancellationToken).ConfigureAwait(false);
             }
             if (deleted.Count > 0)
@@ -44,9 +51,35 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
         }
     }
 
-    /// <summary>The letters of a deleted tenant are left to the owners of their partitions, which delete them with all others.</summary>
+    private void RequireOriginal(OutboxRow row)
+    {
+        if (book.Engine.Progress.Switch.IsOff)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"This copy of a book does not change the outbox row '{row.Key}', which may belong to the original. Make sure that no " +
+                "other book uses its outbox table. Then delete the row, or run 'daybook side-effects on'.");
+    }
+
+    /// <returns>Null for an unreadable row that the deletion of a tenant does not concern.</returns>
+    private OutboxEntry? Parse(OutboxRow row, IDataEditor editor)
+    {
+        try
+        {
+            return OutboxEntry.Parse(row.Content);
+        }
+        catch (DaybookException e)
+        {
+            var tenants = book.Client.Models.Tenants;
+            if (editor is TenantRemoval
+                && !tenants.Names.Any(name => tenants.IsDeleted(name) && row.Content.Contains(name, StringComparison.Ordinal)))
+                return null;
+            throw new DaybookException(e.Code, $"The row '{row.Key}' cannot be read. {e.Message}", e);
+        }
+    }
+
     private async ValueTask EditLetterAsync(LetterStore store, LetterEntry listed, IDataEditor editor, CancellationToken cancellationToken)
     {
+        var rewrite = new LetterRewrite(book.Storage.Value!.Coordinator, listed);
+        await rewrite.RecoverAsync(cancellationToken).ConfigureAwait(false);
         if (await store.ReadAsync(listed.Key, cancellationToken).ConfigureAwait(false) is not { } letter
             || !letter.Stream.StartsWith(LetterRecord.OutboxPrefix, StringComparison.Ordinal))
             return;
@@ -59,24 +92,27 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
         if (edited == entry && error == letter.Error)
             return;
         var parts = LetterContent.Split(recorded with { Data = Encoding.UTF8.GetBytes(edited.ToJson()) });
-        await store.ReplaceAsync(listed, parts, _ => error, cancellationToken).ConfigureAwait(false);
+        await rewrite.ReplaceAsync(parts, error, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>As with a timer, the command must stay readable and go to the same aggregates. Members that decide this are kept.</summary>
+    /// <summary>As with a timer, a command changes only if it names a redacted stream. It must stay readable and go to the same
+    /// aggregates, so members that decide this are kept.</summary>
     private async ValueTask<OutboxEntry?> EditAsync(OutboxEntry entry, IDataEditor editor, CancellationToken cancellationToken)
     {
         Job.Heartbeat();
-        var body = await editor.EditAsync(new(entry.Stream), entry.Body, cancellationToken).ConfigureAwait(false);
-        if (body is null || body == entry.Body)
+        var streams = editor is TenantRemoval ? null
+            : await OutboxTargets.OfAsync(book.Client, entry, cancellationToken).ConfigureAwait(false);
+        var redacted = Array.Find<string>(streams ?? [entry.Stream], editor.IsStale);
+        var body = await editor.EditAsync(new(redacted ?? entry.Stream), entry.Body, cancellationToken).ConfigureAwait(false);
+        if (body is null || body == entry.Body || redacted is null)
             return body is null ? null : entry;
-        if (await AggregatesOfAsync(entry, cancellationToken).ConfigureAwait(false) is not { } aggregates
-            || await AggregatesOfAsync(entry with { Body = body }, cancellationToken).ConfigureAwait(false) == aggregates)
+        if (streams is null || await NamesAsync(entry with { Body = body }, streams, cancellationToken).ConfigureAwait(false))
             return entry with { Body = body };
         foreach (var (index, masked) in MembersOf(body).Index())
         {
             var members = MembersOf(entry.Body).Select((member, at) => at == index ? masked : member);
             var candidate = entry with { Body = Encoding.UTF8.GetBytes($"{{{string.Join(',', members)}}}") };
-            if (await AggregatesOfAsync(candidate, cancellationToken).ConfigureAwait(false) == aggregates)
+            if (await NamesAsync(candidate, streams, cancellationToken).ConfigureAwait(false))
                 entry = candidate;
         }
         return entry;
@@ -85,18 +121,7 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
     private static IEnumerable<string> MembersOf(byte[] body) =>
         JsonElement.Parse(body) is { ValueKind: JsonValueKind.Object } json ? json.EnumerateObject().Select(each => each.ToString()) : [];
 
-    /// <returns>Null if the command cannot be read.</returns>
-    private async ValueTask<string?> AggregatesOfAsync(OutboxEntry entry, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var command = await OutboxBodies.ReadAsync(book.Model, entry, cancellationToken).ConfigureAwait(false);
-            var request = command.Unprepared(new(entry.Id), default);
-            return string.Join('\n', (request.All ?? [request.First]).Select(target => target.Stream.Value));
-        }
-        catch (DaybookException e) when (!TransientErrors.Is(e))
-        {
-            return null;
-        }
-    }
+    private async ValueTask<bool> NamesAsync(OutboxEntry entry, string[] streams, CancellationToken cancellationToken) =>
+        await OutboxTargets.OfAsync(book.Client, entry, cancellationToken).ConfigureAwait(false) is { } named
+        && Enumerable.SequenceEqual(named, streams);
 }

@@ -9,12 +9,16 @@ namespace Daybook.Outboxes;
 /// <summary>Makes one attempt at a queued command. Its id is remembered for ever, so attempts can be repeated at any time.</summary>
 internal sealed class OutboxSender(BookClient client)
 {
+    /// <summary>A given id may be older than its row, so all permanent ids are searched. The first second is reserved for imports.
+    /// </summary>
+    private static readonly DateTimeOffset s_anyAge = DateTimeOffset.FromUnixTimeSeconds(2);
+
     /// <returns>Null if the command was accepted, or its tenant deleted. Otherwise its dead letter.</returns>
     /// <exception cref="Exception">The attempt failed for a transient reason, and may have taken effect.</exception>
     public async Task<OutboxLetter?> SendAsync(OutboxEntry entry, CommandId id, CancellationToken cancellationToken)
     {
         AmbientTenant.LeaveAll(); // the entry has its scope and its recorded id
-        using var cause = CommandCause.Enter(entry.At);
+        using var cause = CommandCause.Enter(entry.IsIdGiven ? s_anyAge : entry.At);
         using var trace = SafeActivity.Continue(BookTelemetry.Activities, "relay outbox", entry.TraceParent);
         try
         {
@@ -23,7 +27,7 @@ internal sealed class OutboxSender(BookClient client)
                 Outcome.Accepted => null,
                 Outcome.InDoubt doubt => throw new InDoubtException(ErrorCode.Unavailable,
                     $"It is not known whether command {id} took effect: {doubt.Cause}"),
-                var other => Rejected(entry, FailedTimers.ReasonOf(other)),
+                var other => Rejected(await SealedAsync(entry, cancellationToken).ConfigureAwait(false), FailedTimers.ReasonOf(other)),
             };
         }
         catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted && client.Models.Tenants.IsDeleted(entry.Scope().Tenant))
@@ -32,6 +36,7 @@ internal sealed class OutboxSender(BookClient client)
         }
         catch (Exception e) when (FailedTimers.IsPermanent(e) && !cancellationToken.IsCancellationRequested)
         {
+            entry = await SealedAsync(entry, cancellationToken).ConfigureAwait(false);
             var error = await WithoutPersonalDataAsync(entry, e, cancellationToken).ConfigureAwait(false);
             return new(entry with { Failure = (e as DaybookException)?.Code ?? ErrorCode.HandlerFailed },
                 $"The command for '{entry.Stream}' failed: {error}");
@@ -41,6 +46,21 @@ internal sealed class OutboxSender(BookClient client)
     /// <summary>The detail of a rejection may be personal, so it stays in the recorded outcome.</summary>
     private static OutboxLetter Rejected(OutboxEntry entry, string reason) =>
         new(entry with { Rejection = reason }, $"The command for '{entry.Stream}' was rejected as '{reason}'.");
+
+    /// <summary>A row may be older than the marks of its command, and its letter can stay for long.</summary>
+    private async ValueTask<OutboxEntry> SealedAsync(OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        if (SealedBody.Is(entry.Body))
+            return entry;
+        try
+        {
+            return await OutboxBodies.SealAsync(client, entry, cancellationToken).ConfigureAwait(false) ?? entry;
+        }
+        catch (DaybookException e) when (!TransientErrors.Is(e))
+        {
+            return entry; // this release cannot read it
+        }
+    }
 
     private async ValueTask<Outcome> DecideAsync(OutboxEntry entry, CommandId id, CancellationToken cancellationToken)
     {

@@ -15,7 +15,7 @@ internal sealed partial class OutboxSite
     private static readonly TimeSpan s_wakeInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly Lock _lock = new();
-    private readonly ConcurrentDictionary<string, bool> _plainTypes = new();
+    private readonly PlainTypes _plainTypes;
     private readonly BookOutboxes? _local;
     private readonly JobSupervisor _jobs;
     private readonly ConditionLog _failures;
@@ -38,6 +38,7 @@ internal sealed partial class OutboxSite
             table = _local?.Tables.GetValueOrDefault(name);
         }
         Table = table ?? throw OutboxTables.Missing(name, "This process");
+        _plainTypes = new(Clock);
         _failures = new(Clock, TimeSpan.FromMinutes(1));
     }
 
@@ -64,18 +65,18 @@ internal sealed partial class OutboxSite
         return s_ofHosts.GetOrAdd(host, static _ => new()).GetOrAdd(name, static (name, host) => new(name, host), host);
     }
 
-    /// <summary>A client has no keys and may not see all marks, so it asks a silo, until that has found a type to be plain.</summary>
+    /// <summary>A client has no keys and may not see all marks, so it asks a silo, unless that has just found the type plain.</summary>
     public async ValueTask<OutboxEntry> SealAsync(OutboxEntry entry, CancellationToken cancellationToken)
     {
-        if (_local is not null)
-            return await _local.SealAsync(entry, cancellationToken).ConfigureAwait(false) ?? entry;
-        if (_plainTypes.ContainsKey(entry.Type))
+        if (_local is null && _plainTypes.IsRecent(entry.Type))
             return entry;
-        var client = await Host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        if (await client.Partitions.QueryAsync(new SealQuery(Name, entry), cancellationToken).ConfigureAwait(false) is { } encrypted)
-            return encrypted;
-        _plainTypes[entry.Type] = true;
-        return entry;
+        var encrypted = _local is not null ? await _local.SealAsync(entry, cancellationToken).ConfigureAwait(false)
+            : await SealOnSiloAsync(entry, cancellationToken).ConfigureAwait(false);
+        if (encrypted is null)
+            _plainTypes.Note(entry.Type, Model);
+        else
+            _plainTypes.Remove(entry.Type);
+        return encrypted ?? entry;
     }
 
     /// <summary>Wakes the relay, wherever it runs. If that fails, its next full pass finds the row.</summary>
@@ -94,6 +95,19 @@ internal sealed partial class OutboxSite
             _isAnnouncing = true;
         }
         _jobs.Start(new("outbox-wake") { Instance = Name, Time = Clock }, AnnounceAsync);
+    }
+
+    private async ValueTask<OutboxEntry?> SealOnSiloAsync(OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var client = await Host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+            return await client.Partitions.QueryAsync(new SealQuery(Name, entry), cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.IsTransient && _plainTypes.Contains(entry.Type))
+        {
+            return null; // an outage of the silos must not fail the application's transaction
+        }
     }
 
     private async ValueTask<NextRun> AnnounceAsync(Job job, CancellationToken stop)

@@ -33,7 +33,7 @@ public sealed class OutboxTables
             builder.Projections.Services.Add(addServices);
     }
 
-    internal static DaybookException Missing(string name, string process) => new(ErrorCode.InvalidArgument,
+    internal static DaybookException Missing(string name, string process, ErrorCode code = ErrorCode.InvalidArgument) => new(code,
         $"{process} has no outbox '{name}'. Call AddOutbox or AddPostgresOutbox in every process of the book, including silos.");
 
     private static void Add(DaybookBuilder builder, string name, Func<IOutboxTable> table)

@@ -14,6 +14,7 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
 
     private string _obstacle = "The database has not responded.";
     private WaitedReplies? _replies;
+    private Outcome? _recorded; // while the row is still there, as when its letter has no room
 
     private OutboxSite Site => draft.Site;
 
@@ -57,6 +58,8 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
         catch (OperationCanceledException) when (either.IsCancellationRequested)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            if (_recorded is { } recorded)
+                return draft.Entry.Scope().Local(recorded, draft.Id);
             return new Outcome.InDoubt(draft.Id, $"{_obstacle} Do not queue the command again under another id.");
         }
     }
@@ -74,9 +77,10 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
             var client = await Site.Host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
             _replies = client.Replies;
             var query = new RelayQuery(Site.Name, key, awaitsRow: true);
-            return await client.Partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false)
-                ? await ResultAsync(client, cancellationToken).ConfigureAwait(false)
-                : null;
+            if (await client.Partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false))
+                return await ResultAsync(client, cancellationToken).ConfigureAwait(false);
+            _recorded ??= await RecordedAsync(client, cancellationToken).ConfigureAwait(false);
+            return null;
         }
         catch (Exception e) when (TransientErrors.Is(e) && e is not DaybookException { Code: ErrorCode.Closed })
         {
@@ -86,23 +90,40 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
         }
     }
 
+    /// <summary>Another command may have a given id, so its content is compared too.</summary>
+    private async ValueTask<Outcome?> RecordedAsync(BookClient client, CancellationToken cancellationToken)
+    {
+        var entry = draft.Entry;
+        if (!entry.IsIdGiven)
+            return await OutboxTargets.OutcomeOfAsync(client, entry, cancellationToken).ConfigureAwait(false);
+        var command = await OutboxBodies.ReadAsync(client.Models.Now, entry, cancellationToken).ConfigureAwait(false);
+        var outcome = await client.Recorded.OfAsync(command, new(entry.Id), entry.Options(), checksSender: false, cancellationToken)
+            .ConfigureAwait(false);
+        return outcome is Outcome.InDoubt doubt ? throw new DaybookException(ErrorCode.Unavailable, doubt.Cause) : outcome;
+    }
+
     private async ValueTask<Outcome?> ResultAsync(BookClient client, CancellationToken cancellationToken)
     {
-        var id = new CommandId(draft.Entry.Id);
-        var outcome = await client.OutcomeOfAsync(id, new StreamId(draft.Entry.Stream), cancellationToken).ConfigureAwait(false)
-            ?? await client.OutcomeOfAsync(id, null, cancellationToken).ConfigureAwait(false); // its key may have another spelling
-        if (outcome is not null && !draft.Entry.IsIdGiven)
+        if (await RecordedAsync(client, cancellationToken).ConfigureAwait(false) is { } outcome)
             return outcome;
         var letter = await LetterAsync(client.Partitions, cancellationToken).ConfigureAwait(false);
-        if (letter?.Entry.Failure is { } code && (outcome is null || code == ErrorCode.CommandIdReused))
+        if (letter?.Entry.Failure is { } code)
             throw new DaybookException(code, $"{letter.Error} It is kept as a dead letter of '{OutboxLetters.Reaction}'.");
-        return outcome ?? (letter?.Entry.Rejection is { } reason ? new Outcome.Rejected(id, reason, null)
-            : await WithoutTraceAsync(cancellationToken).ConfigureAwait(false));
+        if (letter?.Entry.Rejection is { } reason)
+            return new Outcome.Rejected(new CommandId(draft.Entry.Id), reason, null);
+        if (draft.Entry.IsIdGiven
+            && await OutboxTargets.OutcomeOfAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false) is not null)
+            return new Outcome.InDoubt(draft.Id,
+                "The id is recorded with other content. Either another command has it, or a removal or a release changed this one " +
+                "while it waited. OutcomeOfAsync returns what is recorded.");
+        return await WithoutTraceAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<Outcome?> WithoutTraceAsync(CancellationToken cancellationToken) =>
         (await Site.Table.ContainsAsync(Key, cancellationToken).ConfigureAwait(false), draft.IsInDoubt) switch
         {
+            (false, false) when draft.HasCommitted => new Outcome.Rejected(draft.Id, "discarded",
+                "The transaction committed, but the command's row or dead letter was deleted, or a savepoint undid the row."),
             (false, false) => new Outcome.Rejected(draft.Id, "rolled-back", "The transaction that queued the command did not commit."),
             (false, true) => new Outcome.InDoubt(draft.Id, "The command's transaction has not committed so far, but it still may."),
             (true, true) => null,

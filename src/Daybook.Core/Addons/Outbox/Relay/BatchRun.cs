@@ -1,16 +1,17 @@
+using Daybook.Core.Log;
 using Daybook.Projections;
 
 namespace Daybook.Outboxes;
 
 /// <summary>Sends the rows of one transaction, each after the outcome of the one before. It stops at the first that must wait.</summary>
-internal sealed class BatchRun(Book book, string outbox, List<OutboxRow> rows, TimeProvider clock)
+internal sealed class BatchRun(Book book, string outbox, List<OutboxRow> rows, HashSet<LetterKey> letters, TimeProvider clock)
 {
     private const int LeastWeight = 4096;
 
     private static readonly TimeSpan s_slow = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_longestAttempt = TimeSpan.FromMinutes(2);
 
-    /// <summary>During a rolling deploy, a newer process may queue a command that this one does not know.</summary>
+    /// <summary>During a rolling deploy, a newer process may queue a command that this one cannot read.</summary>
     private static readonly TimeSpan s_deploy = TimeSpan.FromMinutes(10);
 
     private long _attemptedAt = clock.GetTimestamp();
@@ -18,6 +19,8 @@ internal sealed class BatchRun(Book book, string outbox, List<OutboxRow> rows, T
     private volatile bool _hasEnded;
 
     public bool HasEnded => _hasEnded;
+
+    public string? Tenant { get; } = OutboxEntry.TenantOf(rows[0]);
 
     /// <summary>Roughly the memory that it holds.</summary>
     public long Weight { get; } = rows.Sum(row => (long)Math.Max(LeastWeight, row.Content.Length));
@@ -60,12 +63,18 @@ internal sealed class BatchRun(Book book, string outbox, List<OutboxRow> rows, T
         var (entry, client) = (OutboxEntry.Parse(row.Content), book.Client);
         if (client.Models.Tenants.IsSuspended(entry.Scope().Tenant))
             return false;
+        var address = OutboxLetters.AddressOf(row.Key, entry, client.Partitions.Map);
+        if (letters.Count > 0
+            && letters.Contains(LetterKey.Of(OutboxLetters.Reaction, address.Stream, address.Version, client.Partitions.Map)))
+            return true; // a failure is recorded only in its letter, so the book would decide the command again
         var sending = new OutboxSender(client).SendAsync(entry, new(entry.Id), cancellationToken);
         if (await sending.WaitAsync(cancellationToken).ConfigureAwait(false) is not { } letter)
             return true;
-        if (letter.Entry.Failure == ErrorCode.UnknownType && (book.Time.GetUtcNow() - entry.At).Duration() < s_deploy)
-            throw new DaybookException(ErrorCode.UnknownType, letter.Error);
-        var request = new AddLetterQuery(outbox, OutboxLetters.AddressOf(row.Key, entry, client.Partitions.Map), letter);
+        if (letter.Entry.Failure is { } code && (book.Time.GetUtcNow() - entry.At).Duration() < s_deploy
+            && (code == ErrorCode.UnknownType
+                || await OutboxTargets.OfAsync(client, entry, cancellationToken).ConfigureAwait(false) is null))
+            throw new DaybookException(code, letter.Error);
+        var request = new AddLetterQuery(outbox, address, letter);
         return await client.Partitions.QueryAsync(request, cancellationToken).ConfigureAwait(false) ? true
             : throw new DaybookException(ErrorCode.TooLarge,
                 $"{letter.Error} There is no room for another dead letter: replay or drop some, or raise " +

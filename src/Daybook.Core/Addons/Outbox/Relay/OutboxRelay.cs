@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Jobs;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -27,6 +28,8 @@ internal sealed class OutboxRelay
     private readonly CancellationToken _ownership;
     private readonly Dictionary<string, BatchRun> _runs = [];
     private readonly HashSet<string> _postponed = []; // until the next full pass
+    private readonly TenantShares _shares = new(MostWeight / 4);
+    private HashSet<LetterKey>? _letters; // listed again in each full pass, since only that retries a row
     private string? _error, _earlierError;
 
     public OutboxRelay(Book book, string name, IOutboxTable table, CancellationToken ownership)
@@ -91,15 +94,27 @@ internal sealed class OutboxRelay
         {
             (_earlierError, _error) = (page.Rows.Count == 0 ? null : _error, null);
             _postponed.Clear();
+            _letters = null;
         }
+        if (page.Rows.Count > 0)
+            _letters ??= await ListLettersAsync(stop).ConfigureAwait(false);
         _scan.Advance(page.IsCut ? OutboxKey.BatchOf(page.Rows[^1].Key) : null);
         var runs = new List<BatchRun>();
         foreach (var batch in page.Rows.DistinctBy(row => row.Key).GroupBy(row => OutboxKey.BatchOf(row.Key)))
         {
-            if (!_runs.ContainsKey(batch.Key) && !_postponed.Contains(batch.Key))
-                runs.Add(_runs[batch.Key] = new(_book, _job.Options.Instance!, [.. batch], _clock));
+            if (_runs.ContainsKey(batch.Key) || _postponed.Contains(batch.Key))
+                continue;
+            var run = new BatchRun(_book, _job.Options.Instance!, [.. batch], _letters!, _clock);
+            if (_shares.TryTake(run.Tenant, run.Weight))
+                runs.Add(_runs[batch.Key] = run);
         }
         return runs;
+    }
+
+    private async ValueTask<HashSet<LetterKey>> ListLettersAsync(CancellationToken stop)
+    {
+        var all = await new LetterStore(_book.Storage.Value!.Coordinator).ListAsync(stop).ConfigureAwait(false);
+        return [.. all.Where(each => each.Exists && each.Key.Reaction == OutboxLetters.Reaction).Select(each => each.Key)];
     }
 
     private async ValueTask SendAsync(List<BatchRun> runs, CancellationToken stop)
@@ -126,6 +141,7 @@ internal sealed class OutboxRelay
         foreach (var (batch, run) in ended)
         {
             _runs.Remove(batch);
+            _shares.Release(run.Tenant, run.Weight);
             _error ??= run.Error;
             if (run.IsComplete)
                 _scan.Announce(batch); // its page may have ended inside it

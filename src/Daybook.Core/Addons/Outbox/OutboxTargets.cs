@@ -1,0 +1,35 @@
+namespace Daybook.Outboxes;
+
+/// <summary>Finds the aggregates of a queued command, and the partition that remembers its id.</summary>
+internal static class OutboxTargets
+{
+    /// <returns>Their stored names, as the book spells them; null if this release cannot read the command.</returns>
+    public static async ValueTask<string[]?> OfAsync(BookClient client, OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var command = await OutboxBodies.ReadAsync(client.Models.Now, entry, cancellationToken).ConfigureAwait(false);
+            var request = command.Unprepared(new(entry.Id), entry.Scope());
+            if (request.HasTwoSpellings)
+                await new KeyedStreams(client.Models, client.Partitions).RespellAsync(request).ConfigureAwait(false);
+            return (request.All ?? [request.First]).Select(target => target.Stream.Value).ToArray();
+        }
+        catch (DaybookException e) when (!TransientErrors.Is(e))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A generated id is unique in the book. A given one may belong to other commands in other partitions.</summary>
+    public static async ValueTask<Outcome?> OutcomeOfAsync(BookClient client, OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        var id = new CommandId(entry.Id);
+        if (!entry.IsIdGiven)
+        {
+            return await client.OutcomeOfAsync(id, new StreamId(entry.Stream), cancellationToken).ConfigureAwait(false)
+                ?? await client.OutcomeOfAsync(id, null, cancellationToken).ConfigureAwait(false); // its key may have another spelling
+        }
+        var streams = await OfAsync(client, entry, cancellationToken).ConfigureAwait(false);
+        return await client.OutcomeOfAsync(id, new StreamId(streams?[0] ?? entry.Stream), cancellationToken).ConfigureAwait(false);
+    }
+}
