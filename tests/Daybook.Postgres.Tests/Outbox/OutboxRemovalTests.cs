@@ -137,6 +137,8 @@ public sealed class OutboxRemovalTests
 
     private sealed class Eraser : IDataEditor
     {
+        public bool DeletesTenant => false;
+
         public bool IsStale(string stream) => true;
 
         public ValueTask<byte[]?> EditAsync(StreamId stream, byte[] json, CancellationToken cancellationToken) => default;

@@ -26,6 +26,8 @@ internal sealed class TenantRemoval : Removal
         _editor = new TenantEditor(_scope, new EngineMentions(book.Book.Models.Now.Codec, notice).Replace);
     }
 
+    public override bool DeletesTenant => true;
+
     public override async ValueTask BeginAsync(CancellationToken cancellationToken)
     {
         var owner = _context.Owner;

@@ -19,7 +19,7 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
             await EditRowsAsync(table, editor, cancellationToken).ConfigureAwait(false);
             await outboxes.RelayOf(name).DrainAsync(cancellationToken).ConfigureAwait(false);
         }
-        if (editor is TenantRemoval)
+        if (editor.DeletesTenant)
             return; // the owners of the letters' partitions delete them with all others
         var store = new LetterStore(book.Storage.Value!.Coordinator);
         var letters = await store.ListAsync(cancellationToken).ConfigureAwait(false);
@@ -69,7 +69,7 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
         catch (DaybookException e)
         {
             var tenants = book.Client.Models.Tenants;
-            if (editor is TenantRemoval
+            if (editor.DeletesTenant
                 && !tenants.Names.Any(name => tenants.IsDeleted(name) && row.Content.Contains(name, StringComparison.Ordinal)))
                 return null;
             throw new DaybookException(e.Code, $"The row '{row.Key}' cannot be read. {e.Message}", e);
@@ -100,7 +100,7 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
     private async ValueTask<OutboxEntry?> EditAsync(OutboxEntry entry, IDataEditor editor, CancellationToken cancellationToken)
     {
         Job.Heartbeat();
-        var streams = editor is TenantRemoval ? null
+        var streams = editor.DeletesTenant ? null
             : await OutboxTargets.OfAsync(book.Client, entry, cancellationToken).ConfigureAwait(false);
         var redacted = Array.Find<string>(streams ?? [entry.Stream], editor.IsStale);
         var body = await editor.EditAsync(new(redacted ?? entry.Stream), entry.Body, cancellationToken).ConfigureAwait(false);

@@ -12,6 +12,8 @@ internal abstract class Removal : IRecordEditor, IStaleStates, IDataEditor
     /// replaced, or a transaction could store the data again in a partition that has finished.</summary>
     public virtual IEnumerable<PartitionId> Sources => [];
 
+    public virtual bool DeletesTenant => false;
+
     /// <summary>Runs before any record is edited.</summary>
     public virtual ValueTask BeginAsync(CancellationToken cancellationToken) => default;
 

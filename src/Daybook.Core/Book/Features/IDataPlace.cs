@@ -20,6 +20,9 @@ internal interface IDataPlace
 /// <summary>Takes removed data out of values that were copied from streams. Not thread-safe.</summary>
 internal interface IDataEditor
 {
+    /// <summary>Whether it deletes all of a tenant's values and dead letters, and changes nothing else.</summary>
+    bool DeletesTenant { get; }
+
     /// <summary>Whether the removal changes the state of the stream with this stored name.</summary>
     bool IsStale(string stream);
 
