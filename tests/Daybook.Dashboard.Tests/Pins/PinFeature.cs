@@ -49,6 +49,20 @@ internal sealed class PinBoard : IDataPlace
         }
     }
 
+    public async ValueTask SurveyAsync(PartitionOwner owner, IDataSurvey survey, CancellationToken cancellationToken)
+    {
+        var map = _book.Client.Partitions.Map;
+        foreach (var (stream, body) in (await ReadAsync(cancellationToken)).Where(pin => map.Of(new StreamId(pin.Key)) == owner.Id))
+        {
+            var json = JsonSerializer.SerializeToUtf8Bytes(body);
+            var edited = await survey.Editor.EditAsync(new StreamId(stream), json, cancellationToken);
+            if (edited != json)
+                survey.Changes("Pins");
+            if (edited is not null && await survey.HasOldValueAsync(new StreamId(stream), edited, cancellationToken))
+                survey.Remains($"The pin of '{stream}' has an old value.");
+        }
+    }
+
     private async ValueTask<NextRun> CopyAsync(Job job, CancellationToken cancellationToken)
     {
         foreach (var (stream, _) in (await ReadAsync(cancellationToken)).Where(pin => pin.Value is null))

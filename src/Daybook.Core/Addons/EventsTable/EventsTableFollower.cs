@@ -34,6 +34,9 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
     public ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, Job job, CancellationToken cancellationToken) =>
         PurgeAsync(owner, job.Progress.Heartbeat, cancellationToken);
 
+    /// <summary>Each row equals an event of the journal, which the dry run reports.</summary>
+    public ValueTask SurveyAsync(PartitionOwner owner, IDataSurvey survey, CancellationToken cancellationToken) => default;
+
     /// <summary>Returns when no build has a row that the partition's journal has lost or changed, and SQLite's files have no trace of one.
     /// It waits for builds that lag or are being filled.</summary>
     /// <exception cref="DaybookException">The table is parked, or its database has failed. Call it again.</exception>

@@ -27,6 +27,11 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
             await EditLetterAsync(store, letter, editor, cancellationToken).ConfigureAwait(false);
     }
 
+    public ValueTask SurveyAsync(PartitionOwner owner, IDataSurvey survey, CancellationToken cancellationToken) =>
+        owner.Id == BookOutboxes.Lead
+            ? new OutboxSurvey(this, survey).RunAsync(outboxes, new LetterStore(book.Storage.Value!.Coordinator), cancellationToken)
+            : default;
+
     private async ValueTask EditRowsAsync(IOutboxTable table, IDataEditor editor, CancellationToken cancellationToken)
     {
         for (var first = ""; first is not null;)
@@ -97,7 +102,7 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
 
     /// <summary>As with a timer, a command changes only if it names a redacted stream. It must stay readable and go to the same
     /// aggregates, so members that decide this are kept.</summary>
-    private async ValueTask<OutboxEntry?> EditAsync(OutboxEntry entry, IDataEditor editor, CancellationToken cancellationToken)
+    public async ValueTask<OutboxEntry?> EditAsync(OutboxEntry entry, IDataEditor editor, CancellationToken cancellationToken)
     {
         Job.Heartbeat();
         var streams = editor.DeletesTenant ? null

@@ -58,8 +58,8 @@ internal sealed class LetterRedaction(RedactionScope scope)
 
     private async ValueTask RedactAsync(LetterEntry entry, LetterRecord letter, CancellationToken cancellationToken)
     {
-        if (scope.Findings is null && letter.Stream.StartsWith(LetterRecord.OutboxPrefix, StringComparison.Ordinal))
-            return; // the outbox edits it, and a second writer could bring its old body back
+        if (letter.Stream.StartsWith(LetterRecord.OutboxPrefix, StringComparison.Ordinal))
+            return; // the outbox reports and edits it, and a second writer could bring its old body back
         // The records of a large letter are replaced one by one. The journal has the whole event after a crash in between.
         var recorded = letter.Parts > 1 ? await FindAsync(letter, cancellationToken).ConfigureAwait(false) : null;
         recorded ??= await _store.ReadEventAsync(entry.Key, letter, cancellationToken).ConfigureAwait(false);

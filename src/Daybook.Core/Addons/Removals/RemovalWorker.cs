@@ -38,11 +38,15 @@ internal sealed partial class RemovalWorker
         {
             First = NextRun.WhenWoken, Time = host.Time, Backoff = s_pauses, StuckAfter = s_stuckAfter,
         };
+        Places = parts.Places;
         _pass = new RemovalPass(host, (order, partition) => NewRun(order, new RemovalContext(host, partition), parts.Places));
         _job = parts.Jobs.Start(options with { LogFailure = LogFailure }, StepAsync);
         if (host.Partitions is not LocalPartitionClient)
             _waking = parts.Jobs.Start(options with { Name = "removal-notices" }, WakeOthersAsync);
     }
+
+    /// <inheritdoc cref="FeatureParts.Places"/>
+    public IReadOnlyList<IDataPlace> Places { get; }
 
     /// <summary>Creates what an order removes from a partition, by the order's kind.</summary>
     public Dictionary<string, Func<RemovalOrder, RemovalContext, Removal>> Kinds { get; } = new(StringComparer.Ordinal);

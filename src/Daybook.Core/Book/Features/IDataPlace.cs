@@ -15,6 +15,26 @@ internal interface IDataPlace
     /// <param name="job">Long work reports its progress here.</param>
     /// <param name="cancellationToken">Ends with the ownership.</param>
     ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, Job job, CancellationToken cancellationToken);
+
+    /// <summary>The dry run of a redaction. It writes nothing, and reports what <see cref="EditAsync"/> would change, what would keep an
+    /// old value, and what cannot be searched.</summary>
+    ValueTask SurveyAsync(PartitionOwner owner, IDataSurvey survey, CancellationToken cancellationToken);
+}
+
+/// <summary>What a place needs for the dry run of a redaction. Not thread-safe.</summary>
+internal interface IDataSurvey
+{
+    /// <summary>Edits values as the redaction will.</summary>
+    IDataEditor Editor { get; }
+
+    /// <summary>Whether JSON from a stream of the redaction's tenant has an old value, encrypted or not.</summary>
+    ValueTask<bool> HasOldValueAsync(StreamId stream, byte[] json, CancellationToken cancellationToken);
+
+    /// <summary>Counts one change under a plural, such as "Commands in the outbox".</summary>
+    void Changes(string kind);
+
+    /// <summary>Adds a sentence under "Not changed".</summary>
+    void Remains(string sentence);
 }
 
 /// <summary>Takes removed data out of values that were copied from streams. Not thread-safe.</summary>

@@ -11,6 +11,8 @@ internal static class FindingTexts
             "Encrypted data could not be searched, because the key store lacks its key. Restore the key before you redact.",
         { Where: "" } => string.Create(CultureInfo.InvariantCulture,
             $"{PluralOf(found.Place)}{(found.IsChanged ? "" : " with an old value that are not listed")}: {found.More}."),
+        { Place: Place.Feature, IsChanged: true } => string.Create(CultureInfo.InvariantCulture, $"{found.Where}: {found.More}."),
+        { Place: Place.Feature } => found.Where,
         { IsChanged: true } => $"The command of the timer in version {VersionsOf(found)} of '{found.Where}'.",
         _ => Remains(found.Place, found.Where, VersionsOf(found)),
     };
@@ -40,6 +42,7 @@ internal static class FindingTexts
         Place.Result => "Results of commands",
         Place.Rejection => "Rejections",
         Place.Letter => "Dead letters and parked events",
+        Place.Feature => "Other places",
         _ => "Records of commands",
     };
 

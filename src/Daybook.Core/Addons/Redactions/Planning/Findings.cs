@@ -14,6 +14,9 @@ internal enum Place : byte
     Command = 9,
     Letter = 10,
     Unreadable = 11,
+
+    /// <summary>An <see cref="IDataPlace"/>, whose own words are in <see cref="Finding.Where"/>.</summary>
+    Feature = 12,
 }
 
 /// <summary>The places of one kind in one stream or command, or in all that are not listed.</summary>

@@ -6,11 +6,13 @@ namespace Daybook.Core.Features;
 
 /// <summary>The dry run of a redaction in one partition. It edits all that the partition stores, keeps nothing, and notes what has changed
 /// and what still has an old value.</summary>
-internal sealed class PartitionSurvey(RedactionScope scope)
+internal sealed class PartitionSurvey(RedactionScope scope, IReadOnlyList<IDataPlace> places) : IDataSurvey
 {
     private readonly Findings _findings = new();
     private readonly RecordRedaction _editor = new(scope);
     private readonly RecordSearch _search = new(scope);
+
+    public IDataEditor Editor { get; } = new PartitionRedaction(scope.Plan, scope.Context);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: a ledger was deleted while it was read.</exception>
     public async ValueTask<Findings> RunAsync(PartitionOwner owner, CancellationToken cancellationToken)
@@ -30,10 +32,19 @@ internal sealed class PartitionSurvey(RedactionScope scope)
         }
         scope.Findings = _findings;
         await new LetterRedaction(scope).RunAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var place in places)
+            await place.SurveyAsync(owner, this, cancellationToken).ConfigureAwait(false);
         if (scope.Encrypted.Unreadable > 0)
             _findings.Remains(Place.Unreadable);
         return _findings;
     }
+
+    public async ValueTask<bool> HasOldValueAsync(StreamId stream, byte[] json, CancellationToken cancellationToken) =>
+        scope.Covers(stream) && await scope.LoadedAsync(() => _search.Has(json), cancellationToken).ConfigureAwait(false);
+
+    public void Changes(string kind) => _findings.Changes(Place.Feature, kind);
+
+    public void Remains(string sentence) => _findings.Remains(Place.Feature, sentence);
 
     private async ValueTask ReadJournalAsync(JournalCursor cursor, JournalOffset end, CancellationToken cancellationToken)
     {

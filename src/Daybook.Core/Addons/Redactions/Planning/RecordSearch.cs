@@ -82,7 +82,7 @@ internal sealed class RecordSearch(RedactionScope scope)
             || metadata.Headers?.Any(header => Old.AreIn(header.Key) || Has(Encoding.UTF8.GetBytes(header.Value))) == true;
     }
 
-    private bool Has(ReadOnlySpan<byte> stored, string type = PersonalValues.Name)
+    public bool Has(ReadOnlySpan<byte> stored, string type = PersonalValues.Name)
     {
         var isFound = HasInPlain(stored);
         if (!isFound && SealedBody.Is(stored))

@@ -26,7 +26,7 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
     }
 
     public override ValueTask<List<Finding>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.Router.Closing.EndsAsync(SurveyAsync, new RemovalContext(owner.Removals.Host, Partition), cancellationToken);
+        owner.Router.Closing.EndsAsync(SurveyAsync, owner, cancellationToken);
 
     public override List<Finding> ReadResponse(ref RecordDecoder decoder)
     {
@@ -55,11 +55,12 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
         }
     }
 
-    private async ValueTask<List<Finding>> SurveyAsync(RemovalContext context, CancellationToken cancellationToken)
+    private async ValueTask<List<Finding>> SurveyAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         if (plan.Length == 0)
             return [];
-        var survey = new PartitionSurvey(new RedactionScope(RedactionPlan.Parse(plan), context));
+        var context = new RemovalContext(owner.Removals.Host, Partition);
+        var survey = new PartitionSurvey(new RedactionScope(RedactionPlan.Parse(plan), context), owner.Removals.Places);
         return [.. (await survey.RunAsync(context.Owner, cancellationToken).ConfigureAwait(false)).All];
     }
 }

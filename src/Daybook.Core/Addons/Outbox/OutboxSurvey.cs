@@ -1,0 +1,84 @@
+using System.Text;
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+
+namespace Daybook.Outboxes;
+
+/// <summary>The dry run of a redaction. It edits each row and dead letter in memory, and searches the result for old values.</summary>
+internal sealed class OutboxSurvey(OutboxRemoval removal, IDataSurvey survey)
+{
+    /// <summary>The rows come first, because they turn into letters.</summary>
+    public async ValueTask RunAsync(BookOutboxes outboxes, LetterStore store, CancellationToken cancellationToken)
+    {
+        foreach (var (name, table) in outboxes.Tables)
+        {
+            try
+            {
+                await SearchRowsAsync(table, cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is not DaybookException && !cancellationToken.IsCancellationRequested)
+            {
+                survey.Remains($"The outbox '{name}' could not be searched ({e.GetType().Name}). Check its database before you redact.");
+            }
+        }
+        var letters = await store.ListAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var letter in letters.Where(each => each.Key.Reaction == OutboxLetters.Reaction))
+            await SearchLetterAsync(store, letter, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask SearchRowsAsync(IOutboxTable table, CancellationToken cancellationToken)
+    {
+        for (var first = ""; first is not null;)
+        {
+            var page = await OutboxPage.ReadAsync(table, first, cancellationToken).ConfigureAwait(false);
+            foreach (var row in page.Rows.DistinctBy(each => each.Key))
+            {
+                var name = $"The outbox row '{row.Key}'";
+                try
+                {
+                    var entry = OutboxEntry.Parse(row.Content);
+                    await ExamineAsync(entry, "", "Commands in the outbox", name, cancellationToken).ConfigureAwait(false);
+                }
+                catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat)
+                {
+                    survey.Remains($"{name} could not be searched. {e.Message}");
+                }
+            }
+            first = page.IsCut ? OutboxKey.Next(page.Rows[^1].Key) : null;
+        }
+    }
+
+    private async ValueTask SearchLetterAsync(LetterStore store, LetterEntry listed, CancellationToken cancellationToken)
+    {
+        if (await store.ReadAsync(listed.Key, cancellationToken).ConfigureAwait(false) is not { } letter
+            || !letter.Stream.StartsWith(LetterRecord.OutboxPrefix, StringComparison.Ordinal))
+            return;
+        var name = $"The {(listed.IsPending ? "" : "replayed ")}dead letter of version {letter.Version} of '{letter.Stream}'";
+        try
+        {
+            var entry = OutboxLetters.EntryOf(await store.ReadEventAsync(listed.Key, letter, cancellationToken).ConfigureAwait(false));
+            await ExamineAsync(entry, letter.Error, "Dead letters of the outbox", name, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat)
+        {
+            survey.Remains($"{name} could not be searched. {e.Message}");
+        }
+    }
+
+    private async ValueTask ExamineAsync(OutboxEntry entry, string error, string kind, string name, CancellationToken cancellationToken)
+    {
+        var stream = new StreamId(entry.Stream);
+        var quoted = JsonTexts.Quote(error);
+        var edited = await removal.EditAsync(entry, survey.Editor, cancellationToken).ConfigureAwait(false) ?? entry;
+        var masked = await survey.Editor.EditAsync(stream, quoted, cancellationToken).ConfigureAwait(false) ?? quoted;
+        if (masked != quoted || !Enumerable.SequenceEqual(edited.Body, entry.Body))
+            survey.Changes(kind);
+        var metadata = Encoding.UTF8.GetBytes((edited with { Body = "{}"u8.ToArray() }).ToJson());
+        if (await survey.HasOldValueAsync(stream, edited.Body, cancellationToken).ConfigureAwait(false))
+            survey.Remains($"{name} has an old value in its command.");
+        if (await survey.HasOldValueAsync(stream, metadata, cancellationToken).ConfigureAwait(false))
+            survey.Remains($"{name} has an old value in its metadata.");
+        if (await survey.HasOldValueAsync(stream, masked, cancellationToken).ConfigureAwait(false))
+            survey.Remains($"{name} has an old value in its error.");
+    }
+}
