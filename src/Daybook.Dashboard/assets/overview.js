@@ -133,7 +133,7 @@ function leadOf({ processes, partitions: all }) {
 }
 
 function showTroubles(now, title, lead, halts, makeHalt) {
-  const lettered = now.projections.filter(p => p.deadLetters > 0).map(({ name, deadLetters }) => ({ name, deadLetters }));
+  const lettered = now.projections.concat(now.otherLetters ?? []).filter(p => p.deadLetters > 0).map(({ name, deadLetters }) => ({ name, deadLetters }));
   const count = now.troubleCount + lettered.length, keyOf = item => item.what ? `${item.what}: ${item.why}` : JSON.stringify({ ...item, attempts: 0 });
   const others = now.troubles.filter(trouble => !now.halted.some(halt => trouble.what === `${halt.projection} on partition ${halt.partition}`));
   const items = [...now.halted, ...others, ...lettered];

@@ -15,7 +15,8 @@ internal static class Overview
     private static async Task<OverviewReport> SummarizeAsync(RunningBook book, QueryArguments _, CancellationToken cancellationToken)
     {
         var (seconds, commands) = book.Meter.Read();
-        return Of(await book.Watch.LookAsync(cancellationToken).ConfigureAwait(false), seconds, commands);
+        var report = Of(await book.Watch.LookAsync(cancellationToken).ConfigureAwait(false), seconds, commands);
+        return report with { OtherLetters = await book.OtherLetters.ReadAsync(cancellationToken).ConfigureAwait(false) };
     }
 
     private static OverviewReport Of(BookLook look, CommandRate[] seconds, IReadOnlyDictionary<string, CommandRate> commands) => new(

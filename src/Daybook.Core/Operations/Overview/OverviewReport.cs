@@ -16,11 +16,12 @@ namespace Daybook.Core.Operations;
 /// median and 99th percentile in milliseconds.</param>
 /// <param name="Commands">The commands of this process in the last ten seconds.</param>
 /// <param name="Distribution">How the commands of all processes are distributed; null from earlier releases.</param>
+/// <param name="OtherLetters">The dead letters that belong to no reaction; null from earlier releases.</param>
 internal sealed record OverviewReport(
     DateTimeOffset Time, string Process, IReadOnlyList<Trouble> Troubles, int TroubleCount, IReadOnlyList<ProcessReport> Processes,
     PartitionTotals Partitions,
     IReadOnlyList<ProjectionReport> Projections, IReadOnlyList<HaltReport> Halted, double[][] Seconds,
-    IReadOnlyList<CommandReport> Commands, DistributionReport? Distribution = null);
+    IReadOnlyList<CommandReport> Commands, DistributionReport? Distribution = null, IReadOnlyList<LetterCount>? OtherLetters = null);
 
 /// <summary>How well the placement rule suits the recent commands.</summary>
 /// <param name="Placement">The rule.</param>

@@ -22,6 +22,7 @@ internal sealed class RunningBook : IBookSource, IDisposable
         (_services, _key, Plugins) = (services, key, plugins);
         Time = services.GetRequiredService<TimeProvider>();
         Watch = new BookWatch(this);
+        OtherLetters = new LetterCounts(this);
         Replicas = new ReplicaWatch(Time);
         Meter = new CommandMeter(Time, key);
         Failures = new RecentFailures(Time);
@@ -31,6 +32,8 @@ internal sealed class RunningBook : IBookSource, IDisposable
     public TimeProvider Time { get; }
 
     public BookWatch Watch { get; }
+
+    public LetterCounts OtherLetters { get; }
 
     public ReplicaWatch Replicas { get; }
 
