@@ -41,7 +41,7 @@ public sealed class OutboxReplica(IDaybook book, NpgsqlDataSource source, IDbCon
     }
 
     private static IEnumerable<StampVisit> CommandsOf(string visit) =>
-        from number in visit.EndsWith(Unlucky, StringComparison.Ordinal) ? [1, 0, 2, 3] : new[] { 1, 2, 3 }
+        from number in visit.EndsWith(Unlucky, StringComparison.Ordinal) ? [1, 0, 2, 3] : (int[])[1, 2, 3]
         select new StampVisit(visit, number);
 
     /// <summary>Holds the transaction open, so that later ones overtake it.</summary>

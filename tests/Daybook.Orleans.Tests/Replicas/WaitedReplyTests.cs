@@ -10,6 +10,7 @@ using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Replicas;
 
+[Integration]
 public sealed class WaitedReplyTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
