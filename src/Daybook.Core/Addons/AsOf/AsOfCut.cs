@@ -24,7 +24,7 @@ internal sealed class AsOfCut(
         for (var start = long.MaxValue; listed.Start < start;)
         {
             start = listed.Start;
-            var records = await EachAsync(i => list(i, listed)).ConfigureAwait(false);
+            var records = await EachAsync(i => list(i, listed with { Version = ends[i] })).ConfigureAwait(false);
             listed = point with { Start = Math.Min(start, Close(records, ends)) };
         }
         return await EachAsync(i => ends[i] == states[i].Version ? new(states[i]) : fold(i, listed with { Version = ends[i] }))

@@ -10,7 +10,7 @@ internal readonly record struct AsOfPoint(long Time, long Horizon)
     /// <summary>The read starts at the last milestone up to this time.</summary>
     public long Start { get; init; } = Time;
 
-    /// <summary>The version to end at, if a transaction with another stream has moved the end back.</summary>
+    /// <summary>The version to end at, if a transaction with another stream has moved the end back. No read starts after it.</summary>
     public long? Version { get; init; }
 
     public static AsOfPoint At(DateTimeOffset time, DateTimeOffset now) =>

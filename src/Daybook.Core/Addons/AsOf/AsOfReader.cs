@@ -67,8 +67,17 @@ internal sealed class AsOfReader(
         $"The state of '{stream}' as of {new DateTime(point.Time, DateTimeKind.Utc):O} needs events that were deleted. Choose a later " +
         $"time, or read it from a backup. {cause.Message}", cause);
 
-    private ValueTask<StreamStretch> FindAsync(string stream, StreamView view, AsOfPoint point, CancellationToken cancellationToken) =>
-        StreamStretch.FindAsync(journal, index, deleted, stream, view, point.Start, cancellationToken);
+    /// <summary>A snapshot that was taken since the stream was first read is no start: it would hide the records in between.</summary>
+    private async ValueTask<StreamStretch> FindAsync(string stream, StreamView view, AsOfPoint point, CancellationToken cancellationToken)
+    {
+        for (var time = point.Start; ;)
+        {
+            var found = await StreamStretch.FindAsync(journal, index, deleted, stream, view, time, cancellationToken).ConfigureAwait(false);
+            if (point.Version is not { } end || found.Start.Version <= end || found.Start.Latest <= 0)
+                return found;
+            time = found.Start.Latest - 1;
+        }
+    }
 
     /// <summary>Folds while it looks for the end. If the snapshot is not usable, it finds the end first and leaves the rest to the rules
     /// for outdated snapshots.</summary>
