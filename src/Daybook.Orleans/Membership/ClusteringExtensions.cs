@@ -37,8 +37,7 @@ public static class ClusteringExtensions
     {
         ArgumentNullException.ThrowIfNull(silo);
         AddNodes(silo.Services, options);
-        silo.Services.TryAddSingleton<SiloJobs>();
-        DirectoryShutdown.AddTo(silo.Services);
+        SiloJobs.AddTo(silo.Services);
         silo.Services.AddSingleton<IMembershipTable, ZooKeeperMembershipTable>();
         // It brings times of other clocks; the watch is as fast.
         silo.Services.Configure<ClusterMembershipOptions>(members => members.UseLivenessGossip = false);

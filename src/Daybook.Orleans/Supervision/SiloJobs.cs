@@ -17,11 +17,17 @@ internal sealed class SiloJobs(ILoggerFactory logging) : IDisposable
     /// <summary>The lifetime for all jobs, because a host whose start has failed is disposed without being stopped.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Registers it, with its jobs in the status of the host's book.</summary>
-    public static void AddToBook(IServiceCollection services)
+    /// <summary>Registers what ends a silo's background work, even after a failed start.</summary>
+    public static void AddTo(IServiceCollection services)
     {
         services.TryAddSingleton<SiloJobs>();
         DirectoryShutdown.AddTo(services);
+    }
+
+    /// <summary>Registers it, with its jobs in the status of the host's book.</summary>
+    public static void AddToBook(IServiceCollection services)
+    {
+        AddTo(services);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, BookLink>());
     }
 
