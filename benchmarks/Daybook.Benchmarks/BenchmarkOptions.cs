@@ -64,7 +64,7 @@ internal sealed class BenchmarkOptions
 
     public BenchmarkOptions(IEnumerable<string> scenarios)
     {
-        _scenario.Description = $"What to measure (docs/benchmarks.md): {string.Join(", ", scenarios)}.";
+        _scenario.Description = $"What to measure (docs/reference/benchmarks.md): {string.Join(", ", scenarios)}.";
         _scenario.AcceptOnlyFromAmong([.. scenarios]);
         _listen.AcceptOnlyFromAmong(TelemetryListener.Kinds);
         _protocol.AcceptOnlyFromAmong("2", "3");

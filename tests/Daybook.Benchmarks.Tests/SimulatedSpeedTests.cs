@@ -8,7 +8,7 @@ public sealed class SimulatedSpeedTests
     private static readonly BenchmarkArguments s_small = new() { Scenario = "simulated-transfer", InFlight = 200, Accounts = 200 };
 
     /// <summary>A baseline is the transfers a second of the protocol without batches, with the same options. Batches grow with the
-    /// clients, so hot accounts gain less here than in docs/benchmarks.md.</summary>
+    /// clients, so hot accounts gain less here than in docs/reference/benchmarks.md.</summary>
     [Theory]
     [InlineData(200, 10, false, 995, 3)]
     [InlineData(200, 200, true, 301, 8)]

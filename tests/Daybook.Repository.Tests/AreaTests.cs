@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Daybook.Repository.Tests;
 
-/// <summary>Holds Core to the diagram of its areas in docs/architecture.md.</summary>
+/// <summary>Holds Core to the diagram of its areas in docs/internals/architecture.md.</summary>
 [Integration]
 public sealed partial class AreaTests
 {
     private const string Core = "src/Daybook.Core";
 
-    private static readonly ILookup<string, string> Arrows = Arrow().Matches(Repository.Read("docs/architecture.md"))
+    private static readonly ILookup<string, string> Arrows = Arrow().Matches(Repository.Read("docs/internals/architecture.md"))
         .ToLookup(arrow => arrow.Groups["from"].Value, arrow => arrow.Groups["to"].Value);
 
     public static TheoryData<string> Features =>
@@ -32,7 +32,8 @@ public sealed partial class AreaTests
             from use in area.Value
             where !FolderUses.Reaches(name => Arrows[name], area.Key, use.Key)
             select $"{area.Key} → {use.Key}: {use.Value}",
-            "The diagram in docs/architecture.md does not allow these uses. Move the type down, or attach the feature at a named point.");
+            "The diagram in docs/internals/architecture.md does not allow these uses. " +
+            "Move the type down, or attach the feature at a named point.");
     }
 
     [Fact]
@@ -49,7 +50,7 @@ public sealed partial class AreaTests
             from line in Repository.Lines(file)
             where PersonalData().IsMatch(line)
             select $"{file}: {line.Trim()}",
-            "Personal data is a feature. Use one of the points under \"Features\" in docs/architecture.md.");
+            "Personal data is a feature. Use one of the points under \"Features\" in docs/internals/architecture.md.");
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Daybook.Repository.Tests;
 public sealed partial class DiaryTests
 {
     /// <summary>The page with the table that maps releases to commits.</summary>
-    private const string Releases = "docs/upgrading.md";
+    private const string Releases = "docs/deploy/upgrading.md";
 
     private static readonly string[] Folders = ["docs", "src", "samples", "benchmarks"];
 

@@ -5,7 +5,7 @@ namespace Daybook.Repository.Tests;
 /// <summary>Every citation of a numbered statement resolves to a statement on the page of invariants.</summary>
 public sealed partial class InvariantTests
 {
-    private const string Page = "docs/invariants.md";
+    private const string Page = "docs/internals/invariants.md";
 
     private static readonly string[] Statements =
         [.. Repository.Lines(Page).Select(line => Statement().Match(line)).Where(m => m.Success).Select(m => m.Groups[1].Value)];

@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 
 namespace Daybook.Repository.Tests;
 
-/// <summary>Makes docs/options.md of the public classes of options and their docstrings.</summary>
+/// <summary>Makes docs/reference/options.md of the public classes of options and their docstrings.</summary>
 internal static partial class OptionsPage
 {
     private const string Introduction = """

@@ -1,6 +1,6 @@
 namespace Daybook.Repository.Tests;
 
-/// <summary>docs/options.md follows from the docstrings, and those from what a new object holds.</summary>
+/// <summary>docs/reference/options.md follows from the docstrings, and those from what a new object holds.</summary>
 public sealed class OptionsPageTests
 {
     public static TheoryData<string> Names => [.. OptionsPage.Classes.Select(type => type.Name)];
@@ -15,5 +15,5 @@ public sealed class OptionsPageTests
 
     [Fact]
     public void The_page_of_options_is_that_of_the_code() =>
-        Repository.ExpectRecorded("docs/options.md", OptionsPage.Print(), "The options have changed.");
+        Repository.ExpectRecorded("docs/reference/options.md", OptionsPage.Print(), "The options have changed.");
 }

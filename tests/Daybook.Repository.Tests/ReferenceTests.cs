@@ -59,7 +59,7 @@ public sealed class ReferenceTests
             where !Allowed.GetValueOrDefault(name, []).Contains(reference)
             select $"{name} → {reference}",
             "These references are not in the table of projects. Move the code to the project whose charter it is; a new line in the " +
-            "table needs a reason in docs/architecture.md.");
+            "table needs a reason in docs/internals/architecture.md.");
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class ReferenceTests
         Repository.ExpectNone(
             Repository.Files("src", ".csproj").Where(p => !Allowed.ContainsKey(Path.GetFileNameWithoutExtension(p))),
             "A project with fewer than ten files and one consumer is merged into it. A new one needs a line in the table of " +
-            "ReferenceTests and a reason in docs/architecture.md.");
+            "ReferenceTests and a reason in docs/internals/architecture.md.");
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Daybook.Repository.Tests;
 public sealed partial class StatementTests
 {
     private const int Statements = 23;
-    private const string Page = "docs/bookkeeper.md";
+    private const string Page = "docs/internals/bookkeeper.md";
 
     private static readonly HashSet<string> Tests =
     [

@@ -23,7 +23,7 @@ internal static class SiloProgram
     /// <summary>How long a killed silo keeps its leases.</summary>
     public static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Starts a silo with the settings of the runtime that docs/orleans.md recommends.</summary>
+    /// <summary>Starts a silo with the settings of the runtime that docs/deploy/orleans.md recommends.</summary>
     public static ServerProcess Start(string zooKeeper, int port, int gateway, int partitions, int groups) => ServerProcess.Start(
         "env", ["DOTNET_TieredPGO=0", "DOTNET_GCgen0size=4000000", "dotnet", "exec",
             Path.Combine(AppContext.BaseDirectory, "Daybook.Benchmarks.dll"), Verb, zooKeeper, $"{port}", $"{gateway}", $"{partitions}",

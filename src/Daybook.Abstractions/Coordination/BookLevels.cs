@@ -12,7 +12,7 @@ internal static class BookLevels
     /// <summary>Adds journal format 10, the level records, and the patches of documents in PostgreSQL.</summary>
     public static Version V03 { get; } = new(0, 3, 0);
 
-    /// <summary>Adds the stored forms that <c>docs/upgrading.md</c> lists for this level.</summary>
+    /// <summary>Adds the stored forms that <c>docs/deploy/upgrading.md</c> lists for this level.</summary>
     public static Version V04 { get; } = new(0, 4, 0);
 
     /// <summary>The level of a new book, and the highest that this release can open.</summary>

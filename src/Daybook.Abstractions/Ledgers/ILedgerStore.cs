@@ -20,8 +20,8 @@ public partial interface ILedgerStore
     /// returned earlier without a failure, in any ledger of this store, is durable too. So an append to a ledger that was fenced,
     /// closed or deleted through this instance fails in the call itself. After an accepted append was lost, to a failure or to a fence from
     /// another process, no existing writer appends or closes any more. A store that then creates new writers must first wait until those
-    /// that lost appends are disposed. The engine lets votes ride on that order (see <c>docs/transactions.md</c>); it never weakens what an
-    /// acknowledgement means.
+    /// that lost appends are disposed. The engine lets votes ride on that order (see <c>docs/internals/transactions.md</c>); it never
+    /// weakens what an acknowledgement means.
     /// </summary>
     bool OrdersAcrossLedgers { get; }
 

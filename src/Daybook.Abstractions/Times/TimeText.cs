@@ -5,7 +5,7 @@ namespace Daybook;
 
 /// <summary>
 /// A date or time that a person or another program wrote. Every part of Daybook reads such text here, and the result never depends on the
-/// machine's zone or culture. The forms are listed in docs/as-of.md.
+/// machine's zone or culture. The forms are listed in docs/build/as-of.md.
 /// </summary>
 /// <param name="Clock">The date and time as written; midnight for a date alone. Digits beyond 100 ns are dropped.</param>
 /// <param name="Offset">The offset from UTC; null if the text has none.</param>

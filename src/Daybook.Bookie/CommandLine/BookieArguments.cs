@@ -59,7 +59,8 @@ internal sealed record BookieArguments
         var log = Validated.Number("--log-bytes", "N", "The size of a log ledger: 256 MiB by default.", 1, 1L << 40);
         var frame = Validated.Number("--max-frame", "BYTES", "The maximum protocol frame size: 5 MiB by default.", 1024, 8 * 1024 * 1024);
         var replace = new Option<bool>(
-            "--replace-lost-data") { Description = "Start with an empty folder although this bookie once had data; see docs/bookie.md." };
+            "--replace-lost-data")
+            { Description = "Start with an empty folder although this bookie once had data; see docs/internals/bookie.md." };
         var clear = new Option<bool>("--clear-limbo") { Description = "Leave limbo; fails while entries are still missing." };
         foreach (var option in (Option[])[zooKeeper, alone, data, port, host, root, format, minFree, garbage, log, frame, replace, clear])
             command.Add(option);

@@ -27,7 +27,7 @@ internal enum RecordKind : uint
     SnapshotEnd = 7,
 }
 
-/// <summary>The header before the payload of every record in a block; little-endian (docs/bookie.md).</summary>
+/// <summary>The header before the payload of every record in a block; little-endian (docs/internals/bookie.md).</summary>
 /// <param name="Kind">The kind of the record.</param>
 /// <param name="Generation">Distinguishes ledgers of one id: a ledger created again after its deletion has a higher generation.</param>
 /// <param name="Length">The bytes of the payload.</param>

@@ -6,7 +6,7 @@ namespace Daybook.Cli.Books;
 /// <summary>
 /// Reads a book whose folder is in use, without locking or changing it. The snapshot is the folder that the owner would have left if it had
 /// been killed at one moment: a prefix of the log, and coordination records that did not change while the end of that prefix was found
-/// (docs/ledger-format.md). Only the last segment is copied; sealed ones are linked.
+/// (docs/internals/ledger-format.md). Only the last segment is copied; sealed ones are linked.
 /// </summary>
 internal static class FolderSnapshot
 {

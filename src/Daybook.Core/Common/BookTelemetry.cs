@@ -5,8 +5,8 @@ using Daybook.Projections;
 namespace Daybook.Core.Common;
 
 /// <summary>
-/// The traces and metrics of books, under the name <c>Daybook</c> (docs/telemetry.md). The events of a command carry its trace, so that
-/// what projections and reactions do belongs to it. Costs nothing while nobody listens.
+/// The traces and metrics of books, under the name <c>Daybook</c> (docs/operate/telemetry.md). The events of a command carry its trace, so
+/// that what projections and reactions do belongs to it. Costs nothing while nobody listens.
 /// </summary>
 internal static class BookTelemetry
 {

@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>The parts of a <see cref="PlacementRule"/>, and their text. The grammar is in docs/placement.md.</summary>
+/// <summary>The parts of a <see cref="PlacementRule"/>, and their text. The grammar is in docs/build/placement.md.</summary>
 /// <param name="SpreadTenants">The tenants that are not groups; null if no tenant is one.</param>
 /// <param name="Separator">Ends the key prefix; null if keys form no groups.</param>
 /// <param name="Categories">The categories whose keys form groups; empty for all.</param>

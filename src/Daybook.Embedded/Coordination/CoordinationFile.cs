@@ -1,6 +1,6 @@
 namespace Daybook.Embedded.Coordination;
 
-/// <summary>The bytes of a <see cref="CoordinationState"/> (docs/ledger-format.md, "Coordination"). Pure.</summary>
+/// <summary>The bytes of a <see cref="CoordinationState"/> (docs/internals/ledger-format.md, "Coordination"). Pure.</summary>
 internal static class CoordinationFile
 {
     /// <summary>The file holds one state, and is replaced by each write.</summary>

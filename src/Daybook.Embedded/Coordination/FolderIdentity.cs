@@ -8,7 +8,7 @@ namespace Daybook.Embedded.Coordination;
 
 /// <summary>
 /// Tells a folder from its copies. On Windows, releases up to 0.3.0 used only the creation time, which a copy can keep. Under-stores have
-/// that identity, so the original keeps it, and the file ORIGIN records which folder is the original (docs/ledger-format.md).
+/// that identity, so the original keeps it, and the file ORIGIN records which folder is the original (docs/internals/ledger-format.md).
 /// </summary>
 internal static class FolderIdentity
 {

@@ -11,7 +11,7 @@ namespace Daybook.Embedded.Store;
 
 /// <summary>
 /// Ledgers in the files of one folder, for one process at a time: one log for all ledgers, one flush of the device for everything in flight
-/// (docs/ledger-format.md).
+/// (docs/internals/ledger-format.md).
 /// </summary>
 /// <remarks>
 /// After a failed write or flush the store has stopped: what was in flight fails with <see cref="InDoubtException"/>, every later change

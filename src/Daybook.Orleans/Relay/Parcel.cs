@@ -14,7 +14,7 @@ internal enum ParcelKind : byte
     Responses,
 }
 
-/// <summary>What one replica sends to another through the coordinator. The layout is in docs/journal-format.md.</summary>
+/// <summary>What one replica sends to another through the coordinator. The layout is in docs/internals/journal-format.md.</summary>
 /// <param name="Kind">What it is.</param>
 /// <param name="Sender">The public key of its sender.</param>
 /// <param name="Sealed">Its encrypted frames; empty for a hello or a welcome.</param>

@@ -6,7 +6,7 @@ using Daybook.Orleans.Membership;
 
 namespace Daybook.Orleans.Replicas;
 
-/// <summary>The membership table as it is stored, in one coordination record. The layout is in docs/journal-format.md.</summary>
+/// <summary>The membership table as it is stored, in one coordination record. The layout is in docs/internals/journal-format.md.</summary>
 /// <param name="Format">The number of the layout.</param>
 /// <param name="Version">Rises with every change other than a heartbeat.</param>
 /// <param name="Members">The rows, in the order of their last change.</param>

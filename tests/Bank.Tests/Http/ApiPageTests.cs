@@ -10,7 +10,7 @@ namespace Bank.Tests.Http;
 [Integration]
 public sealed partial class ApiPageTests
 {
-    private static readonly string s_page = Checkout.Read("docs", "bank-api.md");
+    private static readonly string s_page = Checkout.Read("docs", "reference", "bank-api.md");
 
     [Fact]
     public async Task Every_endpoint_is_on_the_page()

@@ -11,7 +11,7 @@ namespace Bank.Tests.Standby;
 
 /// <summary>
 /// Banks in separate processes, ended by signals: a second one is a standby and takes over; one whose servers are down waits for them.
-/// With DAYBOOK_MEASURE_TAKEOVER=1 sessions expire in real time, and the times printed are the figures of docs/benchmarks.md.
+/// With DAYBOOK_MEASURE_TAKEOVER=1 sessions expire in real time, and the times printed are the figures of docs/reference/benchmarks.md.
 /// </summary>
 [Integration]
 public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable

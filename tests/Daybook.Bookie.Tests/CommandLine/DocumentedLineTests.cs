@@ -25,7 +25,8 @@ public sealed class DocumentedLineTests : IDisposable
     {
         await using var server = await ZooKeeperServer.StartAsync();
         var port = $"{_ports.Take()}";
-        var lines = File.ReadLines(Checkout.PathOf("docs", "bookie.md")).Where(line => line.StartsWith(Start, StringComparison.Ordinal))
+        var lines = File.ReadLines(Checkout.PathOf("docs", "internals", "bookie.md"))
+            .Where(line => line.StartsWith(Start, StringComparison.Ordinal))
             .Select(line => line[Start.Length..].Replace("127.0.0.1:2181", server.ConnectString, StringComparison.Ordinal)
                 .Replace("data/bookie1", _folder["bookie1"], StringComparison.Ordinal)
                 .Replace("3181", port, StringComparison.Ordinal).Split(' ')).ToList();

@@ -6,7 +6,7 @@ namespace Daybook.Bookie.Tests.Storage;
 
 public sealed class FormatTests
 {
-    /// <summary>The format is a promise: blocks that were written stay readable (docs/bookie.md).</summary>
+    /// <summary>The format is a promise: blocks that were written stay readable (docs/internals/bookie.md).</summary>
     [Fact]
     public void Block_has_the_bytes_that_the_page_describes()
     {

@@ -90,7 +90,7 @@ public sealed class AsOfPropertyTests
         return null;
     }
 
-    /// <summary>The rule of docs/as-of.md, on all events.</summary>
+    /// <summary>The rule of docs/build/as-of.md, on all events.</summary>
     private static List<RecordedEvent>[] Scan(List<RecordedEvent>[] streams, DateTimeOffset time, DateTimeOffset now)
     {
         var horizon = (time > now ? time : now).AddMinutes(1);

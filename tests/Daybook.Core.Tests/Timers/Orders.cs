@@ -3,7 +3,7 @@ using Daybook.Reactions;
 
 namespace Daybook.Core.Tests.Timers;
 
-// The order of docs/timers.md: a process over three aggregates.
+// The order of docs/build/timers.md: a process over three aggregates.
 [EventType("shop.placed")]
 public sealed record Placed(decimal Total);
 

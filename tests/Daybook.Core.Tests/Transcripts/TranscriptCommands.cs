@@ -4,7 +4,7 @@ using Daybook.Core.Partition;
 
 namespace Daybook.Core.Tests.Transcripts;
 
-/// <summary>Carries out the commands of transcripts; docs/contributing.md lists them.</summary>
+/// <summary>Carries out the commands of transcripts; docs/internals/contributing.md lists them.</summary>
 internal static class TranscriptCommands
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(1);
@@ -45,7 +45,7 @@ internal static class TranscriptCommands
             case "until": await UntilAsync(book, rest[0]); break;
             case "rest": await RestAsync(book); break;
             case "old": await book.WithReplacedAsync(() => RunAsync(book, string.Join(' ', rest))); break;
-            default: throw new FormatException("There is no such command; docs/contributing.md lists them.");
+            default: throw new FormatException("There is no such command; docs/internals/contributing.md lists them.");
         }
         return book;
     }

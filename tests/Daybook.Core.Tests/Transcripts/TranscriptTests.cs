@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Daybook.Core.Tests.Transcripts;
 
 /// <summary>Each text file in this folder drives the machines of three partitions by commands and holds what they put out;
-/// docs/contributing.md describes it.</summary>
+/// docs/internals/contributing.md describes it.</summary>
 public sealed class TranscriptTests
 {
     private const string Rewrite = "DAYBOOK_REWRITE";

@@ -34,7 +34,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
     [Fact]
     public void Every_command_is_in_the_page_of_the_tool()
     {
-        var page = Checkout.Read("docs", "tool.md");
+        var page = Checkout.Read("docs", "operate", "tool.md");
         Assert.All(DaybookTool.Create(_ => null, null).Subcommands.Where(command => !command.Hidden),
             command => Assert.Contains($"`{command.Name}`", page, StringComparison.Ordinal));
     }

@@ -73,7 +73,7 @@ internal sealed class FlushWitness(IFileSystem inner) : FileSystemDecorator(inne
             _namesInDanger.Add(path);
     }
 
-    /// <summary>Walks over the records of a write to a segment (docs/ledger-format.md, "Record").</summary>
+    /// <summary>Walks over the records of a write to a segment (docs/internals/ledger-format.md, "Record").</summary>
     private void Check(string path, long offset, byte[] bytes)
     {
         if (!path.EndsWith(".log", StringComparison.Ordinal))

@@ -51,7 +51,8 @@ public sealed partial class ReleasedTemplateTests
         using var upgraded = await TemplateSolution.UpgradedAsync(release, packages, Template, Name);
         var differences = results.DifferencesTo(Template, await RunAsync(upgraded));
 
-        Assert.True(differences.Count == 0, $"See 'Keeping releases working' in docs/contributing.md.\n{string.Join('\n', differences)}");
+        Assert.True(differences.Count == 0,
+            $"See 'Keeping releases working' in docs/internals/contributing.md.\n{string.Join('\n', differences)}");
     }
 
     private static async Task<List<string>> RunAsync(TemplateSolution solution)

@@ -9,7 +9,7 @@ public sealed class FirstLinesTests : IDisposable
 {
     private static readonly string s_program = FirstCodeOf(Checkout.Read("README.md"));
     private static readonly string s_types = s_program[s_program.IndexOf("[EventType", StringComparison.Ordinal)..];
-    private static readonly string s_hosting = Checkout.Read("docs", "hosting.md");
+    private static readonly string s_hosting = Checkout.Read("docs", "build", "hosting.md");
 
     private readonly TemporaryFolder _folder = new();
     private readonly FreePorts _ports = new();
@@ -29,7 +29,7 @@ public sealed class FirstLinesTests : IDisposable
         Assert.Contains("Balance = 30", first, StringComparison.Ordinal);
         Assert.Equal(first, await RunAsync(program));
 
-        using var reader = new PageProgram(FirstCodeOf(Checkout.Read("docs", "reading.md")), "Daybook");
+        using var reader = new PageProgram(FirstCodeOf(Checkout.Read("docs", "build", "reading.md")), "Daybook");
         var events = (await RunAsync(reader)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(6, events.Length);
         Assert.Contains(events, line => line.StartsWith("account/bob 3 moved.v1", StringComparison.Ordinal));

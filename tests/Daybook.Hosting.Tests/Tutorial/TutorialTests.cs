@@ -31,7 +31,7 @@ public sealed class TutorialTests : IAsyncLifetime
     public async Task Commands_of_the_tutorial_print_what_the_page_shows()
     {
         var address = string.Create(CultureInfo.InvariantCulture, $"localhost:{_ports.Take()}");
-        var page = Checkout.Read("docs", "tutorial.md").Replace("localhost:5000", address, StringComparison.Ordinal);
+        var page = Checkout.Read("docs", "start", "tutorial.md").Replace("localhost:5000", address, StringComparison.Ordinal);
         var blocks = PageBlock.Of(page).ToList();
         Assert.InRange(blocks.Where(block => block.File.Length > 0).Sum(block => block.Text.Count(c => c == '\n')), 1, MostLines);
         foreach (var block in blocks)
@@ -47,7 +47,7 @@ public sealed class TutorialTests : IAsyncLifetime
     public async Task Commands_of_the_tutorial_work_in_PowerShell()
     {
         _shell = ["env", "POWERSHELL_TELEMETRY_OPTOUT=1", await DeveloperTools.PowerShellAsync(), "-NoProfile", "-Command"];
-        Assert.All(PageBlock.Of(Checkout.Read("docs", "tutorial.md")).SelectMany(block => block.Commands),
+        Assert.All(PageBlock.Of(Checkout.Read("docs", "start", "tutorial.md")).SelectMany(block => block.Commands),
             step => Assert.Matches("^((dotnet|curl) [^|]*)?$", step.Command)); // Windows has no grep or the like
         await Commands_of_the_tutorial_print_what_the_page_shows();
     }

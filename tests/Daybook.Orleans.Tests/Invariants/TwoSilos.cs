@@ -5,8 +5,8 @@ using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
-/// <summary>Statements of docs/invariants.md on two silos, with two purses on each. The simulation and the storm put the same under many
-/// faults.</summary>
+/// <summary>Statements of docs/internals/invariants.md on two silos, with two purses on each. The simulation and the storm put the same
+/// under many faults.</summary>
 public abstract class TwoSilos(ITestOutputHelper output) : ClusterTest(output), IAsyncLifetime
 {
     protected const int Coins = 100;

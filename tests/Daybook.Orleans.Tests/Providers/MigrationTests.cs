@@ -11,7 +11,7 @@ public interface IMovingGrain : IGrainWithStringKey
     Task<(int, int)> AddAsync(int amount);
 }
 
-/// <summary>The way in which docs/coming-from-orleans.md brings a log along.</summary>
+/// <summary>The way in which docs/start/coming-from-orleans.md brings a log along.</summary>
 [Soak]
 public sealed class MigrationTests
 {

@@ -88,7 +88,7 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
     [SkippableFact(typeof(MissingToolException))]
     public async Task Statement_in_the_manual_rotates_the_certificate_and_fails_no_command()
     {
-        var rotate = File.ReadLines(Checkout.PathOf("docs", "security.md"))
+        var rotate = File.ReadLines(Checkout.PathOf("docs", "deploy", "security.md"))
             .Single(line => line.StartsWith("delete from", StringComparison.Ordinal));
         await using var postgres = await PostgresServer.StartAsync();
         await using var first = await StartAsync(postgres, spreads: true);

@@ -16,7 +16,7 @@ using Orleans.Connections.Security;
 namespace Daybook.Orleans.Tests.Security;
 
 /// <summary>Two silos with a book, on servers that admit only clients with a certificate and a login,
-/// all set up as docs/security.md says.</summary>
+/// all set up as docs/deploy/security.md says.</summary>
 public sealed class SecuredSilos : IAsyncDisposable
 {
     private readonly FreePorts _ports = new();

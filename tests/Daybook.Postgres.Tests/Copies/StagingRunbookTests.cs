@@ -15,7 +15,7 @@ using static Daybook.Postgres.Tests.Store.OpenedParts;
 
 namespace Daybook.Postgres.Tests.Copies;
 
-/// <summary>Runs the commands of "A staging copy" in docs/postgres.md in a shell, while production is running.</summary>
+/// <summary>Runs the commands of "A staging copy" in docs/deploy/postgres.md in a shell, while production is running.</summary>
 [Collection(SharedPostgresCollection.Name), Integration]
 public sealed class StagingRunbookTests(SharedPostgres postgres)
 {

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Daybook.Postgres.Tests.EntityFramework;
 
-/// <summary>An application as docs/ef-core.md sets it up.</summary>
+/// <summary>An application as docs/build/ef-core.md sets it up.</summary>
 public sealed class EntityBookTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Daybook.Postgres.Tests.EntityFramework;
 
-/// <summary>Reading what other projections have written, as docs/ef-core.md describes.</summary>
+/// <summary>Reading what other projections have written, as docs/build/ef-core.md describes.</summary>
 [Collection(SharedPostgresCollection.Name)]
 [Integration]
 public sealed class KeylessReadTests(SharedPostgres postgres)

@@ -110,7 +110,7 @@ public sealed class RowTests(SharedPostgres postgres)
         await book.SendAsync(new Refer("ann", "17"));
         await book.MirroredAsync();
 
-        var section = Checkout.Read("docs", "events-table.md").Split($"\n## Queries in {sink}\n")[1].Split("\n## ")[0];
+        var section = Checkout.Read("docs", "build", "events-table.md").Split($"\n## Queries in {sink}\n")[1].Split("\n## ")[0];
         var queries = section.Split("```sql").Skip(1).Select(block => block.Split("```")[0]).ToList();
         Assert.NotEmpty(queries);
         foreach (var query in queries)

@@ -4,7 +4,7 @@ using Daybook.Servers.Postgres;
 
 namespace Daybook.Postgres.Tests.History;
 
-/// <summary>The procedures of docs/postgres.md, on real servers.</summary>
+/// <summary>The procedures of docs/deploy/postgres.md, on real servers.</summary>
 [Integration, Soak]
 public sealed class RunbookTests
 {

@@ -59,7 +59,7 @@ public sealed class BatchTests
     private static bool HasBatches(ReadOnlySpan<byte> entry) =>
         entry[1] == BatchFormat || (entry[1] == FeaturesFormat && (entry[2] & BatchFeature) != 0);
 
-    /// <summary>The kind of each record, which follows its length; see docs/journal-format.md.</summary>
+    /// <summary>The kind of each record, which follows its length; see docs/internals/journal-format.md.</summary>
     private static List<byte> KindsIn(ReadOnlySpan<byte> entry)
     {
         var kinds = new List<byte>();

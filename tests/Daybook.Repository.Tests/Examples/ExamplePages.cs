@@ -13,20 +13,20 @@ internal static class ExamplePages
     private static readonly (string Page, int Block, string Text, string Reason)[] s_notRun =
     [
         ("docs/analyzers.md", All, "// wrong", "shows wrong code; PageExampleTests checks what the analyzers report for each block"),
-        ("docs/tutorial.md", 4, "localhost:5000", "needs the running application; TutorialTests runs both"),
+        ("docs/start/tutorial.md", 4, "localhost:5000", "needs the running application; TutorialTests runs both"),
     ];
 
     /// <summary>Supplies what a page assumes, and ends its endless loops. <c>$0</c> stands for the text.</summary>
     private static readonly (string Page, int Block, string Text, string Instead)[] s_changed =
     [
-        ("docs/backup.md", 1, "Backup made", $"{AppendPayment} var afterPayment = DateTimeOffset.UtcNow; $0"),
-        ("docs/backup.md", 3, "new DateTimeOffset(2026, 12, 22, 12, 0, 0, TimeSpan.Zero)", "afterPayment"),
-        ("docs/backup.md", 6, "book.Admin.Repartition", "restored.Admin.Repartition"), // the promotion has closed the first book
-        ("docs/hosting.md", 1, "await host.StopAsync();", $"$0\n{TypesOfTheReadme()}"),
-        ("docs/hosting.md", 2, "var app", "builder.Services.AddScoped<PriceList>(); $0"),
-        ("docs/hosting.md", 3, "var settings", $"{NewBuilder} $0"),
-        ("docs/hosting.md", 5, "builder.AddDaybook", $"{NewBuilder} $0"),
-        ("docs/messaging.md", 4, """default/shop-events"));""", """
+        ("docs/operate/backup.md", 1, "Backup made", $"{AppendPayment} var afterPayment = DateTimeOffset.UtcNow; $0"),
+        ("docs/operate/backup.md", 3, "new DateTimeOffset(2026, 12, 22, 12, 0, 0, TimeSpan.Zero)", "afterPayment"),
+        ("docs/operate/backup.md", 6, "book.Admin.Repartition", "restored.Admin.Repartition"), // the promotion has closed the first book
+        ("docs/build/hosting.md", 1, "await host.StopAsync();", $"$0\n{TypesOfTheReadme()}"),
+        ("docs/build/hosting.md", 2, "var app", "builder.Services.AddScoped<PriceList>(); $0"),
+        ("docs/build/hosting.md", 3, "var settings", $"{NewBuilder} $0"),
+        ("docs/build/hosting.md", 5, "builder.AddDaybook", $"{NewBuilder} $0"),
+        ("docs/build/messaging.md", 4, """default/shop-events"));""", """
             $0
             await using var book = await builder.OpenAsync();
             var ordered = new EventData("shop.ordered.v1", JsonSerializer.SerializeToUtf8Bytes(new { customer = "ann", total = 12 }));
@@ -34,23 +34,23 @@ internal static class ExamplePages
             await book.Projections.WaitForAsync("reaction:invoices", ((Outcome.Accepted)sent).Position);
             await book.Projections.WaitForAsync("reaction:shipments", ((Outcome.Accepted)sent).Position);
             """),
-        ("docs/plugins.md", 2, "var builder", """Directory.CreateDirectory("plugins"); $0"""),
-        ("docs/plugins.md", 3, "new DaybookBuilder()", """
+        ("docs/build/plugins.md", 2, "var builder", """Directory.CreateDirectory("plugins"); $0"""),
+        ("docs/build/plugins.md", 3, "new DaybookBuilder()", """
             File.WriteAllText("public.pem", System.Security.Cryptography.ECDsa.Create(
                 System.Security.Cryptography.ECCurve.NamedCurves.nistP256).ExportSubjectPublicKeyInfoPem());
             $0
             """),
-        ("docs/reading.md", 1, "await foreach", $"{AppendPayment} $0"),
-        ("docs/reading.md", 5, "payments)", "$0.Take(1)"),
-        ("docs/reading.md", 6, "payments)", "$0.Take(1)"),
-        ("docs/reading.md", 8, "in transactions", "$0.Take(1)"),
-        ("docs/redaction.md", 1, ".OpenAsync()", ".AddEvent<Paid>().AddProjection<Receipts, Receipt>()$0"),
-        ("docs/redaction.md", 1, "var request", $"{ExpectCard("4111111111111111")} $0"),
-        ("docs/redaction.md", 1, "// returns when", $"{ExpectCard("[redacted]")} $0"),
+        ("docs/build/reading.md", 1, "await foreach", $"{AppendPayment} $0"),
+        ("docs/build/reading.md", 5, "payments)", "$0.Take(1)"),
+        ("docs/build/reading.md", 6, "payments)", "$0.Take(1)"),
+        ("docs/build/reading.md", 8, "in transactions", "$0.Take(1)"),
+        ("docs/operate/redaction.md", 1, ".OpenAsync()", ".AddEvent<Paid>().AddProjection<Receipts, Receipt>()$0"),
+        ("docs/operate/redaction.md", 1, "var request", $"{ExpectCard("4111111111111111")} $0"),
+        ("docs/operate/redaction.md", 1, "// returns when", $"{ExpectCard("[redacted]")} $0"),
         ("docs/runbooks/changing-an-event.md", 2, "var failures",
             """await (await new DaybookBuilder().UseEmbedded("copy-of-production").OpenAsync()).DisposeAsync(); $0"""),
-        ("docs/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
-        ("docs/zookeeper-recipes.md", 1, "while (lease", "if (lease"),
+        ("docs/operate/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
+        ("docs/internals/zookeeper-recipes.md", 1, "while (lease", "if (lease"),
         ("src/Daybook.Plugins/README.md", 1, "await book.SendAsync", "var added = $0"),
         ("src/Daybook.Plugins/README.md", 1, "await plugins.LoadAsync", """
             Xunit.Assert.IsType<Outcome.Accepted>(added);

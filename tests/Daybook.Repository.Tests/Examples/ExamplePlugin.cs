@@ -7,7 +7,8 @@ internal static class ExamplePlugin
 {
     internal static void Publish(TemporaryFolder folder, string manual, ExampleAssemblies assemblies)
     {
-        var page = File.ReadAllText(Path.Combine(manual, "docs/plugins.md"));
+        var path = Path.Combine(manual, "docs/build/plugins.md");
+        var page = File.ReadAllText(File.Exists(path) ? path : Path.Combine(manual, "docs", "plugins.md")); // its place up to 0.3.0
         Directory.CreateDirectory(folder["plugins/stock"]);
         folder.Write("plugins/stock/plugin.json",
             page.Split('\n').Single(line => line.Contains("\"entryType\":", StringComparison.Ordinal)));

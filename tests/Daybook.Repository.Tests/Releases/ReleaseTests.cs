@@ -15,7 +15,7 @@ public sealed class ReleaseTests
     public void Every_recorded_release_is_in_the_table() => Repository.ExpectNone(
         Directory.GetDirectories(Checkout.PathOf("tests", "Releases")).Select(folder => Path.GetFileName(folder))
             .Where(name => Version.TryParse(name, out _)).Except(Release.All.Select(release => release.Name)),
-        $"Add these to {nameof(Release)}.{nameof(Release.All)}, and record their results as docs/contributing.md describes.");
+        $"Add these to {nameof(Release)}.{nameof(Release.All)}, and record their results as docs/internals/contributing.md describes.");
 
     [Fact]
     public void Every_known_change_is_in_the_checklist()

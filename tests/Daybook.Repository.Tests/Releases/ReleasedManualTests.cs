@@ -34,7 +34,8 @@ public sealed class ReleasedManualTests
         Assert.Contains("README.md", manual.Pages);
         Repository.ExpectNone(differences.Order(),
             $"Programs of {name} behave differently. Restore the behavior, and make the new one an " +
-            "option. See 'Keeping releases working' in docs/contributing.md. DAYBOOK_PAGES=docs/a.md,docs/b.md runs single pages.");
+            "option. See 'Keeping releases working' in docs/internals/contributing.md. " +
+            "DAYBOOK_PAGES=docs/a.md,docs/b.md runs single pages.");
     }
 
     [SkippableFact(typeof(MissingToolException))]

@@ -56,7 +56,7 @@ internal sealed class AsOfAudit(Life life)
         events[0].Time.AddYears(-1), now,
     ];
 
-    /// <summary>The rule of docs/as-of.md.</summary>
+    /// <summary>The rule of docs/build/as-of.md.</summary>
     private static string Scan(List<SeenEvent>[] streams, DateTimeOffset time, DateTimeOffset now)
     {
         var (last, horizon) = (time.Nanosecond == 0 ? time.AddTicks(9) : time, (time > now ? time : now).AddMinutes(1));

@@ -2,7 +2,7 @@ using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
 
-/// <summary>The moment of a read as of a time, in UTC ticks. The rule is in docs/as-of.md.</summary>
+/// <summary>The moment of a read as of a time, in UTC ticks. The rule is in docs/build/as-of.md.</summary>
 /// <param name="Time">A stream ends before its first event that is dated later.</param>
 /// <param name="Horizon">A time beyond this one comes from a wrong clock, and counts as that of the next event.</param>
 internal readonly record struct AsOfPoint(long Time, long Horizon)

@@ -48,7 +48,7 @@ public static class TenantAdminExtensions
     /// Deletes all that the book has of a tenant, and closes its name for good. It cannot be undone. The book continues after a crash or a
     /// change of owner. Calling it again joins a deletion in progress, and repeats a finished one.
     /// </summary>
-    /// <remarks>Backups, exports and tables that your own code writes keep their copies; see docs/tenants.md.</remarks>
+    /// <remarks>Backups, exports and tables that your own code writes keep their copies; see docs/build/tenants.md.</remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="tenant">The tenant's name.</param>
     /// <param name="progress">Receives the status as it changes.</param>

@@ -5,7 +5,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Outboxes;
 
-/// <summary>A queued command as its row and its dead letter store it. The layout is in docs/journal-format.md.</summary>
+/// <summary>A queued command as its row and its dead letter store it. The layout is in docs/internals/journal-format.md.</summary>
 internal sealed record OutboxEntry
 {
     public const int NewestFormat = 1;

@@ -19,7 +19,7 @@ public static class RedactionExtensions
     /// <summary>
     /// Replaces fields of stored events, and waits until the old values have left the book's stores. It cannot be undone. Versions and
     /// positions stay, states are folded again, and an <see cref="EventRedacted"/> is recorded. Earlier backups and the application's read
-    /// models keep the old values; see docs/redaction.md.
+    /// models keep the old values; see docs/operate/redaction.md.
     /// </summary>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="request">The events and their fields.</param>

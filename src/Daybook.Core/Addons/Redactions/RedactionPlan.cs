@@ -5,7 +5,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 
-/// <summary>The content of an order to redact. Layout in docs/journal-format.md.</summary>
+/// <summary>The content of an order to redact. Layout in docs/internals/journal-format.md.</summary>
 /// <param name="Streams">The streams that store the events, or did until they expired.</param>
 /// <param name="Events">Every stored copy of the events.</param>
 /// <param name="Old">Recognizes the old values.</param>

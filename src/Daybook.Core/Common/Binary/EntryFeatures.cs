@@ -1,6 +1,6 @@
 namespace Daybook.Core.Common;
 
-/// <summary>What a reader must understand to read a journal entry. The values are stored; see docs/journal-format.md.</summary>
+/// <summary>What a reader must understand to read a journal entry. The values are stored; see docs/internals/journal-format.md.</summary>
 [Flags]
 internal enum EntryFeatures : ushort
 {

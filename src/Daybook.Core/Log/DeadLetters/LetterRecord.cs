@@ -7,7 +7,7 @@ using Daybook.Reactions;
 
 namespace Daybook.Core.Log;
 
-/// <summary>The coordination record of a dead letter. Its layout is in docs/journal-format.md.</summary>
+/// <summary>The coordination record of a dead letter. Its layout is in docs/internals/journal-format.md.</summary>
 internal sealed record LetterRecord
 {
     public const int NewestFormat = 1;

@@ -3,7 +3,7 @@ using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
 
-/// <summary>A snapshot that a read as of a time can start from. Layout in docs/journal-format.md.</summary>
+/// <summary>A snapshot that a read as of a time can start from. Layout in docs/internals/journal-format.md.</summary>
 /// <param name="Latest">No event up to its version has a later time, in UTC ticks.</param>
 /// <param name="Version">The number of events that the snapshot folds.</param>
 /// <param name="Last">The record of the last of them; none if it is unknown.</param>

@@ -11,7 +11,7 @@ internal readonly record struct InlineState(long Version, long Fingerprint, Read
     public const int MostBytes = 512;
 }
 
-/// <summary>What one run knows of a stream. The default value says nothing. Layout in docs/journal-format.md.</summary>
+/// <summary>What one run knows of a stream. The default value says nothing. Layout in docs/internals/journal-format.md.</summary>
 /// <param name="Version">How many events it has.</param>
 /// <param name="Last">The record of the last.</param>
 /// <param name="Time">The time of that event in UTC ticks; 0 if only the record has it.</param>

@@ -22,7 +22,7 @@ internal sealed record ChainPart(string Name, int Level, long Count, JournalOffs
 
 /// <summary>
 /// A run of a journal's chain: the links below <see cref="Parts"/>, followed by <see cref="Ledgers"/>. A stored page has only one of the
-/// two and never changes. The manifest is the root of the tree. Layout in docs/journal-format.md.
+/// two and never changes. The manifest is the root of the tree. Layout in docs/internals/journal-format.md.
 /// </summary>
 internal sealed record ChainPage(IReadOnlyList<ChainPart> Parts, IReadOnlyList<JournalLedger> Ledgers)
 {

@@ -34,7 +34,7 @@ internal enum LedgerPurpose
 
 /// <summary>
 /// Where a ledger belongs: recorded in its metadata when it is created, so that ledgers without records, or with those of another book or
-/// time, are recognised, and a chain can be put together from ledgers alone. Layout in docs/journal-format.md.
+/// time, are recognised, and a chain can be put together from ledgers alone. Layout in docs/internals/journal-format.md.
 /// </summary>
 internal sealed record LedgerOrigin
 {

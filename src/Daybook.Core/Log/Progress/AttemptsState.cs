@@ -5,7 +5,8 @@ using Daybook.Projections;
 
 namespace Daybook.Core.Log;
 
-/// <summary>The attempts of a reaction at the unfinished events of one partition. The layout is in docs/journal-format.md.</summary>
+/// <summary>The attempts of a reaction at the unfinished events of one partition. The layout is in
+/// docs/internals/journal-format.md.</summary>
 internal sealed record AttemptsState
 {
     private const int NewestFormat = 1;

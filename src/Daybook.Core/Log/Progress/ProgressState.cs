@@ -4,7 +4,8 @@ using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
-/// <summary>The progress of a reaction, outlet or subscription on one partition. The layout is in docs/journal-format.md.</summary>
+/// <summary>The progress of a reaction, outlet or subscription on one partition. The layout is in
+/// docs/internals/journal-format.md.</summary>
 internal sealed record ProgressState
 {
     private const int NewestFormat = 1;

@@ -5,7 +5,7 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// The frame of a journal entry: its writer (epoch), where its records stand (first offset, count), and a checksum over it all. Layout in
-/// docs/journal-format.md, pinned by golden bytes.
+/// docs/internals/journal-format.md, pinned by golden bytes.
 /// </summary>
 /// <param name="Epoch">The owner that wrote it.</param>
 /// <param name="First">The offset of its first record.</param>

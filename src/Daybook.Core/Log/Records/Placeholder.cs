@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Daybook.Core.Log;
 
 /// <summary>A record that a re-partitioning writes in place of truncated events. Its time is 0, which is no event's time. Its command id
-/// holds a time that none of those events is dated after. Layout in docs/journal-format.md.</summary>
+/// holds a time that none of those events is dated after. Layout in docs/internals/journal-format.md.</summary>
 internal static class Placeholder
 {
     private const int LatestAt = 8;

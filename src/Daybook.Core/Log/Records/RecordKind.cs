@@ -1,6 +1,6 @@
 namespace Daybook.Core.Log;
 
-/// <summary>The kind of a journal record. The numbers are the stored ones (docs/journal-format.md) and never change.</summary>
+/// <summary>The kind of a journal record. The numbers are the stored ones (docs/internals/journal-format.md) and never change.</summary>
 internal enum RecordKind : byte
 {
     /// <summary>A command of one partition and its events; several streams of it together when the command names them.</summary>

@@ -4,7 +4,7 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// An entry without the events that have expired. Where it is read, zeros fill their places: so every record stands where it stood, and
-/// what points to it is still right. Layout in docs/journal-format.md.
+/// what points to it is still right. Layout in docs/internals/journal-format.md.
 /// </summary>
 internal static class SparseEntry
 {

@@ -5,7 +5,7 @@ using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
-/// <summary>The unfinished orders of a book, and the progress of each partition. Layout in docs/journal-format.md.</summary>
+/// <summary>The unfinished orders of a book, and the progress of each partition. Layout in docs/internals/journal-format.md.</summary>
 internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
 {
     /// <summary>Stores an order.</summary>

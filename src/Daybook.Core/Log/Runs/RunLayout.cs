@@ -9,7 +9,7 @@ internal readonly record struct RunItem(ulong Hash, JournalOffset Offset, bool I
 
 /// <summary>
 /// A run is a closed ledger with items sorted by hash. The hashes are uniform, so the entry that holds one is computed, and a lookup needs
-/// no table in memory. A Bloom filter follows the items. Runs do not know what their keys are. Layout in docs/journal-format.md.
+/// no table in memory. A Bloom filter follows the items. Runs do not know what their keys are. Layout in docs/internals/journal-format.md.
 /// </summary>
 /// <param name="Ledger">The ledger.</param>
 /// <param name="Count">The number of items.</param>

@@ -3,7 +3,7 @@ using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Every key that a book uses in its coordinator. The layout of each record is in docs/journal-format.md.</summary>
+/// <summary>Every key that a book uses in its coordinator. The layout of each record is in docs/internals/journal-format.md.</summary>
 internal static class BookKeys
 {
     public const string Id = "book/id";

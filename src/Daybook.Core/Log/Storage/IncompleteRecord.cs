@@ -7,7 +7,7 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// The coordination record that lists the read models that lack deleted events of one partition. It exists only once there is one. Layout
-/// in docs/journal-format.md.
+/// in docs/internals/journal-format.md.
 /// </summary>
 internal sealed class IncompleteRecord(ICoordinator coordinator, PartitionId partition)
 {

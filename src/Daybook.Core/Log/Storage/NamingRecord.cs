@@ -9,7 +9,7 @@ namespace Daybook;
 
 /// <summary>
 /// The coordination record with a book's key naming and its level. They share a record because 0.2.0 checks its format at every start, so
-/// one write both raises the level and keeps that release out. Layout in docs/journal-format.md.
+/// one write both raises the level and keeps that release out. Layout in docs/internals/journal-format.md.
 /// </summary>
 /// <param name="Format">The format of the record.</param>
 /// <param name="Naming">See <see cref="BookNaming.Chosen"/>.</param>

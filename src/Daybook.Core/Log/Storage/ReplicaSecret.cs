@@ -8,7 +8,8 @@ using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
-/// <summary>The certificate that all replicas of a book share, as it is stored. The layout is in docs/journal-format.md.</summary>
+/// <summary>The certificate that all replicas of a book share, as it is stored. The layout is in
+/// docs/internals/journal-format.md.</summary>
 /// <param name="Format">The number of the layout.</param>
 /// <param name="Book">The id of the book that it was made for.</param>
 /// <param name="Certificate">The certificate with its private key, as PKCS #12.</param>

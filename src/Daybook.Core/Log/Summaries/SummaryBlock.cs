@@ -4,7 +4,7 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// Consecutive ranges as two entries of a <see cref="SummaryLedger"/>. The second has the tenants, so that other readers do not pay for
-/// them. Layout in docs/journal-format.md, pinned by golden bytes.
+/// them. Layout in docs/internals/journal-format.md, pinned by golden bytes.
 /// </summary>
 internal static class SummaryBlock
 {

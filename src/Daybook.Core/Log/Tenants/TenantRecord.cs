@@ -4,7 +4,7 @@ using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
-/// <summary>The coordination record of a suspended or deleted tenant. The layout is in docs/journal-format.md.</summary>
+/// <summary>The coordination record of a suspended or deleted tenant. The layout is in docs/internals/journal-format.md.</summary>
 /// <param name="Format">The format of the record.</param>
 /// <param name="Since">When the operator gave the order.</param>
 internal sealed record TenantRecord(int Format, DateTimeOffset Since)

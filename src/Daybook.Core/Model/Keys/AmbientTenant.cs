@@ -77,7 +77,7 @@ internal sealed class AmbientTenant
                 var found = Volatile.Read(ref _find) is { } lookUp ? Outside(lookUp) : _scope;
                 return !_hasEnded || !_mayHaveTenant ? found : throw new DaybookException(ErrorCode.InvalidArgument,
                     "This code was started by a tenant's request, command or reaction, which has ended. Choose its scope explicitly, " +
-                    "with ForTenant, EnterTenant or LeaveTenant; see docs/tenants.md.");
+                    "with ForTenant, EnterTenant or LeaveTenant; see docs/build/tenants.md.");
             }
         }
 

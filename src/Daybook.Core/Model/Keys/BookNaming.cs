@@ -37,5 +37,5 @@ internal sealed record BookNaming(KeyNaming? Chosen, bool IsMixed)
     /// <summary>The error for a key that may mean either of two streams.</summary>
     public static DaybookException Ambiguous(StreamId exact, StreamId preview) => new(ErrorCode.InvalidArgument,
         $"The key may mean stream '{preview}', as 0.1.0-preview named it, or '{exact}', as 0.1.0 named it, and both releases have " +
-        "written to this book. Nothing was changed. Choose one with UseKeyNaming; see \"Stream names\" in docs/upgrading.md.");
+        "written to this book. Nothing was changed. Choose one with UseKeyNaming; see \"Stream names\" in docs/deploy/upgrading.md.");
 }

@@ -8,7 +8,7 @@ namespace Daybook.Core.Model;
 internal readonly record struct ReservedKeys(IReadOnlyList<string>? AllowedPrefixes)
 {
     /// <summary>Ends the error for a reserved key or value.</summary>
-    public const string Remedy = "If 0.1.0 has stored such keys, call AllowReservedKeys on the builder; see docs/tenants.md.";
+    public const string Remedy = "If 0.1.0 has stored such keys, call AllowReservedKeys on the builder; see docs/build/tenants.md.";
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: keys with that prefix are not reserved.</exception>
     public ReservedKeys Allowing(string prefix) => TenantScope.IsMarked(prefix)

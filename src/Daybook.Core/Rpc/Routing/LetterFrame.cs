@@ -4,7 +4,7 @@ using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>One call between processes: the sender's claims, and letters. The layout is in docs/journal-format.md.</summary>
+/// <summary>One call between processes: the sender's claims, and letters. The layout is in docs/internals/journal-format.md.</summary>
 /// <param name="Claims">The partitions of the sender when the frame left.</param>
 /// <param name="Letters">In the order in which they were sent.</param>
 internal readonly record struct LetterFrame(Claims Claims, Letter[] Letters)

@@ -10,7 +10,7 @@ namespace Daybook.Embedded.Store.Format;
 /// <param name="Bytes">What their records take, padding included.</param>
 internal readonly record struct FooterExtent(long Ledger, long First, int Count, uint Table, long Bytes);
 
-/// <summary>The payload of a segment's last record: where its entries are (docs/ledger-format.md, "Footer").</summary>
+/// <summary>The payload of a segment's last record: where its entries are (docs/internals/ledger-format.md, "Footer").</summary>
 internal static class SegmentFooter
 {
     /// <summary>The last bytes of a sealed segment, which lead to its footer.</summary>

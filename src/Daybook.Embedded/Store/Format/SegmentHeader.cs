@@ -2,7 +2,7 @@ using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace Daybook.Embedded.Store.Format;
 
-/// <summary>The first 64 bytes of a segment file (docs/ledger-format.md, "Segment").</summary>
+/// <summary>The first 64 bytes of a segment file (docs/internals/ledger-format.md, "Segment").</summary>
 internal static class SegmentHeader
 {
     /// <summary>In bytes; the first record follows.</summary>

@@ -6,7 +6,7 @@ using Daybook.Subjects;
 namespace Daybook.Core.Features;
 
 /// <summary>A result or the detail of a rejection that needs the keys of all its subjects, so that forgetting any of them erases it. It is
-/// written from level 0.4.0 on. Layout in docs/journal-format.md.</summary>
+/// written from level 0.4.0 on. Layout in docs/internals/journal-format.md.</summary>
 /// <param name="Subjects">The subjects.</param>
 /// <param name="Data">The JSON of the value, encrypted.</param>
 internal sealed record SharedValue(IReadOnlyList<string> Subjects, byte[] Data)
