@@ -21,6 +21,14 @@ public sealed partial class DocumentationTests
             "These links lead nowhere: name an existing file, relative to the page, and an existing heading.");
     }
 
+    /// <summary><c>HelpLinkTests</c> checks the anchor of each analyzer rule.</summary>
+    [Theory]
+    [InlineData("docs/analyzers.md")]
+    [InlineData("docs/bookie.md")]
+    [InlineData("docs/tenants.md")]
+    [InlineData("docs/upgrading.md#stream-names")]
+    public void Address_that_a_release_prints_still_works(string address) => Assert.True(Resolves("README.md", address), address);
+
     [Fact]
     public void Types_that_the_pages_name_exist()
     {
