@@ -15,6 +15,7 @@ internal sealed class MemoryShares
     public MemoryShares(DaybookOptions options, long available)
     {
         var (defaults, budget) = (new DaybookOptions(), options.MemoryBudget ?? available / 5 * 3);
+        (Budget, WorkingBytes) = (budget, budget / 10 * 3);
         CommandWindow = (int)Fit(options.CommandWindow, defaults.CommandWindow, budget / 3 / options.Partitions / BytesPerCommand, 1000);
         var rest = budget - Math.Min(budget / 2, (long)CommandWindow * options.Partitions * BytesPerCommand);
         HasOwnCommandFilters = options.CommandFilterBytes != defaults.CommandFilterBytes;
@@ -29,6 +30,11 @@ internal sealed class MemoryShares
 
     /// <summary>The shares in this process.</summary>
     public static MemoryShares Of(DaybookOptions options) => new(options, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+
+    public long Budget { get; }
+
+    /// <summary>For the grants of the <see cref="MemoryAccount"/>.</summary>
+    public long WorkingBytes { get; }
 
     /// <summary>For each partition.</summary>
     public int CommandWindow { get; }

@@ -46,6 +46,9 @@ internal sealed record BookPlan
 
     public MemoryShares Memory => field ??= MemoryShares.Of(Options);
 
+    /// <summary>Who holds how much of the memory budget.</summary>
+    public MemoryAccount Account => field ??= new(Memory.Budget, Memory.WorkingBytes, Scheduler, Time);
+
     /// <summary>The sizes that partitions keep to.</summary>
     public PartitionLimits Limits => field ??= Seams.Limits(new()
     {
