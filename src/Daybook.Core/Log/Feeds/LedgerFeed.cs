@@ -160,4 +160,7 @@ internal sealed record FeedRange(JournalOffset Start, JournalOffset End)
 {
     /// <summary>Whether a request to this owner, or to a later one, may carry a <see cref="RangeFilter"/>.</summary>
     public bool TakesFilters { get; init; }
+
+    /// <summary>Whether this owner, and any later one, can search rejections by user and time.</summary>
+    public bool SearchesRejections { get; init; }
 }
