@@ -30,10 +30,32 @@ public sealed class RejectedCommandTests
             commands.EnumerateArray().Select(command => Fields(command, "type", "reason", "stream", "detail", "hasPersonalDetail")));
         Assert.Equal(id.Value, commands[0].GetProperty("id").GetGuid());
         Assert.InRange(commands[0].GetProperty("time").GetDateTimeOffset(), began, DateTimeOffset.UtcNow);
-        foreach (var address in new[] { "api/rejections/1", "api/rejections/0?records=0" })
-            Assert.Equal(HttpStatusCode.BadRequest, (await shop.Client.GetAsync(address)).StatusCode);
+        foreach (var address in new[] { "1", "0?records=0", "0?before=-1", "0?since=soon", "0?since=2002-01-01&until=2001-01-01" })
+            Assert.Equal(HttpStatusCode.BadRequest, (await shop.Client.GetAsync($"api/rejections/{address}")).StatusCode);
 
         DaybookBuilder Place(DaybookBuilder book) => book.UseEmbedded(folder.Path).Configure(o => o.Partitions = 1);
+    }
+
+    [Theory]
+    [InlineData(7)]
+    [InlineData(1000)]
+    public async Task Pages_of_a_filter_are_bounded_and_have_each_match_once(int records)
+    {
+        await using var shop = await RunningShop.StartAsync(partitions: 1);
+        await Task.WhenAll(Enumerable.Range(0, 90).Select(i => shop.Book.ForTenant(i % 3 == 1 ? "south" : "north")
+            .SendAsync(new Take($"{i}", 1), new CommandId(Guid.NewGuid()), new() { User = i % 3 == 2 ? "amy2" : "amy" }).AsTask()));
+        var (found, before) = (new List<string>(), "1000");
+
+        for (var pages = 0; pages < 100 && before.Length > 0; pages++)
+        {
+            var page = await shop.GetAsync($"api/rejections/0?tenant=north&user=amy&records={records}&before={before}");
+            Assert.InRange(page.GetProperty("commands").GetArrayLength(), 0, Math.Min(records, 20));
+            found.AddRange(page.GetProperty("commands").EnumerateArray().Select(each => $"{each.GetProperty("aggregates")[0]}"));
+            before = Fields(page, "next");
+        }
+
+        Assert.Empty(before);
+        Assert.Equal(Enumerable.Range(0, 30).Select(i => $"stock/@tenant:north/{3 * i}").Order(), found.Order());
     }
 
     private static string Fields(JsonElement command, params string[] fields) =>

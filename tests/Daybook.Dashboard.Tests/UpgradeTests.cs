@@ -69,6 +69,9 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
         Assert.Contains("http://HOST:PORT", await ToolAsync(2, "upgrade", "finalize", "--book", _folder.Path), StringComparison.Ordinal);
         await ToolAsync(2, "upgrade", "finalize", "--book", $"{shop.Address}");
         Assert.Equal("0.2.0", await LevelAsync($"{shop.Address}"));
+        Assert.Empty((await shop.GetAsync("api/rejections/0")).GetProperty("commands").EnumerateArray());
+        using var filtered = await shop.Client.GetAsync("api/rejections/0?user=amy");
+        Assert.Contains("needs the book at level 0.4.0", await filtered.Content.ReadAsStringAsync(), StringComparison.Ordinal);
 
         await ToolAsync(0, "upgrade", "finalize", "--book", $"{shop.Address}", "--token", "ada");
 

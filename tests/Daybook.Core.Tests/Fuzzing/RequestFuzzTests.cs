@@ -46,6 +46,7 @@ public sealed class RequestFuzzTests
         await FuzzAsync(book, new LockWaitsQuery(default), LockWaitsQuery.Read);
         await book.Send(new Change("a", -1000));
         await FuzzAsync(book, new RejectedQuery(default, 10), RejectedQuery.Read);
+        await FuzzAsync(book, new RejectedQuery(default, 10) { Filter = RejectedFilter.All }, RejectedQuery.Read);
         await FuzzAsync(book, new RangeRpc(default), RangeRpc.Read);
         await FuzzAsync(book, new NamingRpc(default), NamingRpc.Read);
     }

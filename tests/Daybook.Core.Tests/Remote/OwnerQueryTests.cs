@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Core.Rpc;
@@ -62,9 +63,34 @@ public sealed class OwnerQueryTests
         var here = await books[1].Client.Partitions.QueryAsync(new RejectedQuery(s_second, 1000), default);
         var there = await books[0].Client.Partitions.QueryAsync(new RejectedQuery(s_second, 1000), default);
 
-        Assert.Equal(ids[..^1], here.Select(command => command.Id));
-        Assert.Equal(here, there);
-        Assert.Equal(here.Take(1), await books[0].Client.Partitions.QueryAsync(new RejectedQuery(s_second, 5), default));
+        Assert.Equal(ids[..^1], here.Commands.Select(command => command.Id));
+        Assert.Equal(here.Commands.Select(command => command with { Aggregates = null, HasAllAggregates = false }), there.Commands);
+        Assert.Equal(there.Commands.Take(1), (await RemoteAsync(5, null)).Commands);
+        var first = await RemoteAsync(1000, RejectedFilter.All);
+        var second = await RemoteAsync(1000, RejectedFilter.All with { Before = first.Next!.Value });
+        Assert.Equal(ids, first.Commands.Concat(second.Commands).Select(command => command.Id));
+        Assert.Equal($"wallet/{wallet}", Assert.Single(first.Commands[0].Aggregates!));
+        Assert.Null(second.Next);
+        Assert.Empty((await RemoteAsync(1000, RejectedFilter.All with { User = "amy" })).Commands);
+        Assert.True((await books[0].Client.Partitions.RangeAsync(s_second, default)).SearchesRejections);
+
+        async Task<RejectedReport> RemoteAsync(int records, RejectedFilter? filter) =>
+            await books[0].Client.Partitions.QueryAsync(new RejectedQuery(s_second, records) { Filter = filter }, default);
+    }
+
+    [Fact]
+    public void Filtered_rejections_keep_their_bytes()
+    {
+        var filter = new RejectedFilter("u", new DateTimeOffset(1, TimeSpan.Zero), new DateTimeOffset(2, TimeSpan.Zero), 3);
+        var query = new RejectedQuery(s_second, 5) { Filter = filter };
+        var decoder = new RecordDecoder(Convert.FromHexString($"01{new string('0', 64)}0172000000017503610A620107"));
+
+        var page = query.ReadResponse(ref decoder);
+
+        Assert.Equal("490105000175010000000000000002000000000000000300000000000000", BytesOf(query));
+        var found = Assert.Single(page.Commands);
+        Assert.Equal("r u a,b True 7",
+            $"{found.Reason} {found.User} {string.Join(',', found.Aggregates!)} {found.HasAllAggregates} {page.Next}");
     }
 
     private static string BytesOf(RpcRequest request)

@@ -13,33 +13,46 @@ namespace Daybook.Core.Operations;
 /// <param name="Commands">The commands, newest first.</param>
 internal sealed record RejectedReport(IReadOnlyList<RejectedCommand> Commands)
 {
-    /// <summary>Searches the last <c>records</c> records; at most <see cref="RejectedQuery.MaxRecords"/>. Optionally, only for the
-    /// commands in the scope of a <c>tenant</c>.</summary>
-    public static Query<RejectedReport> OfPartition { get; } =
-        Query.OfRunningBook("api/rejections/{partition:int}?[records]&[tenant]", RejectedJson.Default.RejectedReport, FindAsync);
+    /// <summary>Searches <c>records</c> records, at most <see cref="RejectedQuery.MaxRecords"/>. Optionally, only for the commands in
+    /// the scope of a <c>tenant</c>, and those that pass a <see cref="RejectedFilter"/>.</summary>
+    public static Query<RejectedReport> OfPartition { get; } = Query.OfRunningBook(
+        "api/rejections/{partition:int}?[records]&[tenant]&[user]&[since]&[until]&[before]",
+        RejectedJson.Default.RejectedReport, FindAsync);
+
+    /// <summary>The <c>before</c> of the next page; null at the start of the journal, and below level 0.4.0.</summary>
+    public long? Next { get; init; }
+
+    /// <summary>Whether older records of the journal were deleted, so that no page has their rejections.</summary>
+    public bool IsTruncated { get; init; }
 
     private static async Task<RejectedReport> FindAsync(RunningBook book, QueryArguments arguments, CancellationToken cancellationToken)
     {
-        var records = arguments.Optional<int>("records") ?? RejectedQuery.MaxRecords;
-        if (records < 1)
-            throw new DaybookException(ErrorCode.InvalidArgument, $"'records' must be at least 1, but is {records}.");
-        var query = new RejectedQuery(new PartitionId(arguments.Required<int>("partition")), records)
+        var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+        var partition = new PartitionId(arguments.Required<int>("partition"));
+        RequestCheck.Partition(partition, client.Partitions.Map.Count);
+        var range = await client.Partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false);
+        var found = await book.QueryAsync(QueryOf(partition, arguments, range), cancellationToken).ConfigureAwait(false);
+        var journals = new OwnerJournals(client);
+        return new RejectedReport([.. found.Commands.Select(command => command with { Type = journals.TypeOf(command.Fingerprint) })])
         {
-            Tenant = arguments.Text("tenant") is { } tenant ? TenantScope.Named(tenant).Tenant : null,
+            Next = range.SearchesRejections ? found.Next : null, IsTruncated = range.Start.Value > 0,
         };
-        if (query.Tenant is not null)
-            await RequireFiltersAsync(book, query.Partition, cancellationToken).ConfigureAwait(false);
-        var found = await book.QueryAsync(query, cancellationToken).ConfigureAwait(false);
-        var journals = new OwnerJournals(await book.ConnectedAsync(cancellationToken).ConfigureAwait(false));
-        return new RejectedReport([.. found.Select(command => command with { Type = journals.TypeOf(command.Fingerprint) })]);
     }
 
-    private static async Task RequireFiltersAsync(RunningBook book, PartitionId partition, CancellationToken cancellationToken)
+    /// <summary>The query in a form that every process at the journal's level can read.</summary>
+    private static RejectedQuery QueryOf(PartitionId partition, QueryArguments arguments, FeedRange range)
     {
-        var partitions = (await book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Partitions;
-        RequestCheck.Partition(partition, partitions.Map.Count);
-        if (!(await partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false)).TakesFilters)
-            BookLevels.Require(BookLevels.V02, BookLevels.V03, "Listing the rejections of one tenant");
+        var records = arguments.Optional<int>("records") ?? RejectedQuery.DefaultRecords;
+        if (records < 1)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"'records' must be at least 1, but is {records}.");
+        var tenant = arguments.Text("tenant") is { } name ? TenantScope.Named(name).Tenant : null;
+        var filter = RejectedFilter.Of(arguments);
+        var level = range.SearchesRejections ? BookLevels.V04 : range.TakesFilters ? BookLevels.V03 : BookLevels.V02;
+        if (filter != RejectedFilter.All)
+            BookLevels.Require(level, BookLevels.V04, "Filtering rejections by user or time");
+        if (tenant is not null)
+            BookLevels.Require(level, BookLevels.V03, "Listing the rejections of one tenant");
+        return new RejectedQuery(partition, records) { Tenant = tenant, Filter = range.SearchesRejections ? filter : null };
     }
 }
 
@@ -55,16 +68,35 @@ internal sealed record RejectedCommand(
     Guid Id, DateTimeOffset Time, [property: JsonIgnore] ulong Fingerprint, string Reason, string? Detail, string? Stream,
     bool HasPersonalDetail)
 {
-    private const int MaxTextLength = 200;
+    private const int MaxTextLength = 200, MaxAggregates = 10;
 
     /// <summary>The name of its type; null if this process does not know the type.</summary>
     public string? Type { get; init; }
 
-    /// <returns>Null for a record of another kind.</returns>
-    public static RejectedCommand? Of(in JournalRecord record)
+    /// <summary>Who sent it; null if that is not known.</summary>
+    public string? User { get; init; }
+
+    /// <summary>The stored names of its first aggregates; null if the owner did not send them.</summary>
+    public IReadOnlyList<string>? Aggregates { get; init; }
+
+    public bool HasAllAggregates { get; init; }
+
+    /// <param name="record">A rejection or conflict.</param>
+    public static RejectedCommand Of(in JournalRecord record)
     {
-        if (!record.HasOutcome || record.IsAccepted)
-            return null;
+        var names = NamesIn(Encoding.UTF8.GetString(RejectionHeaders.StreamsIn(record)));
+        var user = record.Command.Header(CustomHeaders.User);
+        return OutcomeOf(record) with
+        {
+            User = user.IsEmpty ? null : Encoding.UTF8.GetString(user), Aggregates = [.. names.Take(MaxAggregates)],
+            HasAllAggregates = names.Length is > 0 and <= MaxAggregates,
+        };
+    }
+
+    public static string[] NamesIn(string joined) => joined.Split((char)RejectionHeaders.Separator, StringSplitOptions.RemoveEmptyEntries);
+
+    private static RejectedCommand OutcomeOf(in JournalRecord record)
+    {
         var (id, time, fingerprint) = (record.Command.Id.Value, record.Command.Time, record.Command.Fingerprint);
         var outcome = record.Outcome(default);
         if (outcome is Outcome.Conflict conflict)
