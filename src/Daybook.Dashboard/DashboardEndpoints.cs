@@ -28,7 +28,8 @@ public static class DashboardEndpoints
     /// <param name="prefix">The address of the page. Default <c>/dashboard</c>.</param>
     /// <param name="configure">Chooses the book, and who may change something.</param>
     /// <returns>The group of all endpoints, for conventions such as <c>RequireAuthorization</c>.</returns>
-    /// <exception cref="DaybookException">The host has no such book, or the token is too short
+    /// <exception cref="DaybookException">The host has no such book, the token is too short, or
+    /// <see cref="DashboardOptions.IrreversibleActionPolicy"/> is set without <see cref="DashboardOptions.ActionPolicy"/>
     /// (<see cref="ErrorCode.InvalidArgument"/>).</exception>
     public static RouteGroupBuilder MapDaybookDashboard(
         this IEndpointRouteBuilder endpoints, string prefix = "/dashboard", Action<DashboardOptions>? configure = null)
@@ -52,7 +53,7 @@ public static class DashboardEndpoints
         foreach (var (route, parameters) in HostedOperations.Routes)
             new QueryEndpoint(route, parameters).Map(group, operations);
         MapHistory(group, services, options.Book);
-        ActionEndpoints.Map(group, operations, options.ActionPolicy);
+        ActionEndpoints.Map(group, operations, ActionGuard.Of(options, services));
         return group;
     }
 

@@ -25,4 +25,10 @@ public sealed class DashboardOptions
     /// is parked at. Default null: nothing can be changed. Every action is recorded in the book with the name of the user.
     /// </summary>
     public string? ActionPolicy { get; set; }
+
+    /// <summary>
+    /// A policy that a user must satisfy in addition to <see cref="ActionPolicy"/> for actions that cannot be undone, such as redacting
+    /// an event or deleting a tenant. Default null: no additional policy.
+    /// </summary>
+    public string? IrreversibleActionPolicy { get; set; }
 }

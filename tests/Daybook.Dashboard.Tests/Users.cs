@@ -12,12 +12,13 @@ namespace Daybook.Dashboard.Tests;
 internal static class Users
 {
     public const string Header = "X-User";
-    public const string Operators = "operators";
+    public const string Operators = "operators", Staff = "staff";
 
     public static void Add(WebApplicationBuilder builder)
     {
         builder.Services.AddAuthentication("header").AddScheme<AuthenticationSchemeOptions, ByHeader>("header", null);
-        builder.Services.AddAuthorizationBuilder().AddPolicy(Operators, policy => policy.RequireUserName("ada"));
+        builder.Services.AddAuthorizationBuilder().AddPolicy(Operators, policy => policy.RequireUserName("ada"))
+            .AddPolicy(Staff, policy => policy.RequireAuthenticatedUser());
     }
 
     private sealed class ByHeader(IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logging, UrlEncoder encoder)

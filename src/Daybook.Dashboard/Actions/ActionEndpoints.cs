@@ -1,48 +1,42 @@
-using System.Security.Claims;
-using System.Text.Json;
-using System.Text.Json.Serialization;
-using Daybook.AspNetCore;
 using Daybook.Core.Operations;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Dashboard.Actions;
 
-/// <summary>Lets users who fulfil a policy run the actions of an operator.</summary>
-internal sealed class ActionEndpoints(HostedOperations book, string policy)
+/// <summary>The actions of an operator, for the page and the tool.</summary>
+internal sealed class ActionEndpoints(HostedOperations book)
 {
-    private static readonly JsonSerializerOptions s_strict =
-        new(ActionJson.Default.Options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
-
     /// <param name="group">The endpoints of the dashboard.</param>
     /// <param name="book">The book.</param>
-    /// <param name="policy">What a user must fulfil to act; null for nobody.</param>
-    public static void Map(RouteGroupBuilder group, HostedOperations book, string? policy)
+    /// <param name="guard">Decides who may act; null for nobody.</param>
+    public static void Map(RouteGroupBuilder group, HostedOperations book, ActionGuard? guard)
     {
-        if (policy is null)
-        {
+        if (guard is null)
             group.MapGet("api/actions", () => TypedResults.Json([], ActionJson.Default.StringArray));
-            return;
-        }
-        var endpoints = new ActionEndpoints(book, policy);
-        group.MapGet("api/actions", (Delegate)endpoints.PossibleAsync);
-        endpoints.Map<Resumption>(group, "resume",
-            (user, body, token) => book.ResumeAsync(user, body.Projection, body.Partition, body.Skip, token));
-        endpoints.Map<Settlement>(group, "settle", (user, body, token) => book.SettleAsync(user, body.Partition, token));
-        endpoints.Map<Rebuild>(group, "rebuild", (user, body, token) => book.RebuildAsync(user, body.Projection, token));
-        endpoints.Map<Acceptance>(group, "accept", (user, body, token) => book.AcceptIncompleteAsync(user, body.Projection, token));
-        endpoints.Map<Move>(group, "move", (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
-        endpoints.Map<Finalization>(group, "finalize", (user, _, token) => book.FinalizeUpgradeAsync(user, token));
-        endpoints.MapWithResult<Truncation>(group, "truncate", endpoints.TruncateAsync);
-        endpoints.MapWithResult<Redaction>(group, "redact", endpoints.RedactAsync);
-        endpoints.MapWithResult<Letter>(group, "replay", endpoints.ReplayAsync);
-        endpoints.MapWithResult<Letter>(group, "drop", endpoints.DropAsync);
-        foreach (var verb in (string[])["suspend", "resume", "delete"])
-            endpoints.Map<TenantChange>(group, $"{verb}-tenant",
-                (user, body, token) => book.ChangeTenantAsync(user, verb, body.Tenant, token));
+        else
+            new ActionEndpoints(book).MapAll(new ActionRoutes(group, guard));
+    }
+
+    private void MapAll(ActionRoutes routes)
+    {
+        routes.MapLists(Possible);
+        routes.Map<Resumption>("resume", Risk.Routine,
+            (user, body, token) => book.ResumeAsync(user, body.Projection, body.Partition, body.Skip, token),
+            irreversibleForm: ("skip", body => body.Skip is not null));
+        routes.Map<Settlement>("settle", Risk.Routine, (user, body, token) => book.SettleAsync(user, body.Partition, token));
+        routes.Map<Rebuild>("rebuild", Risk.Routine, (user, body, token) => book.RebuildAsync(user, body.Projection, token));
+        routes.Map<Move>("move", Risk.Routine, (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
+        routes.MapWithResult<Letter>("replay", Risk.Routine, ReplayAsync);
+        routes.MapWithResult<Letter>("drop", Risk.Irreversible, DropAsync);
+        routes.Map<Acceptance>("accept", Risk.Irreversible,
+            (user, body, token) => book.AcceptIncompleteAsync(user, body.Projection, token));
+        routes.Map<Finalization>("finalize", Risk.Irreversible, (user, _, token) => book.FinalizeUpgradeAsync(user, token));
+        routes.MapWithResult<Truncation>("truncate", Risk.Irreversible, TruncateAsync);
+        routes.MapWithResult<Redaction>("redact", Risk.Irreversible, RedactAsync);
+        foreach (var (verb, risk) in new[] { ("suspend", Risk.Routine), ("resume", Risk.Routine), ("delete", Risk.Irreversible) })
+            routes.Map<TenantChange>($"{verb}-tenant", risk, (user, body, token) => book.ChangeTenantAsync(user, verb, body.Tenant, token));
     }
 
     private async Task<ActionResult> ReplayAsync(string user, Letter body, CancellationToken cancellationToken)
@@ -73,60 +67,9 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
         return new ActionResult(report.Streams.Count == 0 ? null : report.ToString());
     }
 
-    /// <summary>What the user may do and this process can, of what the page has buttons for.</summary>
-    private async Task<IResult> PossibleAsync(HttpContext context)
-    {
-        var mayAct = await MayActAsync(context).ConfigureAwait(false);
-        string[] possible =
-        [
-            "resume", "truncate", "replay", "drop", "finalize", "redact",
-            "suspend-tenant", "resume-tenant", "delete-tenant",
-            .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : [],
-        ];
-        return TypedResults.Json(mayAct ? possible : [], ActionJson.Default.StringArray);
-    }
-
-    private async Task<bool> MayActAsync(HttpContext context) =>
-        (await context.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(context.User, context, policy)
-            .ConfigureAwait(false)).Succeeded;
-
-    private void Map<TBody>(RouteGroupBuilder group, string name, Func<string, TBody, CancellationToken, Task> act)
-        where TBody : notnull =>
-        MapWithResult<TBody>(group, name, async (user, body, token) =>
-        {
-            await act(user, body, token).ConfigureAwait(false);
-            return new ActionResult();
-        });
-
-    private void MapWithResult<TBody>(RouteGroupBuilder group, string name, Func<string, TBody, CancellationToken, Task<ActionResult>> act)
-        where TBody : notnull =>
-        group.MapPost($"api/actions/{name}", async (HttpContext context, CancellationToken cancellationToken) =>
-        {
-            // AllowAnonymous on the page makes ASP.NET skip the policy of this endpoint, too
-            if (context.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null
-                && !await MayActAsync(context).ConfigureAwait(false))
-                throw new HttpProblemException(StatusCodes.Status403Forbidden, "Not allowed",
-                    "Actions need a user who satisfies the dashboard's ActionPolicy.");
-            RequireOwnPage(context.Request);
-            var body = await JsonBody.ReadAsync<TBody>(context.Request, s_strict).ConfigureAwait(false);
-            var result = await act(NameOf(context.User), body, cancellationToken).ConfigureAwait(false);
-            return TypedResults.Json(result, ActionJson.Default.ActionResult);
-        }).RequireAuthorization(policy);
-
-    /// <summary>A page of another site can have a browser send a request with the cookies of this one. Browsers name the origin of each,
-    /// and no page can change that. Programs have no such cookies, and name this origin.</summary>
-    private static void RequireOwnPage(HttpRequest request)
-    {
-        var site = request.Headers["Sec-Fetch-Site"].ToString();
-        var isOwn = site.Length > 0
-            ? site == "same-origin"
-            : Uri.TryCreate(request.Headers.Origin, UriKind.Absolute, out var origin)
-                && origin.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase);
-        if (!isOwn)
-            throw new HttpProblemException(StatusCodes.Status403Forbidden, "Cross-site request",
-                "Actions must be sent from the dashboard's own page. This request came from another origin.");
-    }
-
-    private static string NameOf(ClaimsPrincipal user) =>
-        user.Identity?.Name ?? (user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? "somebody without a name";
+    private string[] Possible() =>
+    [
+        "resume", "truncate", "replay", "drop", "finalize", "redact", "suspend-tenant", "resume-tenant", "delete-tenant",
+        .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : [],
+    ];
 }
