@@ -34,11 +34,12 @@ internal sealed class Browser : IAsyncDisposable
                 new() { ExecutablePath = DebianTool.Find("chromium"), Args = s_switches, Timeout = 60_000 }));
     }
 
-    public async Task<IPage> OpenAsync(Uri address, int width = 1280, ColorScheme scheme = ColorScheme.Light, string? user = null)
+    public async Task<IPage> OpenAsync(
+        Uri address, int width = 1280, ColorScheme scheme = ColorScheme.Light, string? user = null, string? zone = null)
     {
         var page = await _browser.NewPageAsync(new()
         {
-            ViewportSize = new() { Width = width, Height = 900 }, ColorScheme = scheme,
+            ViewportSize = new() { Width = width, Height = 900 }, ColorScheme = scheme, TimezoneId = zone,
             ExtraHTTPHeaders = user is null ? null : new Dictionary<string, string> { [Users.Header] = user },
         });
         page.SetDefaultTimeout(60_000);

@@ -30,7 +30,7 @@ public sealed class OutboxLetterTests
         Assert.Equal(new Stock(0, 1), (await shop.Book.ReadAsync<Stock>("ink")).State);
     }
 
-    private static async Task<string> AddLetterAsync(RunningShop shop, Take command)
+    internal static async Task<string> AddLetterAsync(RunningShop shop, Take command)
     {
         var book = shop.Services.GetRequiredService<IBookHost>().Local!;
         var binding = book.Client.Models.Now.Command(command.GetType());
@@ -44,7 +44,7 @@ public sealed class OutboxLetterTests
         return address.Stream.Value;
     }
 
-    private sealed class EmptyTable : IOutboxTable
+    internal sealed class EmptyTable : IOutboxTable
     {
         public IAsyncEnumerable<OutboxRow> ReadAsync(string first, int limit, CancellationToken cancellationToken) =>
             AsyncEnumerable.Empty<OutboxRow>();

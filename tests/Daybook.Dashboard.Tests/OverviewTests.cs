@@ -63,6 +63,8 @@ public sealed class OverviewTests
             Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
             Assert.Contains("default-src 'none'; script-src 'self'", answer.Headers.GetValues("Content-Security-Policy").Single(),
                 StringComparison.Ordinal);
+            if (name != "assets/dom.js") // its function 'when' adds the zone
+                Assert.DoesNotMatch(@"DateTimeFormat|to(Locale)?(Date|Time)String|toLocaleString|get(UTC)?Hours", text);
             // the names of SVG's elements
             Assert.DoesNotMatch("https?://", text.Replace("http://www.w3.org/", "", StringComparison.Ordinal));
         }

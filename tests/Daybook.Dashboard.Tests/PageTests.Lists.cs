@@ -26,7 +26,7 @@ public sealed partial class PageTests
         await Expect(page.Locator("[aria-label$='by type'] tbody tr", new() { HasText = "Takerejected" })).ToBeVisibleAsync();
         await Expect(page.Locator(".recent a")).ToContainTextAsync(["cancelled", "shop.joined.v1", "shop.ordered.v1", "shop.ordered.v1"]);
         await Expect(page.Locator(".rejected tbody tr")).ToContainTextAsync($"Take{rejected.CommandId.Value}sold-out");
-        await page.Locator(".rejected a").ClickAsync();
+        await page.Locator(".rejected a.mono").ClickAsync();
         await Expect(page.Locator(".lead")).ToHaveTextAsync("It was rejected: sold-out.");
         await page.GotoAsync($"{page.Url}/personal");
         await Expect(page.Locator(".lead")).ToHaveTextAsync("It was rejected. The detail contains personal data.");

@@ -1,12 +1,28 @@
 import { el, fetchJson, plural, text } from './dom.js';
 
-let known = null;
+let known = null, denied = [];
 
-/** What this user may do and this server can. */
-export const possibleActions = async () => known ??= new Set(await fetchJson('api/actions'));
+/** The actions that get a button. Those that the stricter policy denies to this operator explain that when they are chosen. */
+export async function possibleActions() {
+  if (known) return known;
+  const allowed = await fetchJson('api/actions');
+  if (allowed.length) denied = await fetchJson('api/denied-actions').catch(() => []); // an older replica may respond
+  return known = new Set([...allowed, ...denied]);
+}
+
+/** Opens the dialog of an action. A user who may not take it is told so instead. */
+export function openDialog(action, dialog) {
+  if (denied.includes(action)) {
+    dialog.replaceChildren(dialog.querySelector('h2'),
+      el('p.bad', { role: 'alert' }, 'You are not allowed to do this, because it cannot be undone. Ask an operator who satisfies the dashboard’s IrreversibleActionPolicy.'),
+      el('div.acts', null, el('button', { type: 'button', click: () => dialog.close() }, 'Close')));
+  }
+  document.body.append(dialog);
+  dialog.showModal();
+}
 
 /** Asks once, and then does it: posts what `body` returns. A note of the server stays to be read. */
-export function ask({ name, title, about, button, isDanger, choice, body, refresh }) {
+export function ask({ name, route = name, title, about, button, isDanger, choice, body, refresh }) {
   const problem = el('p.bad', { role: 'alert' }), close = () => dialog.remove();
   const act = el(isDanger ? 'button.danger' : 'button.main', null, button), cancel = el('button', { type: 'button', click: close }, 'Cancel');
   const go = async event => {
@@ -14,7 +30,7 @@ export function ask({ name, title, about, button, isDanger, choice, body, refres
     act.disabled = true;
     text(problem, '');
     try {
-      const { note } = await fetchJson(`api/actions/${name}`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body()) });
+      const { note } = await fetchJson(`api/actions/${route}`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body()) });
       refresh();
       if (!note) return close();
       problem.replaceWith(el('p', { role: 'status' }, note));
@@ -27,13 +43,12 @@ export function ask({ name, title, about, button, isDanger, choice, body, refres
   };
   const dialog = el('dialog', { 'aria-label': title, close },
     el('h2', null, title), el('p', null, about, ' The action is recorded with your name.'), choice, problem, el('form.acts', { method: 'dialog', submit: go }, act, cancel));
-  document.body.append(dialog);
-  dialog.showModal();
+  openDialog(name, dialog);
 }
 
 /** Sets a parked projection going, at its event or after it. */
 export const askToResume = (halt, skips, refresh) => ask({
-  name: 'resume', isDanger: skips, button: skips ? 'Skip' : 'Retry', title: `${skips ? 'Skip' : 'Retry'} this event in ${halt.title}?`, refresh,
+  name: skips ? 'skip' : 'resume', route: 'resume', isDanger: skips, button: skips ? 'Skip' : 'Retry', title: `${skips ? 'Skip' : 'Retry'} this event in ${halt.title}?`, refresh,
   about: skips
     ? `${halt.title} continues with the next event, and misses this one until it is rebuilt. The event stays in its stream.`
     : `${halt.title} continues if the cause is fixed. Otherwise it is parked again.`,

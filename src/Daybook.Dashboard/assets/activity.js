@@ -1,23 +1,16 @@
 import { ago, each, el, eventPath, fetchJson, number, row, tableOf, text, when } from './dom.js';
 import { isEngineEvent } from './engine.js';
-import { recentEvents, recentRejections } from './recent.js';
-import { ofTenant, plainName, tenant } from './tenant.js';
+import { recentEvents } from './recent.js';
+import { rejectedList } from './rejected.js';
+import { ofTenant, tenant } from './tenant.js';
 
-const MaxCommands = 30, MaxRejected = 20, Interval = 5000;
+const MaxCommands = 30, Interval = 5000;
 
 const countColumns = [
   { name: 'Command', class: 'wrap', show: r => r.command },
   { name: 'Outcome', class: 'wrap', show: r => el(['rejected', 'conflict'].includes(r.outcome) ? 'span' : 'span.bad', null, r.outcome.replace('in_doubt', 'in doubt')) },
   { name: 'Count', class: 'n', show: r => number(r.count) },
   { name: 'Last', class: 'n', show: r => ago(r.last), title: r => when(r.last) },
-];
-
-const lines = (first, ...more) => el('div', null, first, more.filter(Boolean).map(line => el('div.soft', null, line)));
-
-const rejectedColumns = [
-  { name: 'Command', class: 'wrap', show: r => lines(r.type ?? 'Unknown type', el('a.mono', { href: `#/commands/${r.id}${r.hasPersonalDetail ? '/personal' : ''}` }, r.id)), title: r => r.id },
-  { name: 'Reason', class: 'wrap', show: r => lines(r.reason, r.stream && plainName(r.stream), r.hasPersonalDetail ? 'The detail contains personal data.' : r.detail) },
-  { name: 'When', class: 'n', show: r => ago(r.time), title: r => when(r.time) },
 ];
 
 const andMore = names => names.length > 1 ? `${names[0]} and ${names.length - 1} more` : names[0];
@@ -27,7 +20,7 @@ const valuesOf = (events, field) => [...new Set((events.every(isEngineEvent) ? e
 
 const commandColumns = [
   { name: 'Events', class: 'wrap', show: events => el('a', { href: eventPath(events[0]) }, andMore(valuesOf(events, 'type'))) },
-  { name: 'Stream', class: 'wrap', show: events => andMore(valuesOf(events, 'stream').map(plainName)) },
+  { name: 'Stream', class: 'wrap', show: events => andMore(valuesOf(events, 'stream')) },
   { name: 'When', class: 'n', show: events => ago(events[0].time), title: events => when(events[0].time) },
 ];
 
@@ -46,7 +39,7 @@ function section(title, columns, className = '') {
 
 /** The commands that were rejected, and those that most recently recorded events. */
 export function activity() {
-  const counts = section('Rejected or failed, by type', countColumns), rejected = section('Recently rejected', rejectedColumns, 'rejected');
+  const counts = section('Rejected or failed, by type', countColumns), rejected = rejectedList();
   const recent = section('Recent', commandColumns, 'recent');
   let loadedAt = -Infinity;
   counts.node.hidden = Boolean(tenant); // the metric does not know tenants
@@ -55,7 +48,7 @@ export function activity() {
   async function refresh() {
     await showCounts();
     if (performance.now() - loadedAt < Interval) return;
-    await Promise.all([showRejected(), showRecent()]);
+    await Promise.all([rejected.refresh(), showRecent()]);
     loadedAt = performance.now();
   }
 
@@ -64,12 +57,6 @@ export function activity() {
     const { rejections, hasPaused } = await fetchJson('api/history');
     counts.show(rejections, r => `${r.command}/${r.outcome}`,
       `${rejections.length ? 'In' : 'None in'} this process since it started.${hasPaused ? ' Under heavy load, only some were counted.' : ''}`);
-  }
-
-  async function showRejected() {
-    // Re-partitioning copies a rejection to several partitions.
-    const { items, limit } = await recentRejections(), commands = [...Map.groupBy(items, r => r.id).values()].slice(0, MaxRejected).map(copies => copies[0]);
-    rejected.show(commands, r => r.id, `${commands.length ? 'Recorded rejections and conflicts, from all processes.' : `None${ofTenant} in the latest records.`} ${limit}`);
   }
 
   async function showRecent() {

@@ -1,7 +1,5 @@
-import { el, fetchJson, number, text } from './dom.js';
-import { plainName, storedName } from './tenant.js';
-
-const localZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+import { el, fetchJson, localZone, number, text, verbatim, when } from './dom.js';
+import { storedName } from './tenant.js';
 
 /** The address of the page. Streams are separated by line breaks, because a name may contain commas and spaces. */
 export const asOfPath = (...parts) => `#/as-of/${parts.map(encodeURIComponent).join('/')}`;
@@ -10,13 +8,13 @@ const field = (name, input) => el('label', null, name, input);
 
 const result = ({ stream, version, present, state }) => el('section', { 'aria-label': stream },
   el('div.head', null,
-    el('h2', null, el('a', { href: `#/streams/${encodeURIComponent(stream)}${version ? `/${version}` : ''}` }, plainName(stream))),
+    el('h2', null, el('a', { href: `#/streams/${encodeURIComponent(stream)}${version ? `/${version}` : ''}` }, stream)),
     el('p', null, version ? `version ${number(version)} of ${number(present)}` : 'did not exist yet')),
-  state && el('pre.state', { tabindex: 0, 'aria-label': `State of ${stream}` }, state));
+  state && el('pre.state', { tabindex: 0, 'aria-label': `State of ${stream}` }, verbatim(state)));
 
 /** The states of some aggregates at one time, with only whole transactions. */
-export function asOf(main, [names = '', when = '', zoneName = localZone]) {
-  const [day = '', clock = ''] = when.split('T');
+export function asOf(main, [names = '', moment = '', zoneName = localZone]) {
+  const [day = '', clock = ''] = moment.split('T');
   const streams = el('textarea', { required: true, rows: 3, spellcheck: 'false', placeholder: 'account/alice\naccount/bob' }, names);
   const date = el('input', { type: 'date', required: true, value: day }), time = el('input', { type: 'time', step: 1, value: clock });
   const zone = el('input', { type: 'text', value: zoneName, spellcheck: 'false', placeholder: 'UTC' });
@@ -28,7 +26,7 @@ export function asOf(main, [names = '', when = '', zoneName = localZone]) {
       field('Aggregates, one on each line', streams), field('Date', date), field('Time', time), field('Time zone', zone),
       el('button', { type: 'submit' }, 'Show states')),
     note, results);
-  if (names && when) show();
+  if (names && moment) show();
   else (names ? date : streams).focus({ preventScroll: true });
   return null;
 
@@ -45,7 +43,7 @@ export function asOf(main, [names = '', when = '', zoneName = localZone]) {
       const stored = query.streams.split('\n').map(storedName).join('\n');
       const report = await fetchJson(`api/as-of?${new URLSearchParams({ ...query, streams: stored })}`);
       if (now !== turn) return;
-      text(note, `As of ${report.time.replace('T', ' ').replace('+00:00', '')} UTC`);
+      text(note, `As of ${when(report.time)}`);
       results.replaceChildren(...report.aggregates.map(result));
     } catch (error) {
       if (now === turn) text(note, error.message);

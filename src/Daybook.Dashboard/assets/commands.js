@@ -1,5 +1,5 @@
 import { activity } from './activity.js';
-import { el, fetchJson, plural, text, when } from './dom.js';
+import { el, fetchJson, plural, text, verbatim, when } from './dom.js';
 import { facts } from './facts.js';
 import { isId, keyForm, keys } from './keys.js';
 
@@ -15,7 +15,7 @@ const eventItem = event => el('div.did', null,
     el('b', null, event.type), ' on ',
     el('a', { href: `#/streams/${encodeURIComponent(event.stream)}/${event.version}` }, `${event.stream} · ${event.version}`),
     el('time.soft', { datetime: event.time }, ` ${when(event.time)}`)),
-  el('pre', null, event.body));
+  el('pre', null, verbatim(event.body)));
 
 /** What a command has done, and what followed from it. */
 export function commands(main, [id = '', suffix]) {
@@ -39,11 +39,11 @@ export function commands(main, [id = '', suffix]) {
     try {
       const found = await fetchJson(`api/commands/${id}${at ? `?at=${encodeURIComponent(at)}` : ''}`);
       const events = found.commands.reduce((sum, command) => sum + command.events.length, 0);
-      note.replaceChildren(
+      note.replaceChildren(el('span', null,
         hidesDetail && found.outcome ? 'It was rejected. The detail contains personal data.' : outcomeOf(found),
         events ? ` ${plural(events, 'event')}` : '', found.commands.length > 1 ? ` by ${plural(found.commands.length, 'command')}` : '', events ? '.' : '',
         found.isComplete ? '' : ' The search reached its limit or met deleted events, so there may be more.',
-        found.cause ? el('span', null, ' Caused by ', isId(found.cause) ? el('a', { href: `#/commands/${found.cause}` }, 'another command') : found.cause, '.') : '');
+        found.cause ? el('span', null, ' Caused by ', isId(found.cause) ? el('a', { href: `#/commands/${found.cause}` }, 'another command') : found.cause, '.') : ''));
       trail.replaceChildren(...found.commands.map(command => el('li', { 'data-depth': Math.min(command.depth, 8) },
         el('p.soft.mono', null, command.depth ? el('a', { href: `#/commands/${command.id}/${command.events[0].position}` }, command.id) : command.id),
         command.events.map(eventItem))));

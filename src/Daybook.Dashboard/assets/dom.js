@@ -1,4 +1,10 @@
-// The few helpers that every page needs.
+// The few helpers that every page needs. All text passes through them, and loses the chosen tenant's prefix here.
+import { withPlainKeys } from './tenant.js';
+
+const plain = value => typeof value === 'string' ? withPlainKeys(value) : value;
+
+/** Stored data, which is shown exactly as it is. */
+export const verbatim = value => document.createTextNode(value);
 
 /** Makes an element: el('p.soft', {id: 'x'}, 'text', child). Functions are listeners. */
 export function el(kind, attributes, ...children) {
@@ -7,15 +13,16 @@ export function el(kind, attributes, ...children) {
   if (classes.length) node.className = classes.join(' ');
   for (const [name, value] of Object.entries(attributes ?? {})) {
     if (typeof value === 'function') node.addEventListener(name, value);
-    else if (value !== null && value !== undefined && value !== false) node.setAttribute(name, value === true ? '' : value);
+    else if (value !== null && value !== undefined && value !== false) node.setAttribute(name, value === true ? '' : name === 'title' || name === 'aria-label' ? plain(value) : value);
   }
-  node.append(...children.flat().filter(child => child !== null && child !== undefined && child !== false));
+  node.append(...children.flat().filter(child => child !== null && child !== undefined && child !== false).map(plain));
   return node;
 }
 
 /** Sets a text only when it changes, so that a selection stays. */
 export function text(node, value) {
-  if (node.textContent !== value) node.textContent = value;
+  const shown = plain(value);
+  if (node.textContent !== shown) node.textContent = shown;
 }
 
 /** Shows one child for each item, keeps those that there are, and changes them. */
@@ -46,7 +53,7 @@ export function row(columns, item) {
     if (shown instanceof Node) {
       if (cells[i].innerHTML !== shown.outerHTML) cells[i].replaceChildren(shown);
     } else text(cells[i], shown);
-    cells[i].title = column.title?.(now) ?? '';
+    cells[i].title = plain(column.title?.(now) ?? '');
   });
   made.update(item);
   return made;
@@ -77,10 +84,15 @@ export function duration(ms) {
   return ms < 172_800_000 ? `${number(ms / 3_600_000)} h` : `${number(ms / 86_400_000)} days`;
 }
 
-const moment = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+const moment = new Intl.DateTimeFormat('en-GB', {
+  day: 'numeric', month: 'short', year: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', timeZoneName: 'longOffset',
+});
 
-/** A time on the clock of the reader. */
-export const when = time => moment.format(new Date(time));
+/** The name of the reader's time zone. */
+export const localZone = moment.resolvedOptions().timeZone;
+
+/** A time on the reader's clock, with the offset that applied then. No other code formats a time. */
+export const when = time => moment.format(new Date(time)).replace(/GMT(\+00:00)?/, 'UTC');
 
 /** How long ago it was. */
 export function ago(time) {

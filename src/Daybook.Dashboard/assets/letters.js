@@ -1,6 +1,6 @@
 import { askToDrop, askToReplay, isCommand, possibleActions } from './actions.js';
 import { each, el, fetchJson, plural, text, when } from './dom.js';
-import { isShown, ofTenant, plainName } from './tenant.js';
+import { isShown, ofTenant } from './tenant.js';
 
 /** A listing reads every letter from the coordinator, so it is repeated less often than the other pages' data. */
 const interval = 10_000;
@@ -9,8 +9,8 @@ const letterItem = (letter, actions, reload) => el('li', null,
   el('b', null, `${letter.reaction} `), `gave up after ${plural(letter.attempts, 'attempt')}, `,
   el('time.soft', { datetime: letter.failedAt }, when(letter.failedAt)),
   el('p.event', null, 'at ',
-    isCommand(letter) ? el('span.mono', null, `${plainName(letter.stream)} · ${letter.version}`) :
-      el('a.mono', { href: `#/streams/${encodeURIComponent(letter.stream)}/${letter.version}` }, `${plainName(letter.stream)} · ${letter.version}`),
+    isCommand(letter) ? el('span.mono', null, `${letter.stream} · ${letter.version}`) :
+      el('a.mono', { href: `#/streams/${encodeURIComponent(letter.stream)}/${letter.version}` }, `${letter.stream} · ${letter.version}`),
     el('span.mono.soft', null, `  ${letter.type}`)),
   el('p.why', { title: letter.error }, letter.error),
   actions.has('replay') ? el('div.acts', null,
@@ -27,7 +27,7 @@ export function letters(main) {
   async function reload() {
     const [actions, all] = await Promise.all([possibleActions(), fetchJson('api/dead-letters').then(found => found.filter(letter => isShown(letter.stream)))]);
     loadedAt = performance.now();
-    text(lead, all.length ? `${plural(all.length, 'event is', 'events are')} waiting to be replayed or dropped${ofTenant}.` : `No dead letters${ofTenant}.`);
+    text(lead, all.length ? `${plural(all.length, 'dead letter is', 'dead letters are')} waiting to be replayed or dropped${ofTenant}.` : `No dead letters${ofTenant}.`);
     each(list, all, letter => `${letter.id}/${letter.stream}/${letter.version}/${letter.attempts}`, letter => letterItem(letter, actions, reload));
     list.hidden = all.length === 0;
   }

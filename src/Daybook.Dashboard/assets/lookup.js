@@ -24,6 +24,9 @@ export function lookupForm(page, fields, values) {
 /** The page of a command. It decrypts the detail of a rejection unless it is told that the detail is personal. */
 export const commandLink = command => el('a.mono', { href: `#/commands/${command.command}${command.hasPersonalDetail ? '/personal' : command.position ? `/${command.position}` : ''}` }, command.command);
 
+/** A cell with a main line and smaller ones below it. */
+export const lines = (first, ...more) => el('div', null, first, more.filter(Boolean).map(line => el('div.soft', null, line)));
+
 export const reasonOf = command => command.outcome === 'conflict' ? 'conflict' : command.reason;
 
 export const detailOf = command => command.outcome === 'conflict' ? `The stream was at version ${command.version}.`

@@ -3,7 +3,7 @@ import { fetchJson } from './dom.js';
 import { isEngineStream } from './engine.js';
 import { isShown, tenantQuery } from './tenant.js';
 
-const MaxPartitions = 64, AtOnce = 4;
+const MaxPartitions = 64, AtOnce = 4, MaxAge = 30_000;
 
 /** Runs `work` for each item, a few at a time. */
 export function inParallel(items, work) {
@@ -26,9 +26,10 @@ export async function eventsBetween(partition, from, to) {
 
 /** Makes a function that returns what `readTail` finds in the last records of the busiest partitions, newest first. */
 function tailReader({ maxRecords, maxPerPartition }, readTail) {
-  let tails = new Map(); // a journal is read again only if it has grown
+  let tails = new Map(); // a journal is read again when it has grown, and after a while: a removal rewrites records in place
+  const isFresh = (tail, head) => tail?.head === head && performance.now() - tail.readAt < MaxAge;
   const tailOf = async ({ partition, head }, records) =>
-    tails.get(partition)?.head === head ? tails.get(partition) : { head, items: await readTail(partition, records) };
+    isFresh(tails.get(partition), head) ? tails.get(partition) : { head, readAt: performance.now(), items: await readTail(partition, records) };
   return async () => {
     const { count, rows } = await fetchJson('api/partitions');
     const chosen = rows.filter(row => row.owner && row.head > 0).sort((a, b) => b.recorded - a.recorded || b.head - a.head).slice(0, MaxPartitions);

@@ -1,5 +1,6 @@
-import { possibleActions } from './actions.js';
+import { openDialog, possibleActions } from './actions.js';
 import { el, fetchJson, text } from './dom.js';
+import { ofTenant } from './tenant.js';
 
 /** `path` or `path=replacement`, one on each line. */
 const fieldsOf = lines => lines.split('\n').filter(line => line.trim()).map(line => {
@@ -26,7 +27,7 @@ function askToRedact(stream, version) {
   const act = el('button.danger', { type: 'button', disabled: true, click: () => send(false) }, 'Redact');
   const cancel = el('button', { type: 'button', click: close }, 'Cancel');
   const dialog = el('dialog.redact', { 'aria-label': 'Redact this event?', close, input: () => act.disabled = true },
-    el('h2', null, `Redact version ${version} of ${stream}?`),
+    el('h2', null, `Redact version ${version} of ${stream}${ofTenant}?`),
     el('p', null, 'The old values are permanently removed from the book. The action is recorded with your name and the reason.'),
     el('label', null, 'Fields, one on each line', fields), el('label', null, 'Reason', reason),
     report, status, problem, el('div.acts', null, preview, act, cancel));
@@ -56,8 +57,7 @@ function askToRedact(stream, version) {
     preview.disabled = fields.disabled = reason.disabled = hasStarted;
   }
 
-  document.body.append(dialog);
-  dialog.showModal();
+  openDialog('redact', dialog);
 }
 
 /** A button below an event, for users who may redact. */

@@ -1,9 +1,8 @@
 import { el, fetchJson, plural, row, tableOf, text, when } from './dom.js';
-import { aggregatesOf, commandLink, defaultTenant, detailOf, lookupForm, reasonOf } from './lookup.js';
+import { aggregatesOf, commandLink, defaultTenant, detailOf, lines, lookupForm, reasonOf } from './lookup.js';
+import { withPlainKeys } from './tenant.js';
 
 const FirstLimit = 100, MaxLimit = 10_000;
-
-const lines = (first, ...more) => el('div', null, first, more.filter(Boolean).map(line => el('div.soft', null, line)));
 
 const columns = [
   { name: 'Command', class: 'wrap', show: c => lines(c.type ?? 'Unknown type', c.user && `by ${c.user}`, commandLink(c)), title: c => c.command },
@@ -13,7 +12,8 @@ const columns = [
 
 /** The rejections and conflicts of one aggregate. */
 export function rejections(main, [stream = '', tenant = defaultTenant()]) {
-  const form = lookupForm('rejections', [['Stream', 'Stream, such as account/alice'], ['Tenant', 'Tenant']], [stream, tenant]);
+  const form = lookupForm('rejections', [['Stream', 'Stream, such as account/alice'], ['Tenant', 'Tenant']],
+    [tenant === defaultTenant() ? withPlainKeys(stream) : stream, tenant]);
   const note = el('p.lead', { role: 'status' }), { table, body } = tableOf(columns);
   const more = el('button', { type: 'button', hidden: true, click: () => find(limit * 10) }, 'Show older');
   let limit = 0;

@@ -1,7 +1,7 @@
 import { ago, each, el, fetchJson, number, plural, row, tableOf, text, when } from './dom.js';
 import { categoryOf, isEngineStream, learnCategories } from './engine.js';
 import { recentEvents } from './recent.js';
-import { ofTenant, plainName, storedName, tenantQuery } from './tenant.js';
+import { ofTenant, storedName, tenantQuery } from './tenant.js';
 
 /** A search lists pages until it has about this many streams, or has some and has read this many pages. */
 const Enough = 500, MaxPages = 5;
@@ -10,7 +10,7 @@ const Enough = 500, MaxPages = 5;
 const Preview = 10;
 
 const columns = [
-  { name: 'Stream', class: 'wrap', show: s => el('a', { href: `#/streams/${encodeURIComponent(s.stream)}` }, plainName(s.stream)), title: s => s.stream },
+  { name: 'Stream', class: 'wrap', show: s => el('a', { href: `#/streams/${encodeURIComponent(s.stream)}` }, s.stream), title: s => s.stream },
   { name: 'Events', class: 'n', show: s => number(s.version) },
   { name: 'Last event', class: 'n', show: s => s.last ? ago(s.last) : 'deleted', title: s => s.last ? when(s.last) : '' },
 ];

@@ -1,9 +1,9 @@
 import { asOfPath } from './asof.js';
 import { changes } from './diff.js';
-import { ago, each, el, eventPath, fetchJson, number, oneLine, plural, text, when } from './dom.js';
+import { ago, each, el, eventPath, fetchJson, number, oneLine, plural, text, verbatim, when } from './dom.js';
 import { redactButton } from './redact.js';
 import { search } from './search.js';
-import { plainName, storedName } from './tenant.js';
+import { storedName } from './tenant.js';
 import { timersOfStream } from './timers.js';
 
 /** The list of streams, or one of them. */
@@ -18,13 +18,13 @@ const notesOf = event => [
 const eventRow = (name, event, choose) => el('li', null,
   el('button.pick', { type: 'button', click: () => choose(event.version), 'aria-label': `Version ${event.version}: ${event.type}` },
     el('span.n.soft', null, number(event.version)),
-    el('span', null, event.type, el('span.mono.soft.wide', null, oneLine(event.body))),
+    el('span', null, event.type, el('span.mono.soft.wide', null, verbatim(oneLine(event.body)))),
     el('time.soft', { datetime: event.time, title: when(event.time) }, ago(event.time))),
-  el('div.detail', null, el('pre', null, event.body), el('p.soft', null, el('a', { href: eventPath(event) }, 'Show command'), notesOf(event)),
+  el('div.detail', null, el('pre', null, verbatim(event.body)), el('p.soft', null, el('a', { href: eventPath(event) }, 'Show command'), notesOf(event)),
     redactButton(name, event)));
 
 function stream(main, name, wanted) {
-  const [category, ...key] = plainName(name).split('/');
+  const [category, ...key] = name.split('/');
   const lead = el('p.lead'), list = el('ol.events', { 'aria-label': 'Events, newest first' }), timers = timersOfStream();
   const more = el('button', { type: 'button', hidden: true, click: () => older() }, 'Earlier events');
   const slider = el('input', { type: 'range', min: 1, 'aria-label': 'Version', input: () => choose(Number(slider.value)) });
@@ -60,9 +60,9 @@ function stream(main, name, wanted) {
       if (now !== turn) return;
       text(title, `State at version ${number(version)}`);
       text(note, version === last ? 'current' : `of ${number(last)}`);
-      state.replaceChildren(...changes(at.stateBefore ?? '', at.state ?? '').map(([kind, line]) => el(`span${kind ? '.' + kind : ''}`, null, line + '\n')));
+      state.replaceChildren(...changes(at.stateBefore ?? '', at.state ?? '').map(([kind, line]) => el(`span${kind ? '.' + kind : ''}`, null, verbatim(line + '\n'))));
     } catch (error) {
-      if (now === turn) state.textContent = error.message;
+      if (now === turn) text(state, error.message);
     }
   }
 

@@ -24,11 +24,13 @@ export function storedName(name) {
   return tenant && category && !key.startsWith(Mark) ? category + prefix + key : name;
 }
 
-/** The name by which the tenant knows a stream. */
-export function plainName(stream) {
-  const [category, key] = split(stream);
-  return tenant && isShown(stream) ? category + key.slice(prefix.length) : stream;
-}
+const storedKey = /@tenant:([\w.-]+)\/([^\s,'"]*)/g;
+
+/** A text with the keys as the chosen tenant knows them. Other tenants' keys keep their prefix. */
+export const withPlainKeys = value => tenant ? value.replace(storedKey, (stored, name, key) => name === tenant ? key : stored) : value;
+
+/** The tenant of the first stored key in a text, if any. */
+export const tenantIn = value => [...value.matchAll(storedKey)][0]?.[1];
 
 /** Makes a field choose the tenant. The page is loaded again, so nothing of the former one is left. */
 export function chooseTenantWith(input) {
@@ -38,7 +40,7 @@ export function chooseTenantWith(input) {
     if (name === tenant || !input.reportValidity()) return;
     if (name) address.searchParams.set('tenant', name);
     else address.searchParams.delete('tenant');
-    address.hash = address.hash.replace(/^(#\/(streams|commands))\/.*/, '$1');
+    address.hash = address.hash.replace(/^(#\/(streams|commands|rejections))\/.*/, '$1');
     location.assign(address);
   });
 }

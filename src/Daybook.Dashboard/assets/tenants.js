@@ -1,5 +1,6 @@
 import { ask, possibleActions } from './actions.js';
-import { each, el, fetchJson, plural, text, when } from './dom.js';
+import { each, el, plural, text, when } from './dom.js';
+import { listTenants } from './notice.js';
 
 /** A listing asks every partition, so it is repeated less often while nothing is in progress. */
 const interval = 10_000;
@@ -47,7 +48,7 @@ export function tenants(main) {
   return () => performance.now() < dueAt ? null : reload();
 
   async function reload() {
-    const [actions, all] = await Promise.all([possibleActions(), fetchJson('api/tenants')]);
+    const [actions, all] = await Promise.all([possibleActions(), listTenants()]);
     dueAt = all.some(tenant => tenant.step) ? -Infinity : performance.now() + interval;
     text(lead, all.length ? `${plural(all.length, 'tenant')}.` : 'No tenant has data in this book.');
     each(list, all, tenant => JSON.stringify(tenant), tenant => tenantItem(tenant, actions, reload));

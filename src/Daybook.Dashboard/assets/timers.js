@@ -1,7 +1,7 @@
 import { duration, each, el, fetchJson, number, plural, row, tableOf, text, when } from './dom.js';
 import { runsTimers } from './engine.js';
 import { eventsBetween, inParallel } from './recent.js';
-import { isShown, ofTenant, plainName } from './tenant.js';
+import { isShown, ofTenant } from './tenant.js';
 
 const Scheduled = 'daybook.command-scheduled.v1', Cancelled = 'daybook.command-cancelled.v1';
 
@@ -14,7 +14,7 @@ const columns = [
   { name: 'Due', class: 'n', show: t => `in ${duration(t.at - Date.now())}`, title: t => when(t.at) },
 ];
 
-const streamColumn = { name: 'Stream', class: 'wrap', show: t => el('a', { href: `#/streams/${encodeURIComponent(t.stream)}/${t.version}` }, plainName(t.stream)) };
+const streamColumn = { name: 'Stream', class: 'wrap', show: t => el('a', { href: `#/streams/${encodeURIComponent(t.stream)}/${t.version}` }, t.stream) };
 
 const isOfTimer = event => event.type === Scheduled || event.type === Cancelled;
 
