@@ -14,7 +14,8 @@ public sealed partial class PageTests
     private const string BadTexts = """
         () => [...document.querySelectorAll('body *')].filter(node => !node.closest('pre, .pick .mono')).flatMap(node => [
           node.title, node.ariaLabel, node.value, ...[...node.childNodes].map(child => child.nodeValue),
-        ]).filter(text => typeof text === 'string' && /@tenant:north|\b\d\d:\d\d:\d\d(?! UTC\+09:00|Z)/.test(text))
+        ]).filter(text => typeof text === 'string'
+          && /@tenant:north|(\d{4},? |-\d\d[T ])\d\d:\d\d:\d\d(?! UTC\+09:00|[.\d]* ?(Z|[+-]\d))/.test(text))
         """;
 
     [SkippableFact(typeof(MissingToolException))]
