@@ -46,6 +46,43 @@ public sealed class PackageTests
         Assert.Contains("error DAYBOOK008", built.Output, StringComparison.Ordinal);
         Assert.Contains("error DAYBOOK011", built.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("error CS0311", built.Output, StringComparison.Ordinal); // the generator has made it a model
+        await AssertNewRulesStayWarningsAsync(folder);
+    }
+
+    private static async Task AssertNewRulesStayWarningsAsync(PackageFolder folder)
+    {
+        File.Delete(folder["Acme/daybook.events.lock"]);
+        await File.WriteAllTextAsync(folder["Acme/Code.cs"], $$"""
+            #nullable enable
+            using System.Threading.Tasks;
+            using Daybook.Projections;
+            {{Code.Accounts}}
+            public sealed record Address([Unique] string Street);
+            public sealed record Branch(Address Address) { public static Branch Create(Opened e) => new(new Address("a")); }
+            public sealed record Pay(string From, string To);
+            [Projection("rows")] public sealed class Rows : IDocumentProjection<string>
+            {
+                public IEnumerable<string> KeysOf(ProjectedEvent e) => [];
+                public string? Apply(string key, string? row, ProjectedEvent e) => row;
+            }
+            public static class Handlers
+            {
+                public static Decision Handle(Open c, Account? account) => Decision.Emit(new Opened(Guid.NewGuid(), c.At));
+                public static Decision Handle(Pay c, Account from, Account to) => Decision.Nothing;
+                public static async Task RunAsync(IDaybook book, IProjections all, Pay pay, CommandId id)
+                {
+                    if (await book.SendAsync(pay, id) is Outcome.Accepted accepted)
+                        await all.WaitForAsync("rows", accepted.Position);
+                }
+            }
+            """);
+
+        var built = await Tool.RunAsync(
+            "dotnet", ["build", folder["Acme"], "--no-restore", "-p:TreatWarningsAsErrors=true", .. PackageFolder.OneNode]);
+
+        Assert.Contains("error DAYBOOK002", built.Output, StringComparison.Ordinal);
+        Assert.Contains("warning DAYBOOK014", built.Output, StringComparison.Ordinal);
+        Assert.Contains("warning DAYBOOK015", built.Output, StringComparison.Ordinal);
     }
 
     /// <summary>Packages use each other's internal members, so a user must not be able to mix their versions.</summary>

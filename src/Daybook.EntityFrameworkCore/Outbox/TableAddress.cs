@@ -1,3 +1,4 @@
+using Daybook.Postgres.Outbox;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -19,7 +20,5 @@ internal sealed record TableAddress(string Database, string Table, string? Conne
     /// <summary>Asks PostgreSQL which table it is. With other providers, only the names are known.</summary>
     public string Identify(DbContext context) => context.Database.ProviderName != "Npgsql.EntityFrameworkCore.PostgreSQL"
         ? $"{Database}/{Table}"
-        : context.Database.SqlQuery<string>(
-            $"select concat_ws('/', extract(epoch from pg_postmaster_start_time()), current_database(), to_regclass({Table})::oid)")
-            .AsEnumerable().Single();
+        : context.Database.SqlQueryRaw<string>(TableIdentity.Query("{0}"), Table).AsEnumerable().Single();
 }

@@ -10,8 +10,7 @@ namespace Daybook.Postgres.Outbox;
 /// <summary>The statements of the outbox. None keeps anything in its session, so they work through a pooler.</summary>
 internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table) : IOutboxTable
 {
-    private const string Identity =
-        "select concat_ws('/', extract(epoch from pg_postmaster_start_time()), current_database(), to_regclass($1)::oid)";
+    private static readonly string s_identity = TableIdentity.Query("$1");
 
     /// <summary>The connection strings that are known to lead to the table.</summary>
     private readonly ConcurrentDictionary<string, bool> _verified = new() { [source.ConnectionString] = true };
@@ -85,9 +84,9 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table)
     private async Task VerifyAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         using var outside = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
-        using var command = Command(connection, Identity, [table]);
+        using var command = Command(connection, s_identity, [table]);
         var found = await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
-        if (!Equals(found, await RunAsync(Identity, [table], cancellationToken).ConfigureAwait(false)))
+        if (!Equals(found, await RunAsync(s_identity, [table], cancellationToken).ConfigureAwait(false)))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The transaction is in the database '{connection.Database}' on '{connection.Host}', but the outbox is in another " +
                 "server, database or schema. Open the connection from the data source of AddPostgresOutbox.");

@@ -70,12 +70,15 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
         var tenants = book.Client.Models.Tenants;
         if (!tenants.HasSuspended)
             return await table.ReadAsync("", 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
-        for (var first = ""; first is not null;)
+        string? last = null; // a transaction may continue on the next page
+        await foreach (var rows in OutboxPage.ReadAllAsync(table, cancellationToken).ConfigureAwait(false))
         {
-            var page = await OutboxPage.ReadAsync(table, first, cancellationToken).ConfigureAwait(false);
-            if (page.Rows.DistinctBy(row => OutboxKey.BatchOf(row.Key)).Any(row => !tenants.IsSuspended(OutboxEntry.TenantOf(row))))
-                return true;
-            first = page.IsCut ? OutboxKey.After(OutboxKey.BatchOf(page.Rows[^1].Key)) : null;
+            foreach (var batch in rows.GroupBy(row => OutboxKey.BatchOf(row.Key)))
+            {
+                if (batch.Key != last && !tenants.IsSuspended(OutboxEntry.TryParse(batch.First())?.ScopeName()))
+                    return true;
+                last = batch.Key;
+            }
         }
         return false;
     }

@@ -33,15 +33,12 @@ internal static class OutboxBodies
         var model = client.Models.Now;
         if (model.Codec.Personal.Values is not { } values || !values.Has(model.Names.Find(entry.Type).CommandType))
             return null;
-        var sent = await ReadAsync(model, entry, cancellationToken).ConfigureAwait(false);
-        var request = sent.Unprepared(new(entry.Id), entry.Scope());
-        if (request.HasTwoSpellings)
-            await new KeyedStreams(client.Models, client.Partitions).RespellAsync(request).ConfigureAwait(false);
+        var request = await RequestOfAsync(client, model, entry, cancellationToken).ConfigureAwait(false);
         while (true)
         {
             try
             {
-                return entry with { Body = values.SealTimer(sent.Command, entry.Body, request.First.Stream, FrozenSet<string>.Empty) };
+                return entry with { Body = values.SealTimer(request.Command!, entry.Body, request.First.Stream, FrozenSet<string>.Empty) };
             }
             catch (LoadNeededException needed)
             {
@@ -56,6 +53,17 @@ internal static class OutboxBodies
         var binding = model.Names.Find(entry.Type);
         var body = await SealedCommands.OpenAsync(model.Codec, entry.Body, binding.CommandType, cancellationToken).ConfigureAwait(false);
         return binding.Accept(new CommandBody(body, model.Codec.Serializer));
+    }
+
+    /// <summary>Reads a command with its aggregates, as the book spells them.</summary>
+    /// <exception cref="DaybookException">This release cannot read the command.</exception>
+    public static async ValueTask<WriteRequest> RequestOfAsync(
+        BookClient client, BookModel model, OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        var request = (await ReadAsync(model, entry, cancellationToken).ConfigureAwait(false)).Unprepared(new(entry.Id), entry.Scope());
+        if (request.HasTwoSpellings)
+            await new KeyedStreams(client.Models, client.Partitions).RespellAsync(request).ConfigureAwait(false);
+        return request;
     }
 
     private static byte[] Serialize(CommandBinding binding, object command, int limit)

@@ -64,12 +64,12 @@ internal sealed record OutboxEntry
         }
     }
 
-    /// <returns>Null if the row has no tenant, or cannot be read.</returns>
-    public static string? TenantOf(OutboxRow row)
+    /// <returns>Null if the row cannot be read.</returns>
+    public static OutboxEntry? TryParse(OutboxRow row)
     {
         try
         {
-            return Parse(row.Content).Headers?.GetValueOrDefault(TenantScope.Header);
+            return Parse(row.Content);
         }
         catch (DaybookException)
         {
@@ -79,7 +79,9 @@ internal sealed record OutboxEntry
 
     public string ToJson() => JsonSerializer.Serialize(this, OutboxJson.Default.OutboxEntry);
 
-    public TenantScope Scope() => Headers?.GetValueOrDefault(TenantScope.Header) is { } tenant ? TenantScope.Named(tenant) : default;
+    public string? ScopeName() => Headers?.GetValueOrDefault(TenantScope.Header);
+
+    public TenantScope Scope() => ScopeName() is { } tenant ? TenantScope.Named(tenant) : default;
 
     public CommandOptions Options() => Scope().Qualify(new CommandOptions
     {

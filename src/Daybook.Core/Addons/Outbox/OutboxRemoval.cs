@@ -34,10 +34,10 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
 
     private async ValueTask EditRowsAsync(IOutboxTable table, IDataEditor editor, CancellationToken cancellationToken)
     {
-        for (var first = ""; first is not null;)
+        await foreach (var rows in OutboxPage.ReadAllAsync(table, cancellationToken).ConfigureAwait(false))
         {
-            var (page, deleted) = (await OutboxPage.ReadAsync(table, first, cancellationToken).ConfigureAwait(false), new List<string>());
-            foreach (var row in page.Rows)
+            var deleted = new List<string>();
+            foreach (var row in rows)
             {
                 if (Parse(row, editor) is not { } entry)
                     continue;
@@ -52,7 +52,6 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
             }
             if (deleted.Count > 0)
                 await table.DeleteAsync(deleted, cancellationToken).ConfigureAwait(false);
-            first = page.IsCut ? OutboxKey.Next(page.Rows[^1].Key) : null;
         }
     }
 

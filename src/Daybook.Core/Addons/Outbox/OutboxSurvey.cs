@@ -28,10 +28,9 @@ internal sealed class OutboxSurvey(OutboxRemoval removal, IDataSurvey survey)
 
     private async ValueTask SearchRowsAsync(IOutboxTable table, CancellationToken cancellationToken)
     {
-        for (var first = ""; first is not null;)
+        await foreach (var rows in OutboxPage.ReadAllAsync(table, cancellationToken).ConfigureAwait(false))
         {
-            var page = await OutboxPage.ReadAsync(table, first, cancellationToken).ConfigureAwait(false);
-            foreach (var row in page.Rows.DistinctBy(each => each.Key))
+            foreach (var row in rows.DistinctBy(each => each.Key))
             {
                 var name = $"The outbox row '{row.Key}'";
                 try
@@ -44,7 +43,6 @@ internal sealed class OutboxSurvey(OutboxRemoval removal, IDataSurvey survey)
                     survey.Remains($"{name} could not be searched. {e.Message}");
                 }
             }
-            first = page.IsCut ? OutboxKey.Next(page.Rows[^1].Key) : null;
         }
     }
 

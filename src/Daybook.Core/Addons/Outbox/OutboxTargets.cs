@@ -8,10 +8,7 @@ internal static class OutboxTargets
     {
         try
         {
-            var command = await OutboxBodies.ReadAsync(client.Models.Now, entry, cancellationToken).ConfigureAwait(false);
-            var request = command.Unprepared(new(entry.Id), entry.Scope());
-            if (request.HasTwoSpellings)
-                await new KeyedStreams(client.Models, client.Partitions).RespellAsync(request).ConfigureAwait(false);
+            var request = await OutboxBodies.RequestOfAsync(client, client.Models.Now, entry, cancellationToken).ConfigureAwait(false);
             return (request.All ?? [request.First]).Select(target => target.Stream.Value).ToArray();
         }
         catch (DaybookException e) when (!TransientErrors.Is(e))

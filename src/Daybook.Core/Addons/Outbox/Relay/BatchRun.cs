@@ -14,13 +14,14 @@ internal sealed class BatchRun(Book book, string outbox, List<OutboxRow> rows, H
     /// <summary>During a rolling deploy, a newer process may queue a command that this one cannot read.</summary>
     private static readonly TimeSpan s_deploy = TimeSpan.FromMinutes(10);
 
+    private readonly OutboxEntry? _first = OutboxEntry.TryParse(rows[0]);
     private long _attemptedAt = clock.GetTimestamp();
     private int _finished;
     private volatile bool _hasEnded;
 
     public bool HasEnded => _hasEnded;
 
-    public string? Tenant { get; } = OutboxEntry.TenantOf(rows[0]);
+    public string? Tenant => _first?.ScopeName();
 
     /// <summary>Roughly the memory that it holds.</summary>
     public long Weight { get; } = rows.Sum(row => (long)Math.Max(LeastWeight, row.Content.Length));
@@ -60,7 +61,7 @@ internal sealed class BatchRun(Book book, string outbox, List<OutboxRow> rows, H
 
     private async ValueTask<bool> TryFinishAsync(OutboxRow row, CancellationToken cancellationToken)
     {
-        var (entry, client) = (OutboxEntry.Parse(row.Content), book.Client);
+        var (entry, client) = ((_finished == 0 ? _first : null) ?? OutboxEntry.Parse(row.Content), book.Client);
         if (client.Models.Tenants.IsSuspended(entry.Scope().Tenant))
             return false;
         var address = OutboxLetters.AddressOf(row.Key, entry, client.Partitions.Map);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Daybook.Outboxes;
 
 /// <summary>Consecutive rows of a table, limited in number and size.</summary>
@@ -19,5 +21,17 @@ internal sealed record OutboxPage(List<OutboxRow> Rows, bool IsCut)
                 return new(rows, IsCut: true);
         }
         return new(rows, rows.Count == MostRows);
+    }
+
+    /// <summary>Reads a whole table. The caller may change the rows of a page before it takes the next.</summary>
+    public static async IAsyncEnumerable<List<OutboxRow>> ReadAllAsync(
+        IOutboxTable table, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (var first = ""; first is not null;)
+        {
+            var page = await ReadAsync(table, first, cancellationToken).ConfigureAwait(false);
+            yield return page.Rows;
+            first = page.IsCut ? OutboxKey.Next(page.Rows[^1].Key) : null;
+        }
     }
 }
