@@ -120,6 +120,19 @@ public sealed class OutboxGuaranteeTests
         Assert.True(shares.TryTake("north", 1));
     }
 
+    [Theory, InlineData(4), InlineData(1000)]
+    public void Tenants_that_hang_do_not_stop_the_relay(int hanging)
+    {
+        var shares = new TenantShares(4000);
+
+        var taken = Enumerable.Range(0, hanging)
+            .Select(tenant => Enumerable.Range(0, 4000).TakeWhile(_ => shares.TryTake($"t{tenant}", 1)).Count()).ToList();
+
+        Assert.Equal((1000, 750), (taken[0], taken[1]));
+        Assert.True(shares.HasRoom);
+        Assert.True(shares.TryTake("healthy", 1));
+    }
+
     private sealed class MinuteClock : TimeProvider
     {
         public int Minutes { get; set; }

@@ -28,7 +28,7 @@ internal sealed class OutboxRelay
     private readonly CancellationToken _ownership;
     private readonly Dictionary<string, BatchRun> _runs = [];
     private readonly HashSet<string> _postponed = []; // until the next full pass
-    private readonly TenantShares _shares = new(MostWeight / 4);
+    private readonly TenantShares _shares = new(MostWeight);
     private HashSet<LetterKey>? _letters; // listed again in each full pass, since only that retries a row
     private string? _error, _earlierError;
 
@@ -73,7 +73,7 @@ internal sealed class OutboxRelay
         if (_book.Level.Value < BookLevels.V04)
             return NextRun.Blocked($"The outbox needs the book at level {BookLevels.V04}. Run 'daybook upgrade finalize'.", s_blockedPause);
         using var turn = await _stepping.EnterAsync(stop).ConfigureAwait(false);
-        var hasRoom = _runs.Values.Sum(run => run.Weight) < MostWeight;
+        var hasRoom = _shares.HasRoom;
         if (hasRoom)
             await SendAsync(await ReadAsync(stop).ConfigureAwait(false), stop).ConfigureAwait(false);
         await DeleteFinishedAsync(stop).ConfigureAwait(false);
