@@ -8,6 +8,7 @@ using Daybook.Subjects;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Postgres.Tests.Outbox;
 
@@ -20,6 +21,8 @@ internal sealed class ClubHost : IAsyncDisposable
 
     public Doorman Doorman { get; } = new();
 
+    public LogLines Log { get; } = new();
+
     public IServiceProvider Services => _host!.Services;
 
     public Book Book => Services.GetRequiredService<IBookHost>().Local!;
@@ -31,6 +34,7 @@ internal sealed class ClubHost : IAsyncDisposable
     {
         await StopAsync();
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.AddProvider(Log);
         builder.ConfigureContainer(new DefaultServiceProviderFactory(new() { ValidateScopes = true }));
         builder.Services.AddSingleton(Doorman).AddPooledDbContextFactory<ClubDb>(options =>
         {

@@ -58,6 +58,10 @@ public sealed class OutboxLetterTests
         Assert.Single(await club.RowsAsync());
         Assert.True(await first.DismissAsync());
         Assert.False(await first.DismissAsync());
+        var log = string.Join('\n', club.Log.Lines);
+        Assert.Matches($"Command {first.Id.Value} of the outbox became the dead letter", log);
+        Assert.Matches("letters of the outbox use 1 of 1", log);
+        Assert.DoesNotMatch("(?i)reaction 'outbox'", log);
     }
 
     [Fact]

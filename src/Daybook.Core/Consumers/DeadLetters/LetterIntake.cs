@@ -28,10 +28,23 @@ internal sealed class LetterIntake(LetterContext context, LetterIndex index)
                 return; // the event has had its effect, and came again only because progress was lost
             if (!await letters.TryCreateAsync(key, letter, parts, Limit, cancellationToken).ConfigureAwait(false))
                 throw new PoisonEventException(ProjectionId.ReactionPrefix + reaction, recorded, NoRoom(error));
-            context.Logger.DeadLettered(reaction, recorded.Stream, recorded.Version, attempts, letter.Error);
-            if (letters.UsedBy(reaction) is var used && used >= WarningShare * Limit)
-                context.Logger.LettersNearLimit(reaction, used, Limit);
+            LogAdded(letter, recorded, letters.UsedBy(reaction));
         }
+    }
+
+    private void LogAdded(LetterRecord letter, RecordedEvent recorded, int used)
+    {
+        var isCommand = LetterRecord.IsOfOutbox(recorded);
+        if (isCommand)
+            context.Logger.CommandLettered(letter.Id, recorded.Stream, recorded.Version, letter.Error);
+        else
+            context.Logger.DeadLettered(letter.Reaction, recorded.Stream, recorded.Version, letter.Attempts, letter.Error);
+        if (used < WarningShare * Limit)
+            return;
+        if (isCommand)
+            context.Logger.OutboxNearLimit(used, Limit);
+        else
+            context.Logger.LettersNearLimit(letter.Reaction, used, Limit);
     }
 
     /// <summary>Finds an earlier letter of the same event. Deletes whatever else has its key: the remains of an interrupted write, or the

@@ -15,14 +15,22 @@ internal static partial class LetterLog
     public static partial void LettersNearLimit(this ILogger logger, string reaction, int used, int limit);
 
     [LoggerMessage(1332, LogLevel.Information,
-        "The dead letter of reaction '{Reaction}' for version {Version} of stream '{Stream}' was replayed")]
+        "The dead letter of '{Reaction}' for version {Version} of stream '{Stream}' was replayed")]
     public static partial void LetterReplayed(this ILogger logger, string reaction, StreamId stream, StreamVersion version);
 
     [LoggerMessage(1333, LogLevel.Warning,
-        "Replaying the dead letter of reaction '{Reaction}' for version {Version} of stream '{Stream}' failed: {Error}")]
+        "Replaying the dead letter of '{Reaction}' for version {Version} of stream '{Stream}' failed: {Error}")]
     public static partial void ReplayFailed(this ILogger logger, string reaction, StreamId stream, StreamVersion version, string error);
 
     [LoggerMessage(1334, LogLevel.Warning,
-        "The dead letter of reaction '{Reaction}' for version {Version} of stream '{Stream}' was dropped")]
+        "The dead letter of '{Reaction}' for version {Version} of stream '{Stream}' was dropped")]
     public static partial void LetterDropped(this ILogger logger, string reaction, StreamId stream, StreamVersion version);
+
+    [LoggerMessage(1872, LogLevel.Warning,
+        "Command {Id} of the outbox became the dead letter for version {Version} of '{Stream}': {Error}")]
+    public static partial void CommandLettered(this ILogger logger, Guid id, StreamId stream, StreamVersion version, string error);
+
+    [LoggerMessage(1873, LogLevel.Warning,
+        "The dead letters of the outbox use {Used} of {Limit} slots. Replay or drop some; at the limit rejected rows stay in the table")]
+    public static partial void OutboxNearLimit(this ILogger logger, int used, int limit);
 }

@@ -107,7 +107,7 @@ internal sealed record LetterRecord
         Error = Error,
     };
 
-    private static bool IsOfOutbox(RecordedEvent recorded) => recorded.Stream.Value.StartsWith(OutboxPrefix, StringComparison.Ordinal);
+    public static bool IsOfOutbox(RecordedEvent recorded) => recorded.Stream.Value.StartsWith(OutboxPrefix, StringComparison.Ordinal);
 }
 
 /// <summary>The replays of a letter that began, one after the other, and recorded no result.</summary>
