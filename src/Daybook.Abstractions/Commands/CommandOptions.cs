@@ -38,7 +38,7 @@ public sealed record CommandOptions
     public IReadOnlyList<string>? WaitFor { get; init; }
 
     /// <summary>A hash of the request that the command was created from. A retry is then recognized by that instead of by the command's
-    /// content. 0 for none.</summary>
+    /// content. Its low 40 bits are recorded as they are, so it can also be an earlier fingerprint of the command. 0 for none.</summary>
     internal ulong RequestHash { get; init; }
 
     /// <summary>The activity in which the command was sent, in the form of W3C Trace Context; null for none.</summary>

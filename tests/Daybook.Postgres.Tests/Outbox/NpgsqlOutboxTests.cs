@@ -125,6 +125,22 @@ public sealed class NpgsqlOutboxTests(SharedPostgres postgres)
         Assert.IsType<Outcome.Accepted>(await queued.OutcomeAsync());
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Dropped_failure_is_reported_as_discarded()
+    {
+        await using var source = NpgsqlDataSource.Create(await postgres.DatabaseAsync());
+        await using var book = await OpenAsync(source);
+        await using var connection = await source.OpenConnectionAsync();
+        await using var transaction = await connection.BeginTransactionAsync();
+        var queued = await transaction.EnqueueAsync(book, new Sign("ann", "Annabel"));
+        await transaction.CommitAsync();
+        await Assert.ThrowsAsync<DaybookException>(() => queued.OutcomeAsync().AsTask());
+
+        Assert.True(await queued.DismissAsync());
+
+        Assert.Equal("discarded", Assert.IsType<Outcome.Rejected>(await queued.OutcomeAsync()).Reason);
+    }
+
     private static async Task<Book> OpenAsync(NpgsqlDataSource source)
     {
         await using var create = source.CreateCommand(PostgresOutbox.CreateTableSql("Queued Commands"));

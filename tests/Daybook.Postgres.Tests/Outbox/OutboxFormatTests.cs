@@ -29,6 +29,7 @@ public sealed class OutboxFormatTests
 
         Assert.Equal(Key, OutboxKey.First(entry.At, new("00000000-0000-0000-0123-456789abcdef")));
         Assert.Equal(s_row, entry.ToJson());
+        Assert.Matches("true,\"fingerprint\":18446744073709551615,", (entry with { Fingerprint = ulong.MaxValue }).ToJson());
         Assert.Equal(s_row[..^1] + ",\"rejection\":\"no\",\"failure\":\"HandlerFailed\"}",
             (entry with { Rejection = "no", Failure = ErrorCode.HandlerFailed }).ToJson());
     }
@@ -43,6 +44,7 @@ public sealed class OutboxFormatTests
         Assert.Equal($"122 016F01017201730200000000000000{json}0165", BytesOf(new AddLetterQuery("o", address, new(entry, "e"))));
         Assert.Equal("123 016F01017201730200000000000000", BytesOf(new FindLetterQuery("o", address)));
         Assert.Equal($"124 016F{json}", BytesOf(new SealQuery("o", entry)));
+        Assert.Equal($"125 01000000{json}", BytesOf(new CloseIdQuery(new(1), entry)));
     }
 
     [Fact]

@@ -10,7 +10,7 @@ internal static class OutboxBodies
 {
     /// <summary>Checks a command as far as that is possible without sending it, and serializes it.</summary>
     /// <exception cref="DaybookException">It has no handler, names no aggregate, or cannot be stored.</exception>
-    public static OutboxEntry Write(OutboxSite site, object command, CommandId id, CommandOptions? options)
+    public static OutboxEntry Write(OutboxSite site, object command, CommandId id, bool isIdGiven, CommandOptions? options)
     {
         var (given, model) = (TenantScope.Checked(RequestCheck.Command(id, options)), site.Model);
         var binding = model.Command(command.GetType());
@@ -19,6 +19,7 @@ internal static class OutboxBodies
         return new()
         {
             Format = OutboxEntry.NewestFormat, Id = id.Value, At = site.Time.GetUtcNow(),
+            IsIdGiven = isIdGiven, Fingerprint = isIdGiven ? request.Fingerprint : 0,
             Type = CommandNames.FullNameOf(binding.CommandType), Stream = request.First.Stream.Value,
             Body = Serialize(binding, command, site.Options.MaxRecordBytes),
             Tenant = given.Tenant, User = given.User, CorrelationId = given.CorrelationId, CausationId = given.CausationId,

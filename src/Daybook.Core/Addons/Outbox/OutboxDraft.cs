@@ -18,8 +18,8 @@ public sealed class OutboxDraft
         var scope = (book as TenantBook)?.Scope ?? host.Ambient.Scope;
         (Site, Options) = (OutboxSite.Of(host, outbox), options);
         Id = id ?? new CommandId(Guid.CreateVersion7(Site.Clock.GetUtcNow()));
-        Entry = OutboxBodies.Write(Site, command, scope.Qualify(Id), scope.IsNone ? options : TenantBook.OptionsIn(scope, options))
-            with { IsIdGiven = id is not null };
+        Entry = OutboxBodies.Write(
+            Site, command, scope.Qualify(Id), isIdGiven: id is not null, scope.IsNone ? options : TenantBook.OptionsIn(scope, options));
     }
 
     /// <summary>The table that the relay reads.</summary>

@@ -18,6 +18,10 @@ internal sealed record OutboxEntry
     /// <summary>Whether the application chose the id, so that another command may have it too.</summary>
     public bool IsIdGiven { get; init; }
 
+    /// <summary>With a given id, the command's fingerprint when it was queued. A removal or a release may change its content later.
+    /// </summary>
+    public ulong Fingerprint { get; init; }
+
     public required DateTimeOffset At { get; init; }
 
     public required string Type { get; init; }
@@ -79,6 +83,9 @@ internal sealed record OutboxEntry
 
     public string ToJson() => JsonSerializer.Serialize(this, OutboxJson.Default.OutboxEntry);
 
+    /// <summary>From when its id is searched. A given id may be older than its row. The first second is reserved for imports.</summary>
+    public DateTimeOffset Cause() => IsIdGiven ? DateTimeOffset.FromUnixTimeSeconds(2) : At;
+
     public string? ScopeName() => Headers?.GetValueOrDefault(TenantScope.Header);
 
     public TenantScope Scope() => ScopeName() is { } tenant ? TenantScope.Named(tenant) : default;
@@ -86,7 +93,7 @@ internal sealed record OutboxEntry
     public CommandOptions Options() => Scope().Qualify(new CommandOptions
     {
         Tenant = Tenant, User = User, CorrelationId = CorrelationId, CausationId = CausationId, Headers = Headers,
-        ExpectedVersion = Expected is { } version ? ExpectedVersion.Exactly(new(version)) : ExpectedVersion.Any,
+        ExpectedVersion = Expected is { } version ? ExpectedVersion.Exactly(new(version)) : ExpectedVersion.Any, RequestHash = Fingerprint,
     });
 }
 

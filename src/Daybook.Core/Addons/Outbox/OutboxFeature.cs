@@ -13,6 +13,7 @@ internal sealed class OutboxFeature : BookFeature
         new(AddLetterQuery.Number, AddLetterQuery.Read),
         new(FindLetterQuery.Number, FindLetterQuery.Read),
         new(SealQuery.Number, SealQuery.Read),
+        new(CloseIdQuery.Number, CloseIdQuery.Read),
     ];
 
     public override void Prepare(DaybookBuilder builder, BookPlan plan)

@@ -56,8 +56,6 @@ internal sealed class OutboxLetters(Book book) : ILetterSource
             : null;
     }
 
-    /// <summary>A recorded rejection is final for its id, so a replay takes the next of a fixed sequence. An id is used only after the one
-    /// before it was rejected, so at most one has an effect.</summary>
     public async ValueTask<Exception?> DeliverAsync(RecordedEvent recorded, int attempt, CancellationToken cancellationToken)
     {
         var entry = EntryOf(recorded);
@@ -65,10 +63,7 @@ internal sealed class OutboxLetters(Book book) : ILetterSource
             return new DaybookException(ErrorCode.TenantSuspended, "The tenant is suspended. Resume it, then replay the letter.");
         try
         {
-            var id = new CommandId(entry.Id);
-            while (await OutboxTargets.OutcomeOfAsync(book.Client, entry with { Id = id.Value }, cancellationToken).ConfigureAwait(false)
-                is Outcome.Rejected or Outcome.Conflict)
-                id = new IdempotencyId(id.Value).ToCommandId("replay");
+            var (id, _) = await OutboxTargets.LastAttemptAsync(book.Client, entry, cancellationToken).ConfigureAwait(false);
             var letter = await new OutboxSender(book.Client).SendAsync(entry, id, cancellationToken).ConfigureAwait(false);
             return letter is null ? null : ErrorOf(letter);
         }

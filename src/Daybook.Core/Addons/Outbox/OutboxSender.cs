@@ -9,16 +9,12 @@ namespace Daybook.Outboxes;
 /// <summary>Makes one attempt at a queued command. Its id is remembered for ever, so attempts can be repeated at any time.</summary>
 internal sealed class OutboxSender(BookClient client)
 {
-    /// <summary>A given id may be older than its row, so all permanent ids are searched. The first second is reserved for imports.
-    /// </summary>
-    private static readonly DateTimeOffset s_anyAge = DateTimeOffset.FromUnixTimeSeconds(2);
-
     /// <returns>Null if the command was accepted, or its tenant deleted. Otherwise its dead letter.</returns>
     /// <exception cref="Exception">The attempt failed for a transient reason, and may have taken effect.</exception>
     public async Task<OutboxLetter?> SendAsync(OutboxEntry entry, CommandId id, CancellationToken cancellationToken)
     {
         AmbientTenant.LeaveAll(); // the entry has its scope and its recorded id
-        using var cause = CommandCause.Enter(entry.IsIdGiven ? s_anyAge : entry.At);
+        using var cause = CommandCause.Enter(entry.Cause());
         using var trace = SafeActivity.Continue(BookTelemetry.Activities, "relay outbox", entry.TraceParent);
         try
         {

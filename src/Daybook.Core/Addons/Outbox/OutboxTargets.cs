@@ -29,4 +29,18 @@ internal static class OutboxTargets
         var streams = await OfAsync(client, entry, cancellationToken).ConfigureAwait(false);
         return await client.OutcomeOfAsync(id, new StreamId(streams?[0] ?? entry.Stream), cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>A recorded rejection is final for its id, so a replay takes the next of a fixed sequence. An id is used only after the one
+    /// before it was rejected, so at most one has an effect.</summary>
+    /// <returns>The first id that was not rejected, and its outcome if it was accepted.</returns>
+    public static async ValueTask<(CommandId Id, Outcome.Accepted? Accepted)> LastAttemptAsync(
+        BookClient client, OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        for (var id = new CommandId(entry.Id); ; id = new IdempotencyId(id.Value).ToCommandId("replay"))
+        {
+            var outcome = await OutcomeOfAsync(client, entry with { Id = id.Value }, cancellationToken).ConfigureAwait(false);
+            if (outcome is not (Outcome.Rejected or Outcome.Conflict))
+                return (id, outcome as Outcome.Accepted);
+        }
+    }
 }

@@ -104,18 +104,23 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
 
     private async ValueTask<Outcome?> ResultAsync(BookClient client, CancellationToken cancellationToken)
     {
-        if (await RecordedAsync(client, cancellationToken).ConfigureAwait(false) is { } outcome)
+        var outcome = await RecordedAsync(client, cancellationToken).ConfigureAwait(false);
+        var hadLetter = outcome is Outcome.Rejected { Reason: CloseIdQuery.Reason };
+        if (hadLetter)
+            outcome = (await OutboxTargets.LastAttemptAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false)).Accepted;
+        if (outcome is not null)
             return outcome;
         var letter = await LetterAsync(client.Partitions, cancellationToken).ConfigureAwait(false);
         if (letter?.Entry.Failure is { } code)
             throw new DaybookException(code, $"{letter.Error} It is kept as a dead letter of '{OutboxLetters.Reaction}'.");
         if (letter?.Entry.Rejection is { } reason)
             return new Outcome.Rejected(new CommandId(draft.Entry.Id), reason, null);
+        if (hadLetter)
+            return new Outcome.Rejected(draft.Id, "discarded", "The command was not accepted, and its dead letter was dropped.");
         if (draft.Entry.IsIdGiven
             && await OutboxTargets.OutcomeOfAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false) is not null)
             return new Outcome.InDoubt(draft.Id,
-                "The id is recorded with other content. Either another command has it, or a removal or a release changed this one " +
-                "while it waited. OutcomeOfAsync returns what is recorded.");
+                "Another command has this id, and this one rolled back or was discarded. OutcomeOfAsync returns what is recorded.");
         return await WithoutTraceAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -123,7 +128,7 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
         (await Site.Table.ContainsAsync(Key, cancellationToken).ConfigureAwait(false), draft.IsInDoubt) switch
         {
             (false, false) when draft.HasCommitted => new Outcome.Rejected(draft.Id, "discarded",
-                "The transaction committed, but the command's row or dead letter was deleted, or a savepoint undid the row."),
+                "The transaction committed, but the command's row was deleted, or a savepoint undid the row."),
             (false, false) => new Outcome.Rejected(draft.Id, "rolled-back", "The transaction that queued the command did not commit."),
             (false, true) => new Outcome.InDoubt(draft.Id, "The command's transaction has not committed so far, but it still may."),
             (true, true) => null,

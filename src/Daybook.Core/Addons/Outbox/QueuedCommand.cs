@@ -16,7 +16,7 @@ public sealed class QueuedCommand
     /// <summary>Waits for the outcome, whichever process sends the command. Call it after the transaction has ended.</summary>
     /// <param name="cancellationToken">Stops waiting. The command stays queued.</param>
     /// <returns>The command's outcome; a rejection with the reason <c>rolled-back</c> if the transaction did not commit, or
-    /// <c>discarded</c> if EF Core committed it and the row or its dead letter was removed; or
+    /// <c>discarded</c> if it failed and its dead letter was dropped, or if EF Core committed it and its row was deleted; or
     /// <see cref="Outcome.InDoubt"/> if neither is known within <see cref="DaybookOptions.RequestTimeout"/>. You can then call it again.
     /// </returns>
     /// <exception cref="DaybookException">The command failed and is a dead letter, its tenant was deleted, or it has not been saved.

@@ -68,8 +68,10 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     /// <param name="options">The other options.</param>
     /// <param name="body">The body of the request.</param>
     /// <param name="origin">Its address and its sender.</param>
-    public static CommandOptions IdentifiedBy<TBody>(CommandOptions options, TBody body, string origin) =>
-        options with { RequestHash = HashMix.Chain(new CommandFingerprint.For<TBody>().Of(body), HashMix.Text(origin)) | 1 };
+    public static CommandOptions IdentifiedBy<TBody>(CommandOptions options, TBody body, string origin) => options with
+    {
+        RequestHash = HashMix.Mix(HashMix.Chain(new CommandFingerprint.For<TBody>().Of(body), HashMix.Text(origin))) | (1UL << 63),
+    };
 
     /// <inheritdoc cref="PersonalContent.MayBeIn"/>
     public static bool MayHoldPersonalData(Type type)

@@ -26,10 +26,10 @@ internal static class CommandFingerprint
 
     /// <summary>Replaces the content in a fingerprint with <see cref="CommandOptions.RequestHash"/>, if there is one.</summary>
     public static ulong Under(CommandOptions options, ulong fingerprint) =>
-        options.RequestHash == 0 ? fingerprint : With(fingerprint >> BodyBits << BodyBits, options.RequestHash);
+        options.RequestHash == 0 ? fingerprint : Join(fingerprint >> BodyBits << BodyBits, options.RequestHash);
 
     /// <summary>The fingerprint of a command of this name that was created from a request.</summary>
-    public static ulong OfRequest(string name, ulong requestHash) => With(BitsOf(name), requestHash);
+    public static ulong OfRequest(string name, ulong requestHash) => Join(BitsOf(name), requestHash);
 
     /// <summary>Whether both are known and differ.</summary>
     public static bool Differ(ulong one, ulong other) => one != 0 && other != 0 && one != other;
@@ -44,7 +44,9 @@ internal static class CommandFingerprint
 
     private static ulong BitsOf(string name) => (HashMix.Text(name) | 1) << BodyBits;
 
-    private static ulong With(ulong name, ulong body) => name | (HashMix.Mix(body) & ((1UL << BodyBits) - 1));
+    private static ulong With(ulong name, ulong body) => Join(name, HashMix.Mix(body));
+
+    private static ulong Join(ulong name, ulong mixed) => name | (mixed & ((1UL << BodyBits) - 1));
 
     /// <summary>Fingerprints commands of one type. Made once for a binding, so that nothing about the type is looked up again for
     /// each.</summary>

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 
 namespace Daybook.Outboxes;
@@ -65,20 +66,44 @@ internal sealed class BatchRun(Book book, string outbox, List<OutboxRow> rows, H
         if (client.Models.Tenants.IsSuspended(entry.Scope().Tenant))
             return false;
         var address = OutboxLetters.AddressOf(row.Key, entry, client.Partitions.Map);
-        if (letters.Count > 0
-            && letters.Contains(LetterKey.Of(OutboxLetters.Reaction, address.Stream, address.Version, client.Partitions.Map)))
-            return true; // a failure is recorded only in its letter, so the book would decide the command again
-        var sending = new OutboxSender(client).SendAsync(entry, new(entry.Id), cancellationToken);
-        if (await sending.WaitAsync(cancellationToken).ConfigureAwait(false) is not { } letter)
-            return true;
+        var hasLetter = letters.Count > 0
+            && letters.Contains(LetterKey.Of(OutboxLetters.Reaction, address.Stream, address.Version, client.Partitions.Map));
+        if (!hasLetter)
+        {
+            var sending = new OutboxSender(client).SendAsync(entry, new(entry.Id), cancellationToken);
+            if (await sending.WaitAsync(cancellationToken).ConfigureAwait(false) is not { } letter
+                || await WasReplayedAsync(letter.Entry, cancellationToken).ConfigureAwait(false))
+                return true;
+            await AddLetterAsync(entry, address, letter, cancellationToken).ConfigureAwait(false);
+        }
+        await CloseIdAsync(entry, address, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    private async ValueTask<bool> WasReplayedAsync(OutboxEntry entry, CancellationToken cancellationToken) =>
+        entry.Rejection == CloseIdQuery.Reason
+        && (await OutboxTargets.LastAttemptAsync(book.Client, entry, cancellationToken).ConfigureAwait(false)).Accepted is not null;
+
+    private async ValueTask AddLetterAsync(
+        OutboxEntry entry, LetterAddress address, OutboxLetter letter, CancellationToken cancellationToken)
+    {
         if (letter.Entry.Failure is { } code && (book.Time.GetUtcNow() - entry.At).Duration() < s_deploy
             && (code == ErrorCode.UnknownType
-                || await OutboxTargets.OfAsync(client, entry, cancellationToken).ConfigureAwait(false) is null))
+                || await OutboxTargets.OfAsync(book.Client, entry, cancellationToken).ConfigureAwait(false) is null))
             throw new DaybookException(code, letter.Error);
-        var request = new AddLetterQuery(outbox, address, letter);
-        return await client.Partitions.QueryAsync(request, cancellationToken).ConfigureAwait(false) ? true
-            : throw new DaybookException(ErrorCode.TooLarge,
+        if (!await book.Client.Partitions.QueryAsync(new AddLetterQuery(outbox, address, letter), cancellationToken).ConfigureAwait(false))
+            throw new DaybookException(ErrorCode.TooLarge,
                 $"{letter.Error} There is no room for another dead letter: replay or drop some, or raise " +
                 $"{nameof(ProjectionOptions)}.{nameof(ProjectionOptions.MaxDeadLetters)}.");
+    }
+
+    /// <summary>If another relay had the command accepted meanwhile, its letter is dropped.</summary>
+    private async ValueTask CloseIdAsync(OutboxEntry entry, LetterAddress address, CancellationToken cancellationToken)
+    {
+        var partitions = book.Client.Partitions;
+        var stream = (await OutboxTargets.OfAsync(book.Client, entry, cancellationToken).ConfigureAwait(false))?[0] ?? entry.Stream;
+        var request = new CloseIdQuery(partitions.Map.Of(new StreamId(stream)), entry with { Stream = stream, Body = "{}"u8.ToArray() });
+        if (await partitions.QueryAsync(request, cancellationToken).ConfigureAwait(false))
+            await partitions.QueryAsync(new DropLetterQuery(address), cancellationToken).ConfigureAwait(false);
     }
 }
