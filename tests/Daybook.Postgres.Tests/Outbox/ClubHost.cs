@@ -21,6 +21,9 @@ internal sealed class ClubHost : IAsyncDisposable
 
     public Doorman Doorman { get; } = new();
 
+    /// <summary>Takes effect at the next start.</summary>
+    public bool HasOutbox { get; set; } = true;
+
     public LogLines Log { get; } = new();
 
     public IServiceProvider Services => _host!.Services;
@@ -42,8 +45,9 @@ internal sealed class ClubHost : IAsyncDisposable
             if (!options.IsConfigured)
                 options.UseSqlite($"Data Source={_folder["club.db"]};Pooling=false");
         });
-        builder.AddDaybook(daybook => (book ?? (plain => plain.AddHandlers(typeof(DiaryHandlers))))(daybook
-            .UseEmbedded(_folder["book"]).UseSubjectKeys(_keys).AddBehavior<Doorman>().AddOutbox<ClubDb>()
+        builder.AddDaybook(daybook => (book ?? (plain => plain.AddHandlers(typeof(DiaryHandlers))))(
+            (HasOutbox ? daybook.AddOutbox<ClubDb>() : daybook)
+            .UseEmbedded(_folder["book"]).UseSubjectKeys(_keys).AddBehavior<Doorman>()
             .Configure(options => (options.Partitions, options.RequestTimeout, options.HandlerTimeout) = (2, Wait.Limit, Wait.Limit))));
         _host = builder.Build();
         await using (var db = Open())

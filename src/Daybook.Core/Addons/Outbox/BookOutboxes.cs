@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Daybook.Coordination;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 
 namespace Daybook.Outboxes;
 
@@ -10,7 +11,10 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
 {
     private const string Relaying = "The process that owns the book's partitions";
 
+    private static readonly TimeSpan s_recordPause = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<string, OutboxRelay> _relays = new();
+    private volatile bool _isRecorded;
 
     /// <summary>The partition whose owner runs the relays.</summary>
     public static PartitionId Lead => new(0);
@@ -24,6 +28,20 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
 
     public static BookOutboxes At(LocalPartitionClient owner, string name, ErrorCode ifMissing = ErrorCode.InvalidArgument) =>
         Find(owner, name) ?? throw OutboxTables.Missing(name, Relaying, ifMissing);
+
+    /// <summary>Records the outboxes in the book as soon as its store and level allow, even if this process owns nothing.</summary>
+    public void StartRecording(JobSupervisor jobs) => jobs.Start(
+        new("outbox-record") { Time = book.Scheduler.RunningClock(book.Time), First = NextRun.After(s_recordPause) },
+        async (_, stop) => await TryRecordAsync(stop).ConfigureAwait(false) ? NextRun.Done : NextRun.After(s_recordPause));
+
+    /// <summary>Describes each outbox that the book has recorded and this process lacks.</summary>
+    public async ValueTask<List<string>> DescribeMissingAsync(CancellationToken cancellationToken)
+    {
+        var recorded = await new RecordedOutboxes(book).ReadAsync(cancellationToken).ConfigureAwait(false);
+        return [.. recorded.Except(tables.Keys).Select(name =>
+            $"The outbox '{name}' cannot be searched, because the owner of partition {Lead} runs without it. Add it to every process. " +
+            $"If its table is gone, call book.Admin.{nameof(OutboxAdminExtensions.RetireOutboxAsync)}.")];
+    }
 
     public void Start(PartitionOwner owner)
     {
@@ -61,7 +79,23 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
             var stored = await book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
             BookLevels.Require(stored.Level, BookLevels.V04, "The outbox");
         }
+        try
+        {
+            await TryRecordAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (TransientErrors.Is(e))
+        {
+            // The job records it once the store is back.
+        }
         return await OutboxBodies.SealAsync(book.Client, entry, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<bool> TryRecordAsync(CancellationToken cancellationToken)
+    {
+        if (_isRecorded || book.Storage.Value is null || book.Level.Value < BookLevels.V04)
+            return _isRecorded;
+        await new RecordedOutboxes(book).AddAsync(tables.Keys, cancellationToken).ConfigureAwait(false);
+        return _isRecorded = true;
     }
 
     /// <summary>A row of a suspended tenant waits for an operator, and so does the rest of its transaction.</summary>

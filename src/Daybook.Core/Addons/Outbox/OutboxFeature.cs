@@ -28,12 +28,14 @@ internal sealed class OutboxFeature : BookFeature
 
     public override void Attach(Book book, FeatureParts parts)
     {
-        if (parts.Services.Find<Dictionary<string, IOutboxTable>>() is not { } tables)
+        var outboxes = new BookOutboxes(book, parts.Services.Find<Dictionary<string, IOutboxTable>>() ?? []);
+        parts.Places.Add(new OutboxRemoval(book, outboxes)); // another process may have an outbox, and letters outlive theirs
+        if (outboxes.Tables.Count == 0)
             return;
-        var outboxes = parts.Services.Add(new BookOutboxes(book, tables));
+        parts.Services.Add(outboxes);
         parts.Services.Add(outboxes.Letters);
         parts.Owned.Add(outboxes.Start);
-        parts.Places.Add(new OutboxRemoval(book, outboxes));
+        outboxes.StartRecording(parts.Jobs);
         book.Findings.Report(OutboxLetters.Reaction, outboxes.Letters.Describe);
     }
 }

@@ -14,6 +14,8 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
     {
         if (owner.Id != BookOutboxes.Lead)
             return;
+        if (await outboxes.DescribeMissingAsync(cancellationToken).ConfigureAwait(false) is [var missing, ..])
+            throw new DaybookException(ErrorCode.Unavailable, missing);
         foreach (var (name, table) in outboxes.Tables)
         {
             await EditRowsAsync(table, editor, cancellationToken).ConfigureAwait(false);

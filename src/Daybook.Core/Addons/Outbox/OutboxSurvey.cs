@@ -10,6 +10,7 @@ internal sealed class OutboxSurvey(OutboxRemoval removal, IDataSurvey survey)
     /// <summary>The rows come first, because they turn into letters.</summary>
     public async ValueTask RunAsync(BookOutboxes outboxes, LetterStore store, CancellationToken cancellationToken)
     {
+        (await outboxes.DescribeMissingAsync(cancellationToken).ConfigureAwait(false)).ForEach(survey.Remains);
         foreach (var (name, table) in outboxes.Tables)
         {
             try

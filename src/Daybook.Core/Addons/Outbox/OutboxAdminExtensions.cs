@@ -1,0 +1,31 @@
+using Daybook.Outboxes;
+
+namespace Daybook;
+
+/// <summary>The administration of outboxes.</summary>
+public static class OutboxAdminExtensions
+{
+    /// <summary>Makes the book forget an outbox, so that redactions and deletions of tenants no longer wait for it. First remove it from
+    /// every process, and drop or empty its table. Its dead letters stay.</summary>
+    /// <param name="admin">The book's administration.</param>
+    /// <param name="name">The class name of its <c>DbContext</c>, or <c>postgres</c>.</param>
+    /// <param name="cancellationToken">Stops waiting for the store.</param>
+    /// <returns>False if the book has no outbox of that name.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: this process still has the outbox, is a client of
+    /// silos, or the book is limited to a tenant.</exception>
+    public static async ValueTask<bool> RetireOutboxAsync(this BookAdmin admin, string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(admin);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        await HostedStorage.OfAsync(admin.Book, cancellationToken).ConfigureAwait(false);
+        var book = IBookHost.Of(admin.Book)!.Local!;
+        if (book.Features.Services.Find<BookOutboxes>()?.Tables.ContainsKey(name) == true)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The outbox '{name}' is registered in this program. Remove it from the application before you retire it.");
+        var recorded = new RecordedOutboxes(book);
+        if (!(await recorded.ReadAsync(cancellationToken).ConfigureAwait(false)).Contains(name))
+            return false;
+        await recorded.RemoveAsync(name, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+}

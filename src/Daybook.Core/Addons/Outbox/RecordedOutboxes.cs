@@ -1,0 +1,38 @@
+using System.Text.Json.Nodes;
+using Daybook.Core.Log;
+
+namespace Daybook.Outboxes;
+
+/// <summary>The names of a book's outboxes, in a coordination record. A process that lacks one learns there that it exists.</summary>
+internal sealed class RecordedOutboxes(Book book)
+{
+    private const int Format = 1;
+
+    private static readonly FeatureRecord s_record = new("outboxes");
+
+    public async ValueTask<string[]> ReadAsync(CancellationToken cancellationToken) =>
+        NamesIn(await s_record.ReadAsync(book.Storage.Value!, cancellationToken).ConfigureAwait(false));
+
+    public Task AddAsync(IEnumerable<string> names, CancellationToken cancellationToken) =>
+        ChangeAsync(known => known.Union(names), cancellationToken);
+
+    public Task RemoveAsync(string name, CancellationToken cancellationToken) =>
+        ChangeAsync(known => known.Where(each => each != name), cancellationToken);
+
+    private static string[] NamesIn(JsonNode? record)
+    {
+        if (record is null)
+            return [];
+        if (record is not JsonObject || (int?)record["format"] != Format || record["names"] is not JsonArray names)
+            throw new DaybookException(ErrorCode.NewerFormat,
+                "The record of the book's outboxes has an unknown format. Run the release of Daybook that wrote it.");
+        return [.. names.Select(name => $"{name}")];
+    }
+
+    private Task ChangeAsync(Func<string[], IEnumerable<string>> change, CancellationToken cancellationToken) =>
+        s_record.ChangeAsync(book.Storage.Value!, book.Level.Value, record =>
+        {
+            var names = change(NamesIn(record)).Select(name => (JsonNode?)name).ToArray();
+            return names.Length == 0 ? null : new JsonObject { ["format"] = Format, ["names"] = new JsonArray(names) };
+        }, cancellationToken);
+}
