@@ -53,7 +53,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         var request = new HttpCommandContext(context, tenant);
         using var body = HasBody ? await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false) : new BufferedBody();
         CreatedCommand<TCommand> sent;
-        var identified = factory.HashesRequest ? null : options;
+        var identified = options;
         try
         {
             var read = (TBody)(HasBody ? json.Parse(body, typeof(TBody)) : new NoBody());
@@ -70,7 +70,8 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         catch (Exception e) when (e is not DaybookException { IsTransient: true } && CommandGateway.MayOverrule(e, cancellationToken))
         {
             var name = typeof(TCommand).IsAbstract || typeof(TCommand) == typeof(object) ? "" : BookCatalog.NameOf(typeof(TCommand));
-            if (identified is null || await retries.OutcomeAsync(name, identified).ConfigureAwait(false) is not { } recorded)
+            if ((factory.HashesRequest && ReferenceEquals(identified, options))
+                || await retries.OutcomeAsync(name, identified).ConfigureAwait(false) is not { } recorded)
                 throw;
             return ResultOf(recorded, null, !factory.HashesRequest && retries.MayBeOfOtherUser);
         }

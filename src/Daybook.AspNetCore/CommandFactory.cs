@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 
 namespace Daybook.AspNetCore;
 
@@ -10,7 +9,7 @@ internal readonly record struct CreatedCommand<TCommand>(TCommand Command, Comma
 internal abstract class CommandFactory<TBody, TCommand>
     where TCommand : notnull
 {
-    /// <summary>Whether a retry is recognized only by the hash that <see cref="Identify"/> adds.</summary>
+    /// <summary>Whether a retry whose command cannot be created is recognized only by a hash that <see cref="Identify"/> adds.</summary>
     public virtual bool HashesRequest => false;
 
     /// <summary>The options to create the command with, and to find its first attempt if that fails.</summary>
@@ -46,14 +45,14 @@ internal sealed class LookupFactory<TBody, TCommand>(Func<TBody, CommandId, Http
 
     public override bool HashesRequest => true;
 
-    /// <summary>The hash survives forgetting. Any part of the body or address may end up in a personal member, so only the route's
-    /// pattern stands for them then.</summary>
+    /// <summary>The hash survives forgetting, and any part of the body or address may end up in a personal member. Unless the route says
+    /// which parts are safe, such a request gets no hash, and is recognized by its command.</summary>
     public override CommandOptions Identify(TBody body, HttpCommandContext request, CommandOptions options)
     {
         var (http, user) = (request.HttpContext, RequestKey.IdOf(request.User));
-        return _isPersonal
-            ? CommandGateway.IdentifiedBy(options, "", $"{(http.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText} {user}")
-            : CommandGateway.IdentifiedBy(options, body, $"{http.Request.Path}{http.Request.QueryString} {user}");
+        if (http.GetEndpoint()?.Metadata.GetMetadata<RequestIdentity>() is { } identity)
+            return CommandGateway.IdentifiedBy(options, "", $"{user?.Length} {user} {identity.Of(body!, request)}");
+        return _isPersonal ? options : CommandGateway.IdentifiedBy(options, body, $"{http.Request.Path}{http.Request.QueryString} {user}");
     }
 
     public override ValueTask<CommandId> IdAsync(TBody body, HttpCommandContext request, CommandRetries retries) => new(retries.Announce());

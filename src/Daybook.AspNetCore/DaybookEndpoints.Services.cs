@@ -10,7 +10,8 @@ public static partial class DaybookEndpoints
     /// <summary>
     /// Maps an endpoint that looks up data, such as a price, to create its command. A retry with the same key, body, address and user gets
     /// the first outcome, even if that data has changed. Otherwise it behaves like the overload without a service.
-    /// If the command or body can hold personal data, only the key, route pattern and user are compared.
+    /// If the command or body can hold personal data, or the program is trimmed, a retry must create the same command, unless you call
+    /// <see cref="RequestIdentityExtensions.RecognizeRetriesBy{TBody}"/>.
     /// </summary>
     /// <remarks>The application's gateways stop serving <typeparamref name="TCommand"/> at <c>commands/{name}</c>, where a client could
     /// send any price, unless it is listed with <see cref="DaybookHttpOptions.Expose"/>.</remarks>
@@ -42,7 +43,7 @@ public static partial class DaybookEndpoints
         {
             Created = created is null ? null : (_, command) => created(command),
             ShowsStream = false,
-        }.Map(group, pattern).DescribesRoute();
+        }.Map(group, pattern).DescribesRoute().WithMetadata(new LookupRoute(typeof(TBody)));
     }
 
     /// <summary>Maps an endpoint that looks up data to create its command. It ignores any body, and otherwise behaves like the overload

@@ -5,21 +5,33 @@ namespace Daybook.Hosting.Tests.Http;
 [Integration]
 public sealed class PersonalRequestTests
 {
-    [Fact]
-    public async Task Stored_hash_depends_on_the_user_but_not_on_the_body_or_address()
+    private readonly string _key = Guid.NewGuid().ToString();
+    private int? _price = 10;
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Reused_key_is_rejected_although_the_stored_hash_has_no_personal_data(bool isDeclared)
     {
-        await using var app = await Gateway.StartAsync(
-            conventions: all => all.MapCommand<Contents, IServiceProvider, Engrave>("/engrave/{name}",
-                (body, _, request, _, _) => Task.FromResult(new Engrave("a", $"{request.Route("name")} {body.Amount}"))),
-            book: book => book.AddHandlers(typeof(Engraving)));
-        var key = Guid.NewGuid().ToString();
+        await using var app = await StartAsync(isDeclared);
 
-        Assert.Equal("1", (await PostAsync("smith", 1980, "ann")).Text("version"));
-        Assert.Equal("1", (await PostAsync("jones?town=york", 1990, "ann")).Text("version"));
-        Assert.Equal(422, (await PostAsync("smith", 1980, "bob")).Status);
+        Assert.Equal("1", (await PostAsync(app, "smith", 1)).Text("version"));
+        Assert.Equal("1", (await PostAsync(app, "jones?town=york", 1)).Text("version"));
+        Assert.Equal(422, (await PostAsync(app, "smith", 2)).Status);
+        _price = null;
+        Assert.Equal(404, (await PostAsync(app, "smith", 2)).Status);
+    }
 
-        Task<Answer> PostAsync(string name, int born, string user) =>
-            app.Client.PostAsync($"/daybook/engrave/{name}", $$"""{"amount":{{born}}}""", key, NamedUser.As(user));
+    [Fact]
+    public async Task Declared_parts_identify_a_retry_after_the_price_has_changed_or_gone()
+    {
+        await using var app = await StartAsync(isDeclared: true);
+
+        foreach (var price in new int?[] { 10, 11, null })
+        {
+            _price = price;
+            Assert.Equal("1", (await PostAsync(app, "smith", 1)).Text("version"));
+        }
+        _price = 10;
+        Assert.Equal(422, (await PostAsync(app, "smith", 1, "bob")).Status);
     }
 
     [Theory]
@@ -28,7 +40,20 @@ public sealed class PersonalRequestTests
     public void Marks_are_found_at_any_depth(Type type, bool isPersonal) =>
         Assert.Equal(isPersonal, CommandGateway.MayHoldPersonalData(type));
 
-    public sealed record Engrave(string Jar, [property: PersonalData] string? Name);
+    private Task<Answer> PostAsync(Gateway app, string name, int count, string user = "ann") =>
+        app.Client.PostAsync($"/daybook/engrave/{name}", $$"""{"amount":{{count}}}""", _key, NamedUser.As(user));
+
+    private Task<Gateway> StartAsync(bool isDeclared) => Gateway.StartAsync(
+        conventions: all =>
+        {
+            var route = all.MapCommand<Contents, IServiceProvider, Engrave>("/engrave/{name}", (body, _, request, _, _) => Task.FromResult(
+                new Engrave("a", request.Route("name"), body.Amount * (_price ?? throw HttpProblemException.NotFound("Not sold.")))));
+            if (isDeclared)
+                route.RecognizeRetriesBy<Contents>((body, _) => $"{body.Amount}");
+        },
+        book: book => book.AddHandlers(typeof(Engraving)));
+
+    public sealed record Engrave(string Jar, [property: PersonalData] string? Name, int Price);
 
     public sealed record EngraveAll(IReadOnlyList<Engrave> Jars);
 
