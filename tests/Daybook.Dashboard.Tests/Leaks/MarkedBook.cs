@@ -1,5 +1,6 @@
 using Daybook.AspNetCore;
 using Daybook.Embedded;
+using Daybook.Jobs;
 using Daybook.Memory;
 using Daybook.Servers.Leaks;
 using Daybook.Subjects;
@@ -15,6 +16,7 @@ internal sealed class MarkedBook(Variant variant) : IAsyncDisposable
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _coordinator = new();
     private readonly MemorySubjectKeyStore _keys = new();
+    private readonly MemoryOutbox _outbox = new();
     private readonly Clock _clock = new();
     private int _reads, _faults;
 
@@ -44,6 +46,7 @@ internal sealed class MarkedBook(Variant variant) : IAsyncDisposable
         await Wait.UntilAsync(
             async () => await Book.StoredEventsAsync().CountAsync(e => e.Data.Span.IndexOf("\"failed\":{"u8) >= 0) == 2,
             "timers have failed");
+        await FillOutboxAsync();
         foreach (var status in Book.Partitions)
             await Book.OwnerOf(status.Partition).Heads.FlushAsync();
     }
@@ -81,14 +84,33 @@ internal sealed class MarkedBook(Variant variant) : IAsyncDisposable
         ? new LeakSearch(value).InFolder(folder).Places
         : (await (await new LeakSearch(value).InLedgersAsync(_ledgers)).InRecordsAsync(_coordinator)).Places;
 
+    /// <summary>Whether a waiting row has a value.</summary>
+    public bool IsInOutbox(string value) => _outbox.Contents.Any(row => row.Contains(value, StringComparison.Ordinal));
+
     public async ValueTask DisposeAsync()
     {
         await Shop.DisposeAsync();
         _folder.Dispose();
     }
 
+    /// <summary>Gives each population a dead letter, and a row that keeps waiting.</summary>
+    private async Task FillOutboxAsync()
+    {
+        Population[] both = [Marked, Control];
+        foreach (var population in both)
+        {
+            var queued = await _outbox.QueueAsync(population.In(Book), population.FailingCommand);
+            await Wait.UntilAsync(() => _outbox.Contents.Count == 0, $"command {queued.Id} has left the outbox");
+        }
+        Assert.Equal(2, (await Book.DeadLetters.ListAsync("outbox")).Count);
+        _outbox.IsHidden = () => Job.Current?.Options.Name == "outbox-relay";
+        foreach (var population in both)
+            await _outbox.QueueAsync(population.In(Book), population.FailingCommand);
+    }
+
     private void Register(DaybookBuilder book)
     {
+        _outbox.AddTo(book);
         book.AddHandlers(typeof(MarkedHandlers)).AddEvent<Touched>().AddEvent<Copied>().AddTimers().AddReaction<MarkedAudit>()
             .Configure(options => (options.SnapshotEvery, options.CommandRetention) = (2, TimeSpan.FromDays(90)));
         if (variant.IsPlaced)

@@ -50,6 +50,11 @@ internal sealed class Population(Variant variant, string? tenant, int number)
 
     public List<(CommandId Id, Step? Step)> Commands { get; } = [];
 
+    /// <summary>Its handler throws an error that quotes the card, and the name if there is one.</summary>
+    public object FailingCommand => variant.IsPersonal
+        ? new RemindPatron(Source, $"card {Card}", Name, MarkedHandlers.Fee, MarkedHandlers.Plan, Fails: true)
+        : new RemindFirm(Source, $"card {Card}", MarkedHandlers.Fee, MarkedHandlers.Plan, Fails: true);
+
     public IDaybook In(IDaybook book) => tenant is null ? book : book.ForTenant(tenant);
 
     public StreamId Stored(StreamId stream) =>

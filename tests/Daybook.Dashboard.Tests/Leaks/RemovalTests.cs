@@ -18,7 +18,7 @@ public sealed class RemovalTests
         await using var book = await FillAsync(new Variant(seed));
         var (marked, request) = (book.Marked, new RedactionRequest(book.Marked.Stream, [1], [new("method")], "Ticket 1"));
         var (before, control) = (await Readings.OfAsync(book.Book, marked), await Readings.OfAsync(book.Book, book.Control));
-        Assert.Superset(new HashSet<string> { "IDaybook.OutcomeOfAsync", "export", "bytes" }, await FindAsync(book, marked.Card));
+        Assert.Superset(new HashSet<string> { "IDaybook.OutcomeOfAsync", "export", "bytes", "outbox" }, await FindAsync(book, marked.Card));
 
         var report = await marked.In(book.Book).Admin.PreviewRedactionAsync(request);
         await RedactWithFaultsAsync(book, request);
@@ -28,6 +28,8 @@ public sealed class RemovalTests
         Assert.DoesNotContain(marked.Card, report.ToString(), StringComparison.Ordinal);
         Assert.All(after.With(marked.Card, marked.Reference), place => Assert.True(Names(report, place), $"{place} is not in {report}"));
         Assert.Contains($"Results of commands: {CountChanged("Result")}.", report.OtherChanges);
+        Assert.Contains("Commands in the outbox: 1.", report.OtherChanges);
+        Assert.Contains("Dead letters of the outbox: 1.", report.OtherChanges);
         Assert.Contains($"Rejections: {CountChanged("Reason")}.", report.OtherChanges);
 
         await RedactWhatRemainsAsync(book, report, after);
@@ -154,6 +156,8 @@ public sealed class RemovalTests
             .Select(each => each.Reader).ToHashSet();
         foreach (var value in values)
             found.UnionWith((await book.SearchBytesAsync(value)).SelectMany(place => new[] { "bytes", place }));
+        if (values.Any(book.IsInOutbox))
+            found.Add("outbox");
         return found;
     }
 
@@ -161,6 +165,7 @@ public sealed class RemovalTests
     private static async Task ExpectIntactAsync(MarkedBook book, Readings control, params Population[] populations)
     {
         Expect.None(control.OtherChangesIn(await Readings.OfAsync(book.Book, book.Control)));
+        Assert.True(book.IsInOutbox(book.Control.Card));
         foreach (var population in populations)
         {
             var copies = (await Readings.OfAsync(book.Book, population)).Values.Select(node => node?["Body"])

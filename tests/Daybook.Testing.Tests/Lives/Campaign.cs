@@ -8,6 +8,12 @@ internal sealed class Campaign(SeededFault? fault = null)
 
     private readonly Application _application = new();
 
+    /// <summary>Whether its lives have an outbox. The relay changes the schedule, and so what a seed does.</summary>
+    public bool HasOutbox { get; init; }
+
+    /// <summary>How many rows were written to the outbox in the lives so far.</summary>
+    public int Queued { get; private set; }
+
     /// <summary>In how many lives so far each operation took effect.</summary>
     public Dictionary<Operation, int> Effective { get; } = [];
 
@@ -24,6 +30,7 @@ internal sealed class Campaign(SeededFault? fault = null)
     public LifeFailure? Run(int seed, Step[] steps, Action<string>? trace = null)
     {
         var life = new Life(seed, _application, trace);
+        life.Deployment.Outbox = HasOutbox ? new() : null;
         life.Deployment.Launching = () => fault?.Strike(life);
         try
         {
@@ -38,6 +45,7 @@ internal sealed class Campaign(SeededFault? fault = null)
         {
             foreach (var operation in life.Effective)
                 Effective[operation] = Effective.GetValueOrDefault(operation) + 1;
+            Queued += life.Deployment.Outbox?.Queued ?? 0;
             Batched += life.Rush.Batched;
             Audits += life.Rush.Auditors.Reads;
             LastTrace = life.Deployment.Scheduler.Trace;

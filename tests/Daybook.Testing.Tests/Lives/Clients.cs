@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Coordination;
 
 namespace Daybook.Testing.Tests.Lives;
 
@@ -15,6 +16,9 @@ internal sealed class Clients(Life life)
     /// <summary>Sends a command in its scope. Only a seeded fault changes it.</summary>
     public Func<Book, ScopedCommand, ValueTask<Outcome>> SendInScope { get; set; } =
         (book, sent) => sent.Scope.In(book).SendAsync(sent.Command, sent.Id);
+
+    /// <summary>The id that a command is queued with. Only a seeded fault changes it.</summary>
+    public Func<SentCommand, CommandId> QueuedId { get; set; } = sent => sent.Id;
 
     private Deployment Deployment => life.Deployment;
 
@@ -94,7 +98,13 @@ internal sealed class Clients(Life life)
     }
 
     private ValueTask<Outcome> SendOnceAsync(Book book, SentCommand sent) =>
-        sent.Command is ScopedCommand command ? SendInScope(book, command) : book.SendAsync(sent.Command, sent.Id);
+        sent.Command is ScopedCommand command ? SendInScope(book, command)
+        : sent.Command is Shoot && Deployment.Outbox is not null && book.Level.Value >= BookLevels.V04 ? QueueAsync(book, sent)
+        : book.SendAsync(sent.Command, sent.Id);
+
+    /// <summary>Each attempt writes another row, like an application that repeats its transaction.</summary>
+    private async ValueTask<Outcome> QueueAsync(Book book, SentCommand sent) =>
+        await (await Deployment.Outbox!.QueueAsync(book, sent.Command, QueuedId(sent))).OutcomeAsync();
 
     /// <returns>Null if no process has answered, or the answer is to try again.</returns>
     private async Task<Outcome?> TrySendAsync(SentCommand sent)

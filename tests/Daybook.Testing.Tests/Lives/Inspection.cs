@@ -94,6 +94,9 @@ internal sealed class Inspection(Life life)
             await life.Clients.SubscribeAsync();
             foreach (var feature in life.Expected.Features)
                 await feature.CompareAsync(inspection);
+            if (life.Deployment.Outbox is { } outbox)
+                inspection.Expect("outbox", "rows and letters", (0, 0),
+                    (outbox.Contents.Count, (await inspection.Book.DeadLetters.ListAsync("outbox")).Count));
             await life.Transactions.CompareAsync(inspection);
             var kept = await inspection.ReadKeptAsync();
             await FilterAudit.CompareAsync(inspection, kept, life.Begun);

@@ -45,6 +45,8 @@ public sealed class LifeTests(ITestOutputHelper output)
         Operation.Expire, Operation.Restore,
     ];
 
+    private static readonly Operation[] s_queueing = [Operation.FinalizeUpgrade, Operation.Work, Operation.Crash, Operation.Takeover];
+
     [Fact]
     public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(8, soak: 1_850), Step.OfShortLife);
 
@@ -114,6 +116,25 @@ public sealed class LifeTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Lives_with_an_outbox_match_the_model()
+    {
+        var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(1, soak: 200),
+            seed => [.. Step.OfScript(seed, s_queueing), .. Step.OfShortLife(seed).Take(12)], expectsAllOperations: false, hasOutbox: true);
+        Assert.NotEqual(0, campaign.Queued);
+    }
+
+    [Fact, Soak]
+    public void Life_finds_a_command_that_is_queued_again_under_another_id()
+    {
+        var (life, rows) = (new Life(seed: 2, new Application(), trace: null), 0);
+        life.Deployment.Outbox = new();
+        life.Clients.QueuedId = _ => CommandId.From("row", $"{++rows}");
+        var steps = Step.OfScript(seed: 2, [.. Enumerable.Repeat(Operation.Work, 5), .. Enumerable.Repeat(Operation.Retry, 15)]);
+
+        Assert.Equal("score", Assert.Throws<DifferenceException>(() => life.Run(steps)).Subject);
+    }
+
+    [Fact]
     public void Life_keeps_only_a_few_of_its_heads_in_memory()
     {
         var (life, heads, streams) = (new Life(seed: 2, new Application(), trace: null), 0, 0);
@@ -162,9 +183,9 @@ public sealed class LifeTests(ITestOutputHelper output)
     }
 
     /// <summary>Continues after a failure, and reports the shortest life of each kind of failure.</summary>
-    private Campaign Explore(int seeds, Func<int, Step[]> stepsOf, bool expectsAllOperations = true)
+    private Campaign Explore(int seeds, Func<int, Step[]> stepsOf, bool expectsAllOperations = true, bool hasOutbox = false)
     {
-        var campaign = new Campaign();
+        var campaign = new Campaign { HasOutbox = hasOutbox };
         var failures = (s_seed is { } only ? [only] : Enumerable.Range(0, seeds))
             .Select(seed => campaign.Run(seed, StepsOf(seed), s_seed is null ? null : output.WriteLine))
             .OfType<LifeFailure>().Take(MostFailures).ToList();

@@ -46,6 +46,9 @@ internal sealed class Deployment
     public FolderUnderStore Under { get; } =
         new("under", new SimulatedFileSystem { Faults = { SharingViolationRate = 0.2 } }) { Scheduler = new InlineScheduler() };
 
+    /// <summary>The table through which shots are sent; null in a life without an outbox.</summary>
+    public MemoryOutbox? Outbox { get; set; }
+
     public Site Site { get; set; }
 
     /// <summary>The store of read models for the next process.</summary>
@@ -86,6 +89,8 @@ internal sealed class Deployment
                 MaxRetryDelay = TimeSpan.FromSeconds(1), ReplayedLetterRetention = TimeSpan.FromDays(36_500),
             })
             .WithTiers(tiers => tiers.Memory("1 MiB").Offload(Under, after: TimeSpan.Zero).Every(Server.Never));
+        if (release != Application.NoRelease)
+            Outbox?.AddTo(book);
         book.Setup.Adjust(seams =>
         {
             Memory(book.Options); // after the options were validated, which would reject a small window
