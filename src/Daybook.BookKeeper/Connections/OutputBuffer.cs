@@ -27,7 +27,7 @@ internal sealed class OutputBuffer : IBufferWriter<byte>
         if (_chunk is null || _chunk.Length - _used < Math.Max(sizeHint, 1))
         {
             Finish();
-            _chunk = ArrayPool<byte>.Shared.Rent(Math.Max(ChunkSize, sizeHint));
+            _chunk = BufferPool<byte>.Instance.Rent(Math.Max(ChunkSize, sizeHint));
         }
         return _chunk.AsMemory(_used);
     }
@@ -49,7 +49,7 @@ internal sealed class OutputBuffer : IBufferWriter<byte>
     public void Sent()
     {
         foreach (var chunk in _taken)
-            ArrayPool<byte>.Shared.Return(chunk.Array!);
+            BufferPool<byte>.Instance.Return(chunk.Array!);
         _taken.Clear();
         _takenBytes = 0;
     }

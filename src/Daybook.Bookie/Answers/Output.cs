@@ -114,7 +114,7 @@ internal sealed class Output(Stream stream, DirtyOutputs dirty, Scheduler schedu
     {
         if (_filling.Length > 0 && _filling.Length - _filled >= sizeHint)
             return;
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(UsualSize, Math.Max(_filled + sizeHint, 2 * _filling.Length)));
+        var larger = BufferPool<byte>.Instance.Rent(Math.Max(UsualSize, Math.Max(_filled + sizeHint, 2 * _filling.Length)));
         Buffer.BlockCopy(_filling, 0, larger, 0, _filled);
         Return(_filling);
         _filling = larger;
@@ -123,7 +123,7 @@ internal sealed class Output(Stream stream, DirtyOutputs dirty, Scheduler schedu
     private static byte[] Return(byte[] buffer)
     {
         if (buffer.Length > 0)
-            ArrayPool<byte>.Shared.Return(buffer);
+            BufferPool<byte>.Instance.Return(buffer);
         return [];
     }
 

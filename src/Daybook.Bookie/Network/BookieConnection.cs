@@ -1,8 +1,7 @@
-using System.Buffers;
 using System.Net.Sockets;
-using Daybook.BookKeeper.Wire;
 using Daybook.Bookie.Answers;
 using Daybook.Bookie.Serving;
+using Daybook.BookKeeper.Wire;
 
 namespace Daybook.Bookie.Network;
 
@@ -114,9 +113,9 @@ internal sealed class BookieConnection(Socket socket, Stream stream, LedgerServi
     {
         var rest = _end - _start;
         if (rest == 0 && _buffer.Length != UsualSize)
-            Move(ArrayPool<byte>.Shared.Rent(UsualSize), rest);
+            Move(BufferPool<byte>.Instance.Rent(UsualSize), rest);
         else if (rest == _buffer.Length)
-            Move(ArrayPool<byte>.Shared.Rent(2 * _buffer.Length), rest);
+            Move(BufferPool<byte>.Instance.Rent(2 * _buffer.Length), rest);
         else if (_start > 0 && _buffer.Length - _end < _buffer.Length / 2)
             Move(_buffer, rest);
         else if (rest > 0)
@@ -136,7 +135,7 @@ internal sealed class BookieConnection(Socket socket, Stream stream, LedgerServi
     private void Return()
     {
         if (_buffer.Length > 0)
-            ArrayPool<byte>.Shared.Return(_buffer);
+            BufferPool<byte>.Instance.Return(_buffer);
         _buffer = [];
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
@@ -37,14 +36,14 @@ internal sealed class SqliteStatement : IDisposable
 
     internal SqliteStatement Bind(int ordinal, string text)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(text.Length));
+        var buffer = BufferPool<byte>.Instance.Rent(Encoding.UTF8.GetMaxByteCount(text.Length));
         try
         {
             return Bind(ordinal, buffer.AsSpan(0, Encoding.UTF8.GetBytes(text, buffer)));
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            BufferPool<byte>.Instance.Return(buffer);
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed class EntryReads
     private const int StatementEntries = 512;
 
     /// <summary>A statement returns no further row once it has this much.</summary>
-    private const int StatementBytes = 8 * 1024 * 1024;
+    private static readonly int s_statementBytes = HeapLimit.Fraction(512, 512 * 1024, 8 * 1024 * 1024);
 
     /// <summary>Few, so that reads share statements under load, but enough that one slow statement does not stall the others.</summary>
     private const int ConcurrentStatements = 4;
@@ -38,7 +38,7 @@ internal sealed class EntryReads
                         where ledger = w.ledger and last >= w.entry order by last limit 1) e on true
                 ) wanted
             ) sized
-            where before < {StatementBytes} order by n
+            where before < {s_statementBytes} order by n
             """;
     }
 

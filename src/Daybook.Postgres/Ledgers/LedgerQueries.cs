@@ -11,7 +11,7 @@ internal sealed class LedgerQueries(StoreDatabase database)
     internal const string Columns = "id, token, metadata, closed, last";
 
     private const int BlockEntries = 1024;
-    private const int BlockBytes = 2 * 1024 * 1024;
+    private static readonly int s_blockBytes = HeapLimit.Fraction(2048, 128 * 1024, 2 * 1024 * 1024);
     private const int PageLedgers = 10_000;
 
     /// <summary>After a takeover many commands read ranges. A connection for each would leave none for other replicas.</summary>
@@ -33,7 +33,7 @@ internal sealed class LedgerQueries(StoreDatabase database)
             select first, last, checksum, data, sum(octet_length(data)) over (order by last) - octet_length(data) as before
             from {database.Schema}.entries where ledger = $1 and last between $3
                 and coalesce((select last from {database.Schema}.entries where ledger = $1 and last >= $4 order by last limit 1), $4)
-        ) e on e.before < {BlockBytes}
+        ) e on e.before < {s_blockBytes}
         where l.id = $1 and l.token = $2 order by e.last
         """;
 

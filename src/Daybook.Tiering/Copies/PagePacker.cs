@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 
 namespace Daybook.Tiering.Copies;
@@ -7,7 +6,7 @@ namespace Daybook.Tiering.Copies;
 /// <param name="put">Stores an object, given its number and bytes, which are valid until it is done.</param>
 internal sealed class PagePacker(Func<int, ReadOnlyMemory<byte>, ValueTask> put) : IDisposable
 {
-    private readonly byte[] _object = ArrayPool<byte>.Shared.Rent(PageIndex.ObjectBytes);
+    private readonly byte[] _object = BufferPool<byte>.Instance.Rent(PageIndex.ObjectBytes);
     private readonly byte[] _length = new byte[PageIndex.LengthBytes];
     private readonly List<uint> _checksums = [];
     private readonly List<(uint First, int Start)> _starts = [];
@@ -41,7 +40,7 @@ internal sealed class PagePacker(Func<int, ReadOnlyMemory<byte>, ValueTask> put)
             [.. _checksums.Select((checksum, page) => (checksum, _starts[page].First, _starts[page].Start))]);
     }
 
-    public void Dispose() => ArrayPool<byte>.Shared.Return(_object);
+    public void Dispose() => BufferPool<byte>.Instance.Return(_object);
 
     /// <summary>Notes where the next entry begins, also for the pages before in which none does.</summary>
     private void Begin(int page, int start)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using BitFaster.Caching.Lfu;
 using BitFaster.Caching.Scheduler;
 using Daybook.Diagnostics;
@@ -106,7 +105,7 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
     {
         if (_objects.TryGet(name, out _))
             return true;
-        var content = ArrayPool<byte>.Shared.Rent(length);
+        var content = BufferPool<byte>.Instance.Rent(length);
         try
         {
             var read = await under.ReadAsync(name, 0, content.AsMemory(0, length), cancellationToken).ConfigureAwait(false);
@@ -114,7 +113,7 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(content);
+            BufferPool<byte>.Instance.Return(content);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using BitFaster.Caching.Lfu;
 using BitFaster.Caching.Scheduler;
 using Daybook.Scheduling;
@@ -117,7 +116,7 @@ internal sealed class LedgerPages(LedgerCopies copies, IUnderStore under, DiskTi
         var offset = (wanted.First - start) * PageIndex.PageBytes;
         var length = ((wanted.Count - 1) * PageIndex.PageBytes) + index.LengthOf(wanted.First + wanted.Count - 1);
         var whole = (int)Math.Min(PageIndex.PagesPerObject * PageIndex.PageBytes, index.Bytes - ((long)start * PageIndex.PageBytes));
-        var buffer = ArrayPool<byte>.Shared.Rent(length);
+        var buffer = BufferPool<byte>.Instance.Rent(length);
         try
         {
             await ReadAsync(
@@ -127,7 +126,7 @@ internal sealed class LedgerPages(LedgerCopies copies, IUnderStore under, DiskTi
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            BufferPool<byte>.Instance.Return(buffer);
         }
         for (var i = 0; wanted.Keeps && i < pages.Length; i++)
             _memory.AddOrUpdate(new PageKey(wanted.Ledger, wanted.First + i), pages[i]);

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Security.Cryptography;
 
 namespace Daybook.Tiering;
@@ -27,7 +26,7 @@ internal sealed class EncryptedUnderStore(IUnderStore inner, IKeyProvider keys) 
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         var (first, skip) = Math.DivRem(offset, EncryptedBlock.ContentBytes);
         var blocks = (skip + destination.Length + EncryptedBlock.ContentBytes - 1) / EncryptedBlock.ContentBytes;
-        var stored = ArrayPool<byte>.Shared.Rent((int)blocks * EncryptedBlock.Bytes);
+        var stored = BufferPool<byte>.Instance.Rent((int)blocks * EncryptedBlock.Bytes);
         try
         {
             var encrypted = stored.AsMemory(0, (int)blocks * EncryptedBlock.Bytes);
@@ -46,7 +45,7 @@ internal sealed class EncryptedUnderStore(IUnderStore inner, IKeyProvider keys) 
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(stored, clearArray: true);
+            BufferPool<byte>.Instance.Return(stored, clearArray: true);
         }
     }
 

@@ -92,7 +92,7 @@ internal sealed class Connection(Stream stream, int maxFrameBytes) : IAsyncDispo
             handle(frame.FirstSpan);
             return;
         }
-        var rented = ArrayPool<byte>.Shared.Rent((int)frame.Length);
+        var rented = BufferPool<byte>.Instance.Rent((int)frame.Length);
         frame.CopyTo(rented);
         try
         {
@@ -100,7 +100,7 @@ internal sealed class Connection(Stream stream, int maxFrameBytes) : IAsyncDispo
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(rented);
+            BufferPool<byte>.Instance.Return(rented);
         }
     }
 

@@ -8,9 +8,10 @@ namespace Daybook.Core.Common;
 /// </summary>
 internal static class EncoderPool
 {
-    private const int MostBoxes = 128;
+    private const int MostIdleBytes = 2 << 20;
     private const int MostBytes = 8 * 1024;
     private static readonly ConcurrentQueue<Box> s_full = new();
+    private static int s_idleBytes;
 
     [ThreadStatic]
     private static Box? t_open;
@@ -19,7 +20,10 @@ internal static class EncoderPool
     public static RecordEncoder Take()
     {
         if (t_open is null or { Count: 0 } && s_full.TryDequeue(out var full))
+        {
+            Interlocked.Add(ref s_idleBytes, -full.Bytes);
             t_open = full;
+        }
         return t_open is { Count: > 0 } open ? open.Encoders[--open.Count] : new RecordEncoder(initialCapacity: 256);
     }
 
@@ -27,8 +31,12 @@ internal static class EncoderPool
     public static void Return(RecordEncoder encoder)
     {
         var open = t_open ??= new Box();
-        if (open.Count == Box.Size && s_full.Count < MostBoxes)
+        if (open.Count == Box.Size && Volatile.Read(ref s_idleBytes) < MostIdleBytes)
         {
+            open.Bytes = 0;
+            foreach (var kept in open.Encoders)
+                open.Bytes += kept.Capacity;
+            Interlocked.Add(ref s_idleBytes, open.Bytes);
             s_full.Enqueue(open);
             t_open = open = new Box();
         }
@@ -46,5 +54,6 @@ internal static class EncoderPool
         public const int Size = 32;
         public readonly RecordEncoder[] Encoders = new RecordEncoder[Size];
         public int Count;
+        public int Bytes; // as of when it was queued
     }
 }

@@ -8,7 +8,7 @@ namespace Daybook.Core.Common;
 /// length-prefixed UTF-8.</summary>
 internal sealed class RecordEncoder(int initialCapacity = 16 * 1024) : IBufferWriter<byte>, IDisposable
 {
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(initialCapacity);
+    private byte[] _buffer = BufferPool<byte>.Instance.Rent(initialCapacity);
 
     public int Length { get; private set; }
 
@@ -146,16 +146,16 @@ internal sealed class RecordEncoder(int initialCapacity = 16 * 1024) : IBufferWr
         _buffer = [];
         Length = 0;
         if (buffer.Length > 0)
-            ArrayPool<byte>.Shared.Return(buffer);
+            BufferPool<byte>.Instance.Return(buffer);
     }
 
     private void Reserve(int count)
     {
         if (_buffer.Length - Length >= count)
             return;
-        var larger = ArrayPool<byte>.Shared.Rent(Math.Max(_buffer.Length * 2, Length + count));
+        var larger = BufferPool<byte>.Instance.Rent(Math.Max(_buffer.Length * 2, Length + count));
         _buffer.AsSpan(0, Length).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_buffer);
+        BufferPool<byte>.Instance.Return(_buffer);
         _buffer = larger;
     }
 }

@@ -6,6 +6,7 @@ namespace Daybook.Core.Log;
 internal sealed class LedgerCopier(ILedgerWriter writer) : IAsyncDisposable
 {
     private const int InFlight = 256;
+    private const int BytesInFlight = 4 << 20;
 
     private bool _isClosed;
 
@@ -37,22 +38,22 @@ internal sealed class LedgerCopier(ILedgerWriter writer) : IAsyncDisposable
     /// <summary>Appends many entries at a time. None is in flight when it ends, even if it fails.</summary>
     private async ValueTask<long> AppendAsync(ILedgerReader from, EntryId last, CancellationToken cancellationToken)
     {
-        var (writing, bytes, next) = (new Queue<Task>(), 0L, writer.LastAddConfirmed.Next);
+        var (writing, bytes, next) = (new Queue<(Task Append, long BytesBefore)>(), 0L, writer.LastAddConfirmed.Next);
         if (next > last)
             return 0;
         try
         {
             await foreach (var entry in from.ReadAsync(next, last, cancellationToken).ConfigureAwait(false))
             {
-                writing.Enqueue(writer.AppendAsync(entry.Data));
+                writing.Enqueue((writer.AppendAsync(entry.Data), bytes));
                 bytes += entry.Data.Length;
-                if (writing.Count == InFlight)
-                    await writing.Dequeue().ConfigureAwait(false);
+                while (writing.TryPeek(out var oldest) && (writing.Count == InFlight || bytes - oldest.BytesBefore > BytesInFlight))
+                    await writing.Dequeue().Append.ConfigureAwait(false);
             }
         }
         finally
         {
-            await Task.WhenAll(writing).ConfigureAwait(false);
+            await Task.WhenAll(writing.Select(each => each.Append)).ConfigureAwait(false);
         }
         return bytes;
     }

@@ -14,6 +14,7 @@ internal sealed class StreamTable
     private readonly Stack<int> _unused = [];
     private StreamHead?[] _heads = new StreamHead?[InitialPlaces];
     private PlaceIndex _index = new(InitialPlaces);
+    private CapturedHead[]? _spareCapture;
 
     public HeadChanges Changes { get; } = new();
 
@@ -94,6 +95,14 @@ internal sealed class StreamTable
         _heads[place] = null;
         _unused.Push(place);
     }
+
+    /// <summary>An array with room for the dirty heads. The table keeps one between flushes, so it is freed with the partition.</summary>
+    public CapturedHead[] RentCapture() => Interlocked.Exchange(ref _spareCapture, null) is { } spare && spare.Length >= Changes.Heads
+        ? spare
+        : new CapturedHead[Changes.Heads + (Changes.Heads / 8)];
+
+    /// <summary>Takes back a cleared array, from any thread.</summary>
+    public void ReturnCapture(CapturedHead[] heads) => Volatile.Write(ref _spareCapture, heads);
 
     /// <summary>Whether the runs lack a change of a head.</summary>
     public bool IsDirty(StreamHead head) => head.Change > Changes.Released;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Daybook.Files;
 
 namespace Daybook.Embedded.Store.Format;
@@ -55,7 +54,7 @@ internal sealed class SegmentContent
 
     private int FindUsed()
     {
-        var chunk = ArrayPool<byte>.Shared.Rent(ChunkBytes);
+        var chunk = BufferPool<byte>.Instance.Rent(ChunkBytes);
         try
         {
             for (var end = Length; end > 0; end -= ChunkBytes)
@@ -70,7 +69,7 @@ internal sealed class SegmentContent
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(chunk);
+            BufferPool<byte>.Instance.Return(chunk);
         }
     }
 

@@ -7,7 +7,7 @@ namespace Daybook.Embedded.Store.Reading;
 internal static class EntryReader
 {
     /// <summary>How much a batch holds, unless its first entry alone is larger.</summary>
-    private const int BatchBytes = 512 * 1024;
+    private static readonly int s_batchBytes = HeapLimit.Fraction(2048, 128 * 1024, 512 * 1024);
 
     /// <summary>How many positions are looked up at a time.</summary>
     private const int BatchEntries = 1024;
@@ -61,7 +61,7 @@ internal static class EntryReader
         var positions = Positions(extent, (int)(first - extent.First), count);
         var entries = new List<LedgerEntry>(count);
         var bytes = 0L;
-        for (var from = 0; from < count && bytes < BatchBytes;)
+        for (var from = 0; from < count && bytes < s_batchBytes;)
         {
             var to = EndOfBlock(positions, from);
             var start = positions[from].Offset;
