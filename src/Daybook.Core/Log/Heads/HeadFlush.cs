@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using Daybook.Core.Common;
 using Daybook.Core.Model;
@@ -10,18 +9,15 @@ internal sealed class HeadFlush
 {
     private const int PlacesPerList = 128;
 
-    /// <summary>Keeps only as many arrays as were in use together. The shared pool keeps megabytes for each thread that ends a
-    /// flush.</summary>
-    private static readonly ArrayPool<CapturedHead> s_pool = ArrayPool<CapturedHead>.Create(64 * 1024, maxArraysPerBucket: 8);
-
+    private readonly StreamTable _table;
     private readonly HeadChanges.Log _changes;
 
     /// <param name="table">The table.</param>
     /// <param name="end">The <see cref="HeadRun.End"/>.</param>
     public HeadFlush(StreamTable table, JournalOffset end)
     {
-        (_changes, End) = (table.Changes.Capture(), end);
-        var (heads, count) = (s_pool.Rent(table.Changes.Heads), 0);
+        (_table, _changes, End) = (table, table.Changes.Capture(), end);
+        var (heads, count) = (table.RentCapture(), 0);
         foreach (var head in _changes.Heads())
         {
             var hot = head.Hot is { IsLoaded: true } loaded ? loaded : null;
@@ -41,7 +37,7 @@ internal sealed class HeadFlush
     public void Recycle()
     {
         Heads.AsSpan().Clear();
-        s_pool.Return(Heads.Array!);
+        _table.ReturnCapture(Heads.Array!);
         Heads = [];
     }
 

@@ -11,12 +11,12 @@ internal sealed class SortedKeys : IDisposable
 
     public SortedKeys(ReadOnlySpan<CapturedHead> heads)
     {
-        _starts = ArrayPool<int>.Shared.Rent(heads.Length + 1);
+        _starts = BufferPool<int>.Instance.Rent(heads.Length + 1);
         _starts[0] = 0;
-        Order = new(ArrayPool<int>.Shared.Rent(heads.Length), 0, heads.Length);
+        Order = new(BufferPool<int>.Instance.Rent(heads.Length), 0, heads.Length);
         for (var i = 0; i < heads.Length; i++)
             (Order.Array![i], _starts[i + 1]) = (i, _starts[i] + Encoding.UTF8.GetByteCount(heads[i].Name));
-        _keys = ArrayPool<byte>.Shared.Rent(_starts[heads.Length]);
+        _keys = BufferPool<byte>.Instance.Rent(_starts[heads.Length]);
         for (var i = 0; i < heads.Length; i++)
             HeadKeys.OfHead(heads[i].Name, _keys.AsSpan(_starts[i]));
         Order.AsSpan().Sort((one, other) => this[one].SequenceCompareTo(this[other]));
@@ -29,8 +29,8 @@ internal sealed class SortedKeys : IDisposable
 
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(_keys);
-        ArrayPool<int>.Shared.Return(_starts);
-        ArrayPool<int>.Shared.Return(Order.Array!);
+        BufferPool<byte>.Instance.Return(_keys);
+        BufferPool<int>.Instance.Return(_starts);
+        BufferPool<int>.Instance.Return(Order.Array!);
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Compression;
 using Daybook.Core.Common;
 
@@ -19,7 +18,7 @@ internal static class BlockCompression
     /// <summary>Writes the body of an entry. It is compressed if that saves an eighth.</summary>
     public static void Write(RecordEncoder body, ReadOnlySpan<byte> items)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(items.Length);
+        var buffer = BufferPool<byte>.Instance.Rent(items.Length);
         if (items.Length >= LeastBytes
             && BrotliEncoder.TryCompress(items, buffer.AsSpan(0, items.Length / 8 * 7), out var length, Quality, WindowBits))
         {
@@ -32,7 +31,7 @@ internal static class BlockCompression
             body.WriteByte(Plain);
             body.WriteRaw(items);
         }
-        ArrayPool<byte>.Shared.Return(buffer);
+        BufferPool<byte>.Instance.Return(buffer);
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the entry has no items that can be read.</exception>

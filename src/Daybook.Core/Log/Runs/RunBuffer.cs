@@ -1,4 +1,3 @@
-using System.Buffers;
 using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
@@ -73,7 +72,7 @@ internal sealed class RunBuffer : IDisposable
         {
             if (_slots is null || _count == _slots.Length)
             {
-                var larger = ArrayPool<Slot>.Shared.Rent(Math.Max(_count * 2, 256));
+                var larger = BufferPool<Slot>.Instance.Rent(Math.Max(_count * 2, 256));
                 Slots.CopyTo(larger);
                 Replace(larger);
             }
@@ -86,7 +85,7 @@ internal sealed class RunBuffer : IDisposable
             if (_count < 2)
                 return;
             var ranges = _count * 2;
-            var (starts, sorted) = (ArrayPool<int>.Shared.Rent(ranges + 1), ArrayPool<Slot>.Shared.Rent(_count));
+            var (starts, sorted) = (BufferPool<int>.Instance.Rent(ranges + 1), BufferPool<Slot>.Instance.Rent(_count));
             starts.AsSpan(0, ranges + 1).Clear();
             foreach (ref readonly var slot in Slots)
                 starts[RunLayout.RangeOf(slot.Hash << PartBits, ranges) + 1]++;
@@ -99,7 +98,7 @@ internal sealed class RunBuffer : IDisposable
                 for (var at = i; at > 0 && sorted[at - 1].Hash > sorted[at].Hash; at--)
                     (sorted[at - 1], sorted[at]) = (sorted[at], sorted[at - 1]);
             }
-            ArrayPool<int>.Shared.Return(starts);
+            BufferPool<int>.Instance.Return(starts);
             Replace(sorted);
         }
 
@@ -112,7 +111,7 @@ internal sealed class RunBuffer : IDisposable
         private void Replace(Slot[]? slots)
         {
             if (_slots is not null)
-                ArrayPool<Slot>.Shared.Return(_slots);
+                BufferPool<Slot>.Instance.Return(_slots);
             _slots = slots;
         }
     }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Daybook.Core.Common;
 using Daybook.Scheduling;
 
@@ -19,7 +18,7 @@ internal sealed class AnswerRun : IThreadPoolWorkItem
     private AnswerRun(Scheduler scheduler, ReadOnlySpan<Reply> replies)
     {
         (_scheduler, _count) = (scheduler, replies.Length);
-        _replies = ArrayPool<Reply>.Shared.Rent(replies.Length);
+        _replies = BufferPool<Reply>.Instance.Rent(replies.Length);
         replies.CopyTo(_replies);
     }
 
@@ -46,6 +45,6 @@ internal sealed class AnswerRun : IThreadPoolWorkItem
             reply.Deliver();
         }
         if (taken > 0 && Interlocked.Add(ref _done, taken) == _count)
-            ArrayPool<Reply>.Shared.Return(_replies); // the last one: no thread reads here any more
+            BufferPool<Reply>.Instance.Return(_replies); // the last one: no thread reads here any more
     }
 }
