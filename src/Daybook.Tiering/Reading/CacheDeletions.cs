@@ -17,8 +17,11 @@ internal sealed partial class CacheDeletions(IFileSystem files, TimeProvider tim
     {
         try
         {
-            if (files.Exists(path))
-                files.DeleteWithRetry(path);
+            files.DeleteWithRetry(path); // without Exists, which is also false for a file that cannot be examined
+            _failed.TryRemove(path, out _);
+        }
+        catch (IOException gone) when (gone is FileNotFoundException or DirectoryNotFoundException)
+        {
             _failed.TryRemove(path, out _);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

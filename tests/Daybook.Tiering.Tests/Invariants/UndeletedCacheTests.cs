@@ -47,6 +47,34 @@ public sealed class UndeletedCacheTests
         Assert.Empty(attic.Disk.List("cache"));
     }
 
+    [Fact]
+    public async Task Cached_file_that_cannot_be_examined_does_not_count_as_deleted()
+    {
+        var attic = new Attic();
+        var ledger = await attic.MoveAsync(entries: 20);
+        var disk = new Inaccessible(attic.Disk);
+        attic.Files = disk;
+        var tiers = attic.Open();
+        await Attic.ExpectAsync(tiers, ledger, entries: 20);
+        disk.IsDenied = true;
+
+        await tiers.DeleteAsync(ledger);
+
+        await Assert.ThrowsAsync<DaybookException>(() => ((IPurgingStore)tiers).PurgeAsync(default).AsTask());
+        disk.IsDenied = false;
+        await ((IPurgingStore)tiers).PurgeAsync(default);
+        Assert.Empty(attic.Disk.List("cache"));
+    }
+
+    private sealed class Inaccessible(IFileSystem inner) : FileSystemDecorator(inner)
+    {
+        public bool IsDenied { get; set; }
+
+        public override bool Exists(string path) => !IsDenied && base.Exists(path);
+
+        public override void Delete(string path) => base.Delete(IsDenied ? throw new IOException("Permission denied") : path);
+    }
+
     private sealed class Unlistable(IFileSystem inner) : FileSystemDecorator(inner)
     {
         public bool IsRepaired { get; set; }
