@@ -5,7 +5,7 @@ using Daybook.Memory;
 
 namespace Daybook.Core.Tests.Heads;
 
-/// <summary>The budget has room for about 7,000 small states, or 3.6 MB.</summary>
+/// <summary>The budget has room for about 4,000 small states, or 2 MB.</summary>
 public sealed class LargeStateTests
 {
     private const int Count = 400;
@@ -39,6 +39,17 @@ public sealed class LargeStateTests
         }
 
         Assert.InRange(await CachedAsync(again), 50, Count / 2);
+    }
+
+    [Theory, InlineData(0), InlineData(2)]
+    public async Task Large_states_of_small_events_count(int earlierEvents)
+    {
+        await using var book = await OpenAsync();
+        await SendAsync(earlierEvents, key => book.Send(new Furnish(key, 1)));
+
+        await SendAsync(events: 1, key => book.Send(new Furnish(key, 2500)));
+
+        Assert.InRange(await CachedAsync(book), 50, Count / 2);
     }
 
     [Fact]
@@ -109,8 +120,22 @@ public sealed class LargeStateTests
         public Counter Apply(Written e) => new(Characters + e.Text.Length);
     }
 
+    [EventType("office.furnished")]
+    public sealed record Furnished(int Seats);
+
+    public sealed record Furnish(string Auditorium, int Seats);
+
+    public sealed record Auditorium(ImmutableArray<long> Seats)
+    {
+        public static Auditorium Create(Furnished e) => new([.. new long[e.Seats]]);
+
+        public Auditorium Apply(Furnished e) => new([.. Seats, .. new long[e.Seats]]);
+    }
+
     private static class Office
     {
+        public static Decision Handle(Furnish c, Auditorium? auditorium) => Decision.Emit(new Furnished(c.Seats));
+
         public static Decision Handle(Dictate c, Letter? letter) => Decision.Emit(new Written(c.Text));
 
         public static Decision Handle(Sketch c, Draft? draft) => Decision.Emit(new Written(c.Text));

@@ -33,7 +33,7 @@ internal sealed class HotStream
     /// <summary>What its events since the last snapshot would cost to load, as far as this owner has seen them.</summary>
     public LoadCost Cost { get; set; }
 
-    /// <summary>The size of its state's stored form when that was last measured. Only the <see cref="StateCache"/> sets it.</summary>
+    /// <summary>The memory of its state when that was last measured. Only the <see cref="StateCache"/> sets it.</summary>
     public int Bytes { get; set; }
 
     /// <summary>The size of the events that were written since then.</summary>

@@ -12,11 +12,8 @@ namespace Daybook.Core.Log;
 /// <param name="probation">How many more may be on probation. Beyond that, the hand moves until it finds a place.</param>
 internal sealed class StateCache(int capacity, StreamTable? streams = null, int probation = 0)
 {
-    /// <summary>A stored form up to this size is covered by <see cref="MemoryShares.BytesPerHead"/>.</summary>
-    private const int SmallBytes = 64;
-
-    /// <summary>How many bytes of objects there are for each byte of a stored form.</summary>
-    private const int Expansion = 3;
+    /// <summary>A state up to this size is covered by <see cref="MemoryShares.BytesPerHead"/>.</summary>
+    private const int SmallBytes = 192;
 
     /// <summary>This many states stay however large they are. Otherwise the largest would be loaded again for each command.</summary>
     private const int LeastStates = 16;
@@ -35,7 +32,11 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
     /// <summary>The streams in use.</summary>
     public IEnumerable<StreamHead> Hot => _cached.Concat(_onProbation);
 
-    private long Bytes => ((long)_cached.Count * MemoryShares.BytesPerHead) + _largeBytes;
+    /// <summary>No state counts as larger than this.</summary>
+    public int MostStateBytes => (int)Math.Min((MostBytes / LeastStates) + SmallBytes, int.MaxValue);
+
+    /// <summary>The memory of the states, with their heads. Other threads read an approximate value.</summary>
+    public long Bytes => ((long)_cached.Count * MemoryShares.BytesPerHead) + _largeBytes;
 
     /// <summary>The state, those events in flight included.</summary>
     /// <returns>False when it must be loaded, also since another model's aggregate has folded it.</returns>
@@ -59,7 +60,7 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
         return hot;
     }
 
-    /// <summary>Notes the size of a state's stored form, and evicts idle states until all fit. The stream must not be idle.</summary>
+    /// <summary>Notes the memory of a state, and evicts idle states until all fit. The stream must not be idle.</summary>
     public void Resize(HotStream hot, int bytes)
     {
         _largeBytes += ExcessOf(bytes) - ExcessOf(hot.Bytes);
@@ -120,7 +121,7 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
         return hot;
     }
 
-    private long ExcessOf(int bytes) => Math.Min((long)Math.Max(bytes - SmallBytes, 0) * Expansion, MostBytes / LeastStates);
+    private long ExcessOf(int bytes) => Math.Min(Math.Max(bytes - SmallBytes, 0), MostBytes / LeastStates);
 
     /// <summary>A dirty head keeps its state, so that the flush can store it.</summary>
     private bool TryPutOnProbation(StreamHead head)

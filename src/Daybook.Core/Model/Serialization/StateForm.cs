@@ -13,6 +13,10 @@ namespace Daybook.Core.Model;
 /// <param name="isIdentity">True when states are kept as objects because their stored form is proved to equal them.</param>
 internal sealed class StateForm(Type type, IEventSerializer? serializer, bool isIdentity)
 {
+    private Flatness _flatness;
+
+    private enum Flatness { Unknown, Flat, Nested }
+
     /// <summary>States that nobody stores.</summary>
     public static StateForm AsObjects { get; } = new(typeof(object), null, true);
 
@@ -69,6 +73,16 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             serializer!.SerializeAs(kept, type, destination);
         else
             destination.Write(Store(kept).Bytes.Span);
+    }
+
+    /// <summary>Whether a kept state is known to hold collections or other objects, which any event may make much larger.</summary>
+    public bool IsNested(object kept)
+    {
+        if (!TypeReflection.IsSupported)
+            return false;
+        if (_flatness == Flatness.Unknown)
+            _flatness = ObjectLayout.Of(type).IsFlat ? Flatness.Flat : Flatness.Nested;
+        return kept.GetType() == type ? _flatness == Flatness.Nested : !ObjectLayout.Of(kept.GetType()).IsFlat;
     }
 
     /// <summary>The size of a state that is kept in its stored form; null for any other.</summary>

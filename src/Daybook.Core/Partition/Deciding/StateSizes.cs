@@ -3,10 +3,17 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>Tells the <see cref="StateCache"/> how large its states are. Measuring may serialize a state, so it is repeated only after
-/// enough events to have made the state much larger.</summary>
+/// <summary>Tells the <see cref="StateCache"/> how large its states are. A new state is always measured, and a small nested one after
+/// each change. Others are measured again after events in proportion to their size, so the cost for each command stays small.</summary>
 internal static class StateSizes
 {
+    /// <summary>How many bytes of objects there are for each byte of a stored form.</summary>
+    private const int Expansion = 3;
+
+    /// <summary>A nested state is measured when this multiple of the new events' size reaches its own.</summary>
+    private const int BytesPerEventByte = 4;
+
+    private const int SmallNested = 512;
     private const int LeastStep = 256;
 
     /// <summary>A long stream with a small state will probably stay small, so its step grows with each version, up to a limit.</summary>
@@ -18,7 +25,7 @@ internal static class StateSizes
     public static void Loaded(PartitionContext context, HotStream hot, StateLoaded loaded)
     {
         if (loaded.Found.State is { } inline && inline.Version == loaded.Head.Version)
-            context.Cache.Resize(hot, inline.Bytes.Length);
+            context.Cache.Resize(hot, inline.Bytes.Length * Expansion);
         else
             Measure(context, hot);
     }
@@ -27,20 +34,36 @@ internal static class StateSizes
     public static void Changed(PartitionContext context, HotStream hot, long version)
     {
         if (StateForm.KnownSizeOf(hot.State) is { } bytes)
-            context.Cache.Resize(hot, bytes);
-        else if (hot.Unmeasured >= Math.Max(Math.Clamp(version * StepPerVersion, LeastStep, MostStep), hot.Bytes / 2))
+            context.Cache.Resize(hot, bytes * Expansion);
+        else if (IsDue(hot, version))
             Measure(context, hot);
     }
 
-    private static void Measure(PartitionContext context, HotStream hot) =>
-        context.Cache.Resize(hot, context.Cache.MostBytes == long.MaxValue ? 0 : SizeOf(context, hot));
+    private static bool IsDue(HotStream hot, long version)
+    {
+        if (hot.Bytes == 0 || long.IsPow2(version) || hot is not { State: { } state, Model: { } model })
+            return true;
+        return model.Form.IsNested(state)
+            ? hot.Bytes <= SmallNested || hot.Unmeasured >= hot.Bytes / BytesPerEventByte
+            : hot.Unmeasured >= Math.Max(Math.Clamp(version * StepPerVersion, LeastStep, MostStep), hot.Bytes / Expansion / 2);
+    }
 
-    private static int SizeOf(PartitionContext context, HotStream hot)
+    private static void Measure(PartitionContext context, HotStream hot)
+    {
+        if (hot.State is null || context.Cache.MostBytes == long.MaxValue)
+            context.Cache.Resize(hot, 0);
+        else if (TypeReflection.IsSupported && StateForm.KnownSizeOf(hot.State) is null)
+            context.Cache.Resize(hot, ObjectSize.Of(hot.State, context.Cache.MostStateBytes));
+        else
+            context.Cache.Resize(hot, Math.Max(1, FromStoredForm(context, hot)));
+    }
+
+    private static int FromStoredForm(PartitionContext context, HotStream hot)
     {
         context.Watch.Enter(null);
         try
         {
-            return hot.Model?.Form.SizeOf(hot.State) ?? 0;
+            return (hot.Model?.Form.SizeOf(hot.State) ?? 0) * Expansion;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
