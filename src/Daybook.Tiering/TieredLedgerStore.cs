@@ -17,7 +17,7 @@ namespace Daybook.Tiering;
 /// </summary>
 /// <remarks>The coordinator's records state where a ledger is. The caller keeps the ledger store and the coordinator,
 /// and disposes of them after this one.</remarks>
-public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IAsyncDisposable
+public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IHasCache, IAsyncDisposable
 {
     private readonly ILedgerStore _ledgers;
     private readonly LedgerCopies _copies;
@@ -70,6 +70,8 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
 
     /// <summary>How much of the ledgers is in memory, in bytes.</summary>
     public long MemoryBytes => _pages.MemoryBytes;
+
+    long IHasCache.MostMemoryBytes => _pages.MostBytes;
 
     internal LedgerOffload Offload { get; }
 

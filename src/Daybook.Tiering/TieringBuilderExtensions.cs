@@ -23,7 +23,11 @@ public static class TieringBuilderExtensions
         var options = tiers.ToOptions();
         builder.Setup.UseTiers((ledgers, coordinator, peers, scheduler, time, logging) => new TieredLedgerStore(
             ledgers, coordinator,
-            options with { Peers = peers, Scheduler = scheduler, Time = time, Logger = logging.CreateSafeLogger<TieredLedgerStore>() }));
+            options with
+            {
+                Peers = peers, Scheduler = scheduler, Time = time, Logger = logging.CreateSafeLogger<TieredLedgerStore>(),
+                MemoryBytes = tiers.ChosenMemory ?? builder.Setup.TierBytes,
+            }));
         return builder;
     }
 }

@@ -7,7 +7,10 @@ public sealed class Tiers
     private long? _memory;
     private (string Folder, long Bytes)? _disk;
 
-    /// <summary>How much memory the ledgers that moved may take. Default 64 MiB.</summary>
+    /// <summary>The size of the memory tier; null if the application has not chosen one.</summary>
+    internal long? ChosenMemory => _memory;
+
+    /// <summary>How much memory the ledgers that moved may take. Default: 5 % of the book's memory budget, and at most 64 MiB.</summary>
     /// <param name="size">Such as <c>512 MiB</c>; at least 1 MiB.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is no size.</exception>
     public Tiers Memory(string size)

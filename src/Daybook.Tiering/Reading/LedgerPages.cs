@@ -25,6 +25,8 @@ internal sealed class LedgerPages(LedgerCopies copies, IUnderStore under, DiskTi
     /// <summary>How much is in memory.</summary>
     public long MemoryBytes => _memory.Sum(page => (long)page.Value.Length);
 
+    public long MostBytes { get; } = (long)capacity * PageIndex.PageBytes;
+
     /// <summary>The index of a ledger.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/> when it was deleted.</exception>
     public async ValueTask<PageIndex> GetIndexAsync(LedgerId ledger, CancellationToken cancellationToken)

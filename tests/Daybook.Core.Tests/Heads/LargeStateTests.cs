@@ -5,7 +5,7 @@ using Daybook.Memory;
 
 namespace Daybook.Core.Tests.Heads;
 
-/// <summary>The budget has room for about 4,000 small states, or 2 MB.</summary>
+/// <summary>The budget has room for about 5,000 small states, or 2.6 MB.</summary>
 public sealed class LargeStateTests
 {
     private const int Count = 400;

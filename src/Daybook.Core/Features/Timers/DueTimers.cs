@@ -9,6 +9,7 @@ namespace Daybook.Core.Features;
 internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerContext context)
 {
     private readonly string _queue = TimerTable.QueueOf(context.Feed.Partition);
+    private int _page;
     private volatile bool _hasRolledBack;
 
     /// <summary>The due timers of suspended tenants.</summary>
@@ -23,7 +24,7 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
         // What was cancelled by now must not be sent, and what was recorded as ended must be gone. So the table is waited for last.
         var now = context.Time.GetUtcNow();
         sends.ForgetRecorded();
-        _hasRolledBack = false;
+        (_hasRolledBack, _page) = (false, sends.Limits.PageOf(TimerLimits.BytesPerCommand));
         var start = Held.BeginRound();
         var head = context.Feed.Head;
         await WaitForTableAsync(head, cancellationToken).ConfigureAwait(false);
@@ -33,13 +34,13 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
             again = Earlier(again, await SendAsync(due, now, head, cancellationToken).ConfigureAwait(false));
             if (_hasRolledBack)
                 return now;
-            if (due.Count < TimerSends.Page)
+            if (due.Count < _page)
             {
                 sends.EndRound();
                 return Earlier(again, next);
             }
             progress.Advance();
-            from = last + '/';
+            (from, _page) = (last + '/', sends.Limits.PageOf(due.Average(row => TimerLimits.BytesOf(row))));
         }
     }
 
@@ -52,7 +53,7 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
         CancellationToken cancellationToken)
     {
         var due = new List<TimerRow>();
-        await foreach (var (key, row) in context.Table.QueryAsync(from, limit: TimerSends.Page, cancellationToken: cancellationToken)
+        await foreach (var (key, row) in context.Table.QueryAsync(from, limit: _page, cancellationToken: cancellationToken)
             .ConfigureAwait(false))
         {
             if (!key.StartsWith(_queue, StringComparison.Ordinal))
@@ -80,7 +81,7 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
         var (started, before, again) = sends.Take(Held.Without(due), row => !context.Book.Tenants.IsDeleted(row.Command?.Scope())
             && named.GetValueOrDefault(TimerTable.KeyOf(row.Timer))?.Version == row.Version, now);
         sender.Send(started);
-        if (due.Count == TimerSends.Page)
+        if (due.Count == _page)
             await sends.DrainAsync(before, cancellationToken).ConfigureAwait(false);
         return again;
     }

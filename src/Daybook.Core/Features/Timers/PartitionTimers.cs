@@ -22,6 +22,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
     private readonly CancellationToken _stop;
     private readonly Job _sending;
     private readonly Job _ending;
+    private readonly IDisposable _listed;
     private int _readFailures;
     private int _recordFailures;
     private DateTimeOffset _next = DateTimeOffset.MinValue;
@@ -31,7 +32,9 @@ internal sealed class PartitionTimers : IAsyncDisposable
     public PartitionTimers(TimerContext context)
     {
         (_time, _jobs, _stop) = (context.Time, context.Run.Context.Jobs, context.Run.Ending);
-        (_sends, _trouble) = (new TimerSends(_time, context.Scheduler, () => _ending!.Wake()), new TimerTrouble(context));
+        var limits = new TimerLimits(context.Book.MemoryShares.TimerBytes);
+        (_sends, _trouble) = (new TimerSends(limits, _time, context.Scheduler, () => _ending!.Wake()), new TimerTrouble(context));
+        _listed = context.Book.MemoryAccount.AddCache("due-timers", context.Book.MemoryShares.TimerBytes, () => _sends.Bytes);
         _timer = _time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var (sender, ends) = (new TimerSender(_sends, context, Expect), new TimerEnds(_sends, context));
         _due = new DueTimers(_sends, sender, context);
@@ -94,6 +97,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _tenants.Changed -= TenantsChanged;
+        _listed.Dispose();
         await _sending.DisposeAsync().ConfigureAwait(false);
         await _ending.DisposeAsync().ConfigureAwait(false);
         await _timer.DisposeAsync().ConfigureAwait(false);

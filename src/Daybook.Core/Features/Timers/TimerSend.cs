@@ -11,9 +11,12 @@ internal sealed class TimerSend(TimerRow row)
     /// <inheritdoc cref="StoredCommand.Scope"/>
     public string? Scope { get; } = row.Command!.Scope();
 
+    /// <inheritdoc cref="TimerLimits.BytesOf"/>
+    public int Bytes { get; } = TimerLimits.BytesOf(row);
+
     public Guid CommandId { get; } = row.Command!.Id;
 
-    /// <summary>The command while it is in flight, and after a permanent failure; else null, since millions may wait for a retry.</summary>
+    /// <summary>The command while it is in flight, and after a permanent failure; else null, since many may wait for a retry.</summary>
     public StoredCommand? Command { get; set; }
 
     /// <summary>The timestamp at which the last attempt began.</summary>

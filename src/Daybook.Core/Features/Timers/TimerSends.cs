@@ -4,16 +4,14 @@ namespace Daybook.Core.Features;
 
 /// <summary>The due timers of a partition whose ends the table does not show yet: in flight, waiting for a retry, or finished. Each
 /// makes progress by itself. Safe for many threads.</summary>
+/// <param name="limits">How many it holds. The others wait in the table.</param>
 /// <param name="time">The clock.</param>
 /// <param name="scheduler">Runs those who wait.</param>
 /// <param name="taken">Is called when timers were taken.</param>
-internal sealed class TimerSends(TimeProvider time, Scheduler scheduler, Action taken)
+internal sealed class TimerSends(TimerLimits limits, TimeProvider time, Scheduler scheduler, Action taken)
 {
-    /// <summary>How many timers are read, and how many ends are recorded, at a time.</summary>
+    /// <summary>How many timers are read, and how many ends are recorded, at a time at most.</summary>
     public const int Page = 1000;
-
-    /// <summary>The most commands of one type in flight. A service that hangs holds up only the type that needs it.</summary>
-    private const int MostOfType = 4000;
 
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_slow = TimeSpan.FromSeconds(5);
@@ -22,11 +20,24 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler, Action 
     private readonly Signal _changed = new(scheduler);
     private readonly Dictionary<EndedTimer, TimerSend> _known = [];
     private readonly HashSet<TimerSend> _running = [];
-    private readonly Dictionary<string, int> _runningByType = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _bytesByType = new(StringComparer.Ordinal);
     private readonly HashSet<TimerSend> _failing = [];
     private readonly Queue<TimerSend> _finished = [];
     private readonly List<TimerSend> _recorded = [];
+    private readonly SharedRetries _forgotten = new();
     private long _round;
+
+    public TimerLimits Limits => limits;
+
+    /// <summary>Its memory.</summary>
+    public long Bytes
+    {
+        get
+        {
+            lock (_lock)
+                return ((long)_known.Count * TimerLimits.BytesPerTimer) + _bytesByType.Values.Sum();
+        }
+    }
 
     /// <summary>Whether commands are in flight, or ends are not recorded yet.</summary>
     public bool IsBusy => Locked(() => _running.Count > 0 || _finished.Count > 0)();
@@ -126,29 +137,39 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler, Action 
             var pause = Pauses.After(++send.Failures).Ticks;
             retryAt = new DateTimeOffset((((time.GetUtcNow().UtcTicks + (pause / 2)) / pause) + 1) * pause, TimeSpan.Zero);
             (send.Command, send.RetryAt, send.Error) = (null, retryAt, TimerTrouble.Of(error, send.Failures));
-            _failing.Add(send);
+            if (_failing.Count < limits.MostWaiting || _failing.Contains(send))
+            {
+                _failing.Add(send);
+            }
+            else
+            {
+                _known.Remove(send.Timer);
+                retryAt = _forgotten.Add(send, time.GetUtcNow());
+            }
         }
         _changed.Raise();
         return retryAt;
     }
 
-    /// <summary>Waits a moment for the commands of a page, so that a backlog is sent no faster than it is decided.</summary>
+    /// <summary>Waits a moment for the commands of a page, so that a backlog is sent no faster than it is recorded.</summary>
     /// <param name="before">How many were in flight before the page.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public ValueTask DrainAsync(int before, CancellationToken cancellationToken) =>
-        BrieflyAsync(() => _running.Count <= before, cancellationToken);
+        BrieflyAsync(() => _running.Count <= before && _finished.Count <= limits.MostWaiting / 2, cancellationToken);
 
     /// <summary>Waits a moment for what is in flight, so that timers that are due together end together.</summary>
     /// <returns>Finished timers, perhaps none. Hand each back with <see cref="Return"/>.</returns>
     public async ValueTask<List<TimerSend>> NextFinishedAsync(CancellationToken cancellationToken)
     {
-        await BrieflyAsync(() => _running.Count == 0 || _finished.Count >= Page, cancellationToken).ConfigureAwait(false);
+        var enough = Math.Min(Page, limits.MostWaiting / 2);
+        await BrieflyAsync(() => _running.Count == 0 || _finished.Count >= enough, cancellationToken).ConfigureAwait(false);
         var finished = new List<TimerSend>();
         lock (_lock)
         {
             while (finished.Count < Page && _finished.TryDequeue(out var send))
                 finished.Add(send);
         }
+        _changed.Raise();
         return finished;
     }
 
@@ -177,7 +198,9 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler, Action 
             return null;
         if (isCurrent && send.RetryAt > now)
             return send.RetryAt;
-        if (isCurrent && _runningByType.GetValueOrDefault(send.Type) >= MostOfType)
+        if (isCurrent && !isKnown && _forgotten.RetryAt(send, now) is { } retryAt)
+            return retryAt;
+        if (_finished.Count >= limits.MostWaiting || (isCurrent && _bytesByType.GetValueOrDefault(send.Type) >= limits.BytesOfType))
             return now + TimeSpan.FromSeconds(1);
         (_known[send.Timer], send.RetryAt) = (send, null);
         if (!isCurrent)
@@ -186,7 +209,7 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler, Action 
             return null;
         }
         (send.Command, send.StartedAt) = (row.Command, time.GetTimestamp());
-        _runningByType[send.Type] = _runningByType.GetValueOrDefault(send.Type) + 1;
+        _bytesByType[send.Type] = _bytesByType.GetValueOrDefault(send.Type) + send.Bytes;
         _running.Add(send);
         started.Add(send);
         return null;
@@ -195,7 +218,7 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler, Action 
     private void Land(TimerSend send)
     {
         _running.Remove(send);
-        _runningByType[send.Type]--;
+        _bytesByType[send.Type] -= send.Bytes;
     }
 
     private void End(TimerSend send, StoredCommand? failed)

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Daybook.Core.Log;
 
 /// <summary>
@@ -25,6 +27,9 @@ internal sealed class AppendedCommands(JournalOffset first, int busyRate, TimePr
     // It has every command from the first offset up to the second.
     private JournalOffset _from = first;
     private JournalOffset _next = first;
+
+    /// <summary>Its memory, approximately.</summary>
+    public long Bytes => (long)(_chunks.Count + _spare.Count) * ChunkCommands * Unsafe.SizeOf<IndexedCommand>();
 
     /// <summary>Notes the commands of an entry. Call it for each sealed entry, in order.</summary>
     /// <param name="next">The offset after its last record.</param>

@@ -7,6 +7,9 @@ internal sealed class FilterBudget(long bytes, FilterBudget? within = null)
 {
     private long _wanted;
 
+    /// <summary>What the filters take once they are loaded.</summary>
+    public long Bytes => Math.Min(Volatile.Read(ref _wanted), bytes);
+
     public bool IsExceeded => Volatile.Read(ref _wanted) > bytes || within?.IsExceeded == true;
 
     /// <summary>Changes what a partition asks for.</summary>

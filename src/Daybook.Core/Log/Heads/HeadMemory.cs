@@ -18,6 +18,8 @@ internal sealed class HeadMemory(MemoryShares shares, Scheduler scheduler)
 
     public FilterBudget Filters { get; } = new(shares.FilterBytes);
 
+    public long PageBytes => Volatile.Read(ref _bytes);
+
     /// <summary>Bounds the entries that are being read.</summary>
     public AsyncLock Lookups { get; } = new(scheduler, LookupsAtOnce);
 

@@ -6,13 +6,15 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal sealed class FreshEntries
 {
-    private const int MostBytes = 4 << 20;
-
     private readonly Lock _lock = new();
     private readonly Queue<JournalEntry> _entries = [];
     private volatile bool _isWanted;
     private RecentEntries? _recent;
     private int _bytes;
+
+    public int MostBytes { get; set; } = 4 << 20;
+
+    public int Bytes => _bytes;
 
     /// <summary>The last entries, even if readers have passed them. They are kept only from the first use on.</summary>
     public RecentEntries Recent => LazyInitializer.EnsureInitialized(ref _recent, static () => new RecentEntries());

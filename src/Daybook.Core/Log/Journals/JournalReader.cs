@@ -25,6 +25,9 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     /// <summary>What is being appended here; empty where the journal is only read.</summary>
     public FreshEntries Fresh { get; } = new();
 
+    /// <inheritdoc cref="MemoryShares.ReadAheadBytes"/>
+    public int ReadAheadBytes { get; set; } = 8 << 20;
+
     /// <summary>What an owner has replayed last, where the first command on an aggregate probably finds its latest events. It is cleared
     /// some seconds after the takeover, when the aggregates in use have been read.</summary>
     public EntryCache Replayed { get; } = new();

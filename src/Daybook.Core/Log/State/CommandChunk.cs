@@ -10,6 +10,7 @@ namespace Daybook.Core.Log;
 internal sealed class CommandChunk
 {
     public const int Places = 128;
+    public const int BytesPerPlace = 20;
 
     private const int ByteBits = 22;
     private const uint ByteMask = (1u << ByteBits) - 1;

@@ -36,6 +36,9 @@ internal sealed class CommandWindow(int capacity)
     /// <summary>How many commands were not released yet; negative unless it holds them.</summary>
     public long Held => Added - _released;
 
+    /// <summary>Its memory. Other threads read an approximate value.</summary>
+    public long Bytes => ((long)Count * CommandChunk.BytesPerPlace) + _index.Bytes;
+
     private PlaceRange Places => new(PlaceOf(Oldest), Count);
 
     public Location? Find(CommandId id)

@@ -27,6 +27,8 @@ internal sealed class PlaceIndex
     /// <summary>How many places it takes. That is more than were asked for, so a window can exceed its capacity a little.</summary>
     public int Capacity => _slots.Length / 4 * 3;
 
+    public long Bytes => (long)_slots.Length * sizeof(ulong);
+
     /// <summary>Where a search stands.</summary>
     /// <param name="Hash">What is searched for.</param>
     /// <param name="Slot">The slot looked at.</param>

@@ -12,7 +12,6 @@ internal sealed class ReadAhead(JournalReader journal, IStreamPlaces places, str
     private const int FirstEntries = 16;
     private const int MostEntries = 256;
     private const int MostRecords = 1024;
-    private const int MostBytes = 8 * 1024 * 1024;
     private const int MostVersions = 64 * 1024;
 
     private readonly EntryBatch _entries = new(journal);
@@ -122,7 +121,7 @@ internal sealed class ReadAhead(JournalReader journal, IStreamPlaces places, str
         var batch = new SliceBatch(_entries, stream, marks);
         var slices = await batch.ReadAsync(cancellationToken).ConfigureAwait(false);
         if (marks.Count > 1 && batch.BytesPerEntry > 0)
-            _batchEntries = (int)Math.Clamp(MostBytes / batch.BytesPerEntry, 2, Math.Min(_batchEntries * 8, MostEntries));
+            _batchEntries = (int)Math.Clamp(journal.ReadAheadBytes / batch.BytesPerEntry, 2, Math.Min(_batchEntries * 8, MostEntries));
         return slices;
     }
 }

@@ -11,11 +11,11 @@ namespace Daybook.Core.Log;
 internal sealed class StreamChain(JournalReader journal, string stream, IStreamPlaces? places)
 {
     private const int MostHeld = 1024;
-    private const int MostHeldBytes = 16 * 1024 * 1024;
 
     /// <summary>Following this many links is no slower than looking their places up.</summary>
     private const int ShortWalk = 2;
 
+    private readonly int _mostHeldBytes = 2 * journal.ReadAheadBytes;
     private readonly RecordReader _records = new(journal);
     private readonly StreamSearch _search = new(journal, stream);
     private ReadAhead? _ahead;
@@ -107,7 +107,7 @@ internal sealed class StreamChain(JournalReader journal, string stream, IStreamP
             var (stretch, bytes) = (new Stack<StreamSlice>(), 0L);
             for (var at = mark; nearer is null && at.Version >= from; at = stretch.Peek().Before)
             {
-                if (stretch.Count == MostHeld || bytes >= MostHeldBytes)
+                if (stretch.Count == MostHeld || bytes >= _mostHeldBytes)
                     nearer = at;
                 else
                     stretch.Push(await ReadAsync(at, at.Version - from, cancellationToken).ConfigureAwait(false));

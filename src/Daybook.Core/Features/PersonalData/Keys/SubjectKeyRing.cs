@@ -17,7 +17,9 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
 
     private const string HashKey = OwnPrefix + "unique-values";
     private const int KeyBytes = 32;
-    private const int MostYoung = 50_000;
+
+    /// <summary>A loaded key with its subject and its place in a dictionary.</summary>
+    private const int BytesPerSubject = 280;
 
     private readonly Lock _lock = new();
     private ConcurrentDictionary<string, SubjectKey> _young = new(StringComparer.Ordinal);
@@ -36,6 +38,14 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
 
     /// <summary>Whether the store came with the book's storage, and was not chosen by the application.</summary>
     public bool IsDefault { get; init; }
+
+    /// <summary>The memory for both generations of loaded keys.</summary>
+    public int MostBytes { get; set; } = 28 << 20;
+
+    public long Bytes => (long)(_young.Count + _old.Count) * BytesPerSubject;
+
+    /// <summary>Changes whenever keys are evicted.</summary>
+    public int Generation { get; private set; }
 
     public static bool IsOwn(string subject) => subject.StartsWith(OwnPrefix, StringComparison.Ordinal);
 
@@ -72,7 +82,7 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
             return key;
         var changes = Volatile.Read(ref _changes);
         if (_old.TryGetValue(subject, out key))
-            TryKeep([key], changes);
+            TryKeep([key], changes, isPromotion: true);
         return key;
     }
 
@@ -178,15 +188,16 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
             await ReadAsync(subjects, guard, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Keeps keys, unless some were forgotten since they were read.</summary>
-    private bool TryKeep(IReadOnlyList<SubjectKey> keys, long changes)
+    /// <summary>Keeps keys, unless some were forgotten since they were read. A key from the old generation takes little more memory,
+    /// and its reader probably needs others from there, so it evicts them later.</summary>
+    private bool TryKeep(IReadOnlyList<SubjectKey> keys, long changes, bool isPromotion = false)
     {
         lock (_lock)
         {
             if (changes != _changes)
                 return false;
-            if (_young.Count + keys.Count > MostYoung)
-                (_old, _young) = (_young, new(StringComparer.Ordinal));
+            if (_young.Count + keys.Count > MostBytes / BytesPerSubject / (isPromotion ? 1 : 2))
+                (_old, _young, Generation) = (_young, new(StringComparer.Ordinal), Generation + 1);
             foreach (var key in keys)
                 _young[key.Subject] = key;
             return true;

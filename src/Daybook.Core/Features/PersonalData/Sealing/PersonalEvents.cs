@@ -132,6 +132,7 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
 
     public ValueTask PrepareAsync(IEnumerable<RecordedEvent> events, CancellationToken cancellationToken)
     {
+        var generation = keys?.Generation;
         HashSet<string>? needed = null;
         foreach (var recorded in events)
         {
@@ -143,6 +144,20 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
                     (needed ??= new(StringComparer.Ordinal)).Add(subject);
             }
         }
-        return needed is null || keys is null ? ValueTask.CompletedTask : keys.LoadAsync(needed, cancellationToken);
+        return needed is null || keys is null ? ValueTask.CompletedTask : LoadAsync(keys, needed, events, generation, cancellationToken);
+    }
+
+    /// <summary>Loading may evict other keys of the same events. Keys that are loaded together stay together, however many.</summary>
+    private static async ValueTask LoadAsync(
+        SubjectKeyRing ring, HashSet<string> needed, IEnumerable<RecordedEvent> events, int? generation, CancellationToken token)
+    {
+        await ring.LoadAsync(needed, token).ConfigureAwait(false);
+        if (ring.Generation == generation)
+            return;
+        var all = events.Where(recorded => SealedBody.Is(recorded.Data.Span))
+            .SelectMany(recorded => SealedBody.Read(recorded.Data.Span, out _).Select(part => part.Subject))
+            .ToHashSet(StringComparer.Ordinal);
+        if (all.Any(subject => ring.Find(subject) is null))
+            await ring.LoadAsync(all, token).ConfigureAwait(false);
     }
 }

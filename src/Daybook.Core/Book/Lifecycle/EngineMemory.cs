@@ -1,0 +1,40 @@
+using Daybook.Core.Partition;
+
+namespace Daybook;
+
+/// <summary>Lists the engine's caches in the book's <see cref="MemoryAccount"/>. Sizes are read only for a snapshot, so commands pay
+/// nothing for it.</summary>
+internal static class EngineMemory
+{
+    /// <summary>A dirty head without its state, and its copy in a flush.</summary>
+    private const int BytesPerDirtyHead = 300;
+
+    public static void Attach(BookEngine engine)
+    {
+        var (account, shares, services) = (engine.Plan.Account, engine.Plan.Memory, engine.Services);
+        account.AddCache("filters", shares.FilterBytes, () => services.HeadMemory.Filters.Bytes);
+        if (shares.HasOwnCommandFilters)
+            account.AddCache("filters", engine.Plan.Options.CommandFilterBytes, () => services.Filters.Bytes);
+        account.AddCache("index-pages", shares.KeyPageBytes, () => services.HeadMemory.PageBytes);
+        if (engine.Plan.Models.First.Codec.Personal.Keys is { } keys)
+        {
+            keys.MostBytes = shares.KeyBytes;
+            account.AddCache("subject-keys", shares.KeyBytes, () => keys.Bytes);
+        }
+        AddPartitions(engine, shares);
+    }
+
+    private static void AddPartitions(BookEngine engine, MemoryShares shares)
+    {
+        engine.Plan.Features.Owned.Add(owner =>
+            (owner.Journal.Reader.Fresh.MostBytes, owner.Journal.Reader.ReadAheadBytes) = (shares.FreshBytes, shares.ReadAheadBytes));
+        Add("command-windows", shares.WindowBytes, owner => owner.Memory.Window + owner.Index.Appended.Bytes);
+        Add("states", Math.Min(shares.CachedBytes, shares.Budget), owner => owner.Memory.States);
+        Add("dirty-heads", (long)shares.DirtyHeads * BytesPerDirtyHead, owner => (long)owner.Memory.DirtyHeads * BytesPerDirtyHead);
+        Add("unwritten-entries", shares.UnwrittenBytes, owner => owner.Memory.Unwritten);
+        Add("recent-entries", shares.FreshBytes, owner => owner.Journal.Reader.Fresh.Bytes);
+
+        void Add(string name, long each, Func<PartitionOwner, long> bytes) =>
+            engine.Plan.Account.AddCache(name, each * engine.Plan.Options.Partitions, () => engine.Router.Owners.Sum(bytes));
+    }
+}

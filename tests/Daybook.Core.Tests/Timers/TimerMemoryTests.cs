@@ -1,0 +1,59 @@
+using Daybook.Core.Features;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Tests.Timers;
+
+public sealed class TimerMemoryTests
+{
+    private const int Share = 128 << 10;
+    private const int Backlog = 2000;
+
+    private readonly DateTimeOffset _now = DateTimeOffset.UtcNow;
+    private readonly TimerSends _sends = new(new TimerLimits(Share), TimeProvider.System, Scheduler.ThreadPool, () => { });
+
+    [Theory, InlineData(10, true), InlineData(10_000, true), InlineData(10, false)]
+    public void Backlog_beyond_the_share_waits_in_the_table(int bodyBytes, bool isCurrent)
+    {
+        var (_, _, next) = _sends.Take(Due("a", bodyBytes), _ => isCurrent, _now);
+
+        Assert.InRange(_sends.Bytes, 1, Share);
+        Assert.Equal(_now.AddSeconds(1), next);
+    }
+
+    [Fact]
+    public void Type_that_hangs_leaves_room_for_another()
+    {
+        _sends.Take(Due("a"), _ => true, _now);
+
+        Assert.NotEmpty(_sends.Take(Due("b"), _ => true, _now).Started);
+    }
+
+    [Fact]
+    public void Failing_timers_beyond_the_share_all_pause_and_are_all_retried()
+    {
+        var due = Due("a");
+
+        Assert.Equal(Backlog, FailRound(due, _now));
+        Assert.InRange(_sends.Bytes, 1, Share);
+        Assert.Equal(0, FailRound(due, _now));
+        Assert.Equal(Backlog, FailRound(due, _now.AddDays(1)));
+    }
+
+    private int FailRound(List<TimerRow> due, DateTimeOffset now)
+    {
+        var (attempts, error) = (0, new DaybookException(ErrorCode.Unavailable, "The service is down."));
+        foreach (var send in due.SelectMany(row => _sends.Take([row], _ => true, now).Started))
+        {
+            _sends.Postpone(send, error);
+            attempts++;
+        }
+        _sends.EndRound();
+        return attempts;
+    }
+
+    private List<TimerRow> Due(string type, int bodyBytes = 10)
+    {
+        var command = new StoredCommand(Guid.NewGuid(), type, new byte[bodyBytes], "", null, null, null);
+        return [.. Enumerable.Range(0, Backlog).Select(_ => new TimerRow(Guid.NewGuid(), _now, 1, command))];
+    }
+}
