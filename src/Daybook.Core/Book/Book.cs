@@ -64,6 +64,10 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>Its parts, for the features that attach to it.</summary>
     internal BookEngine Engine => _engine;
 
+    MemoryShares IReactingBook.MemoryShares => _engine.Plan.Memory;
+
+    MemoryAccount IReactingBook.MemoryAccount => _engine.Plan.Account;
+
     /// <summary>What those features have added.</summary>
     internal FeatureParts Features => _engine.Plan.Features;
 

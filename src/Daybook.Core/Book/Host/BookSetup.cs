@@ -47,6 +47,9 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>Puts tiers under the ledgers; null for none.</summary>
     public TierFactory? Tiers { get; private set; }
 
+    /// <inheritdoc cref="MemoryShares.TierBytes"/>
+    public long TierBytes => MemoryShares.Of(Options).TierBytes;
+
     /// <summary>The plugins; null for none.</summary>
     public IBookExtension? Extension { get; set; }
 

@@ -20,6 +20,7 @@ internal static partial class BookFactory
             LogModelWarning(plan.Logger, $"The placement rule names the category '{category}', which no aggregate has.");
         var engine = new BookEngine(plan, token => OpenStorageAsync(plan, token));
         var book = new Book(engine);
+        EngineMemory.Attach(engine);
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
         if (plan.Seams.ObservedAs is { } name)
             engine.Parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status, engine.Router));
@@ -60,6 +61,8 @@ internal static partial class BookFactory
             await storage.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+        if (storage.Ledgers is IHasCache tier)
+            plan.Account.AddCache("memory-tier", tier.MostMemoryBytes, () => tier.MemoryBytes);
         plan.Models.Naming = storage.Naming;
         if (storage.Naming.Chosen is null)
             LogMixedNaming(plan.Logger);

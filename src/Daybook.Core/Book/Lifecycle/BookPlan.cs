@@ -44,7 +44,8 @@ internal sealed record BookPlan
 
     public PartitionMap Map => field ??= PartitionMap.For(Options);
 
-    public MemoryShares Memory => field ??= MemoryShares.Of(Options);
+    public MemoryShares Memory => field ??= MemoryShares.Of(
+        Options, new(Timers: ReadModels.Names.Contains(TimerLedger.Table), Keys: Models.Now.Codec.Transforms, Tiers: Tiers is not null));
 
     /// <summary>Who holds how much of the memory budget.</summary>
     public MemoryAccount Account => field ??= new(Memory.Budget, Memory.WorkingBytes, Scheduler, Time);
@@ -57,6 +58,10 @@ internal sealed record BookPlan
         CachedStates = Memory.CachedStates,
         CachedBytes = Memory.CachedBytes,
         DirtyHeads = Memory.DirtyHeads,
+        UnwrittenBytes = Memory.UnwrittenBytes,
+        LoadsAtOnce = Memory.LoadsAtOnce,
+        MaxIndexLag = (int)Math.Min(Memory.IndexLag, CommandIndex.MaxLag),
+        BusyRate = Memory.CopiesCommands ? AppendedCommands.BusyRate : int.MaxValue,
         RecoveryPointEvery = Options.RecoveryPointEvery,
         SmallPointEvery = Options.RecoveryPointEvery == new DaybookOptions().RecoveryPointEvery
             ? Math.Max(180_000, Options.CommandWindow / 25 * 18)

@@ -29,7 +29,7 @@ internal static class BatchDecoder
                 var named = TenantEvents.WithTenant(recorded, body, new ReservedKeys(allowedPrefixes));
                 decoded.Events.Add(new ProjectedEvent(body, named) { AllowedPrefixes = allowedPrefixes });
             }
-            catch (Exception error)
+            catch (Exception error) when (error is not LoadNeededException) // a key was evicted, so the batch is read again
             {
                 return decoded with { Poison = new PoisonEventException(projection, recorded, error) };
             }

@@ -18,6 +18,10 @@ internal interface IReactingBook : IDaybook
     /// <summary>The tenants that are suspended or deleted.</summary>
     ClosedTenants Tenants { get; }
 
+    MemoryShares MemoryShares { get; }
+
+    MemoryAccount MemoryAccount { get; }
+
     /// <summary>The book as the reactions to a tenant's events see it.</summary>
     IDaybook In(TenantScope scope);
 

@@ -14,6 +14,12 @@ internal sealed record PartitionLimits
     /// <summary>How many records an entry needs to leave while another is in flight, on a store without one order.</summary>
     public int LeastPipelinedRecords { get; init; } = 1;
 
+    /// <summary>New commands wait while the entries in flight are larger than this.</summary>
+    public long UnwrittenBytes { get; init; } = long.MaxValue;
+
+    /// <inheritdoc cref="MemoryShares.LoadsAtOnce"/>
+    public int LoadsAtOnce { get; init; } = 4096;
+
     /// <summary>The largest record.</summary>
     public int MaxRecordBytes { get; init; } = 1024 * 1024;
 

@@ -5,7 +5,7 @@ using Daybook.Core.Log;
 namespace Daybook.Core.Partition;
 
 /// <summary>The machine's side of the index of heads: it hands out the dirty ones, drops those that are stored, and holds commands back
-/// while flushes lag, so that memory stays bounded.</summary>
+/// while flushes or appends lag, so that memory stays bounded.</summary>
 internal sealed class HeadKeeper(PartitionContext context)
 {
     /// <summary>At this multiple of the limit of dirty heads, commands wait for the flush.</summary>
@@ -27,6 +27,9 @@ internal sealed class HeadKeeper(PartitionContext context)
     /// <summary>Whether a flush should begin.</summary>
     public bool IsDue => _converted < _toConvert || _table.Changes.IsDue;
 
+    /// <summary>A deferred entry leaves only with a later one, so commands must not wait for it.</summary>
+    private bool AppendsLag => context.Batches.BytesInFlight > context.Limits.UnwrittenBytes && !context.Batches.Pending[^1].IsDeferred;
+
     /// <summary>Begins to move the heads into runs if the journal's level allows it, a slice with each flush.</summary>
     public void Convert()
     {
@@ -34,10 +37,10 @@ internal sealed class HeadKeeper(PartitionContext context)
             (_table.Changes.Limit, _toConvert) = (context.Limits.DirtyHeads, _table.Places);
     }
 
-    /// <summary>Keeps a new command for later, or refuses it, if there are too many dirty heads.</summary>
+    /// <summary>Keeps a new command for later, or refuses it, if there are too many dirty heads or unwritten bytes.</summary>
     public bool Holds(WriteRequest write)
     {
-        if (_held.Count == 0 && !_table.Changes.Exceeds(Lagging))
+        if (_held.Count == 0 && !_table.Changes.Exceeds(Lagging) && !AppendsLag)
             return false;
         if (!_isFailing)
             _held.Enqueue(write);
@@ -49,7 +52,8 @@ internal sealed class HeadKeeper(PartitionContext context)
     }
 
     /// <summary>The oldest command that was held, if it can run now.</summary>
-    public WriteRequest? Take() => _held.Count > 0 && (_isFailing || !_table.Changes.Exceeds(Lagging)) ? _held.Dequeue() : null;
+    public WriteRequest? Take() =>
+        _held.Count > 0 && (_isFailing || !(_table.Changes.Exceeds(Lagging) || AppendsLag)) ? _held.Dequeue() : null;
 
     public void Capture(FlushRequest request)
     {

@@ -28,6 +28,8 @@ internal sealed class BatchQueue
 
     public int InFlight => _inFlight.Count;
 
+    public long BytesInFlight { get; private set; }
+
     /// <summary>Batches sealed and not yet durable, oldest first.</summary>
     public IReadOnlyList<Batch> Pending => _inFlight;
 
@@ -46,6 +48,7 @@ internal sealed class BatchQueue
         var batch = Open;
         batch.Entry.Seal(epoch, Level);
         _inFlight.Add(batch);
+        BytesInFlight += batch.Entry.Bytes.Length;
         LedgerBytes += batch.Entry.Bytes.Length;
         Open = NewBatch(batch.Number + 1, batch.Entry.Entry + 1, batch.Entry.Next);
         return batch;
@@ -56,6 +59,7 @@ internal sealed class BatchQueue
     {
         var batch = _inFlight[0];
         _inFlight.RemoveAt(0);
+        BytesInFlight -= batch.Entry.Bytes.Length;
         Durable = batch.Number;
         return batch;
     }

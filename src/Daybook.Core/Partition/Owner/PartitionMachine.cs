@@ -56,6 +56,9 @@ internal sealed class PartitionMachine
     /// <inheritdoc cref="HeadKeeper.IsDue"/>
     public bool IsFlushDue => _heads.IsDue;
 
+    public PartitionMemory Memory => new(
+        _context.State.Commands.Bytes, _context.Cache.Bytes, _context.Batches.BytesInFlight, _context.State.Streams.Changes.Heads);
+
     /// <summary>The offset that the next record will have.</summary>
     public JournalOffset Next => _context.Batches.Open.Entry.Next;
 

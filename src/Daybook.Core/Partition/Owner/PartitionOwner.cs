@@ -87,6 +87,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
 
     public HeadWorker Heads { get; }
 
+    public PartitionMemory Memory => _machine.Memory;
+
     public OldestCommand OldestCommand => field ??= new(this, _services.Time);
 
     /// <summary>Reads of what is durable, outside the turns.</summary>

@@ -15,6 +15,8 @@ namespace Daybook.Core.Partition;
 internal sealed class StateLoader(
     HeadWorker heads, EventStreamReader streams, PartitionServices services, Action<PartitionInput> post, CancellationToken ended)
 {
+    private readonly AsyncLock _folding = new(services.Scheduler, services.Limits.LoadsAtOnce);
+
     public void Start(List<StateLoad> loads)
     {
         var (runs, indexed) = (heads.Indexer.Open.Current, new List<StateLoad>(loads.Count));
@@ -87,6 +89,7 @@ internal sealed class StateLoader(
         var (view, state) = (load.Known.Over(found).View with { Inline = InlineOf(load, found) }, default(object));
         try
         {
+            using var turn = await _folding.EnterAsync(ended).ConfigureAwait(false);
             if (load.Model is { } model && view.Version > 0)
                 state = await WatchAsync(watch => streams.FoldAsync(load.Head.Name, view, model, view.Version, ended, watch))
                     .ConfigureAwait(false);
