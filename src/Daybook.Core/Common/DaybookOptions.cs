@@ -23,7 +23,7 @@ public sealed partial class DaybookOptions
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// How many bytes a process uses for what the book keeps in memory: heads of streams, states, filters and command windows; from
+    /// How many bytes a process uses for what the book keeps in memory: caches, command windows, batches and queues; from
     /// 16 MiB to the heap's limit, which follows that of the container. Default null: 60 % of that limit. <see cref="CommandWindow"/>,
     /// <see cref="CommandFilterBytes"/> and <see cref="CachedStates"/> are lowered to fit, unless you change them.
     /// </summary>
@@ -31,7 +31,7 @@ public sealed partial class DaybookOptions
 
     /// <summary>
     /// How many of its last commands each partition keeps in memory, and remembers even past <see cref="CommandRetention"/>; 1,000 to
-    /// 10,000,000. Default 250,000. Each takes about 40 bytes.
+    /// 10,000,000. Default 250,000. Each takes about 64 bytes.
     /// </summary>
     public int CommandWindow { get; set; } = 250_000;
 
