@@ -37,15 +37,18 @@ internal static class BackupCommands
             var under = UnderPlace.Open(words.GetRequiredValue(to));
             var reactions = await SinkProgress.TryReadAsync(words, book, place.Find(words)!, token).ConfigureAwait(false);
             await SinkProgress.WarnOfTimersAsync(words, book, token).ConfigureAwait(false);
+            var damaged = new List<string>();
             var made = await ProgressBar.RunAsync(words, "entries", () => ToCopyAsync(book, under, token), meter =>
             {
                 var ledgers = new MeteredLedgers(book.Ledgers, meter);
                 var clock = book.SnapshotTime is { } taken ? new StoppedClock(taken) : TimeProvider.System;
                 return new BookBackup(ledgers, book.Coordinator, _ => null, Scheduler.ThreadPool, clock)
                 {
-                    SinkProgress = reactions,
+                    SinkProgress = reactions, Warn = damaged.Add,
                 }.RunAsync(under, token).AsTask();
             }).ConfigureAwait(false);
+            foreach (var finding in damaged)
+                await words.InvocationConfiguration.Error.WriteLineAsync($"Left out of the backup: {finding}").ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(
                 string.Create(CultureInfo.InvariantCulture, $"Backup {made.Name} is complete. {made.CopiedBytes:N0} bytes copied."))
                 .ConfigureAwait(false);
@@ -149,8 +152,10 @@ internal static class BackupCommands
     {
         await using var book = await place.OpenAsync(words, cancellationToken).ConfigureAwait(false);
         return await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Own, null, cancellationToken),
-            meter => new BookCheck(new MeteredLedgers(book.Own, meter), book.Coordinator, book.Under).RunAsync(cancellationToken).AsTask())
-            .ConfigureAwait(false);
+            meter => new BookCheck(new MeteredLedgers(book.Own, meter), book.Coordinator, book.Under)
+            {
+                Tiers = new MeteredLedgers(book.Ledgers, meter),
+            }.RunAsync(cancellationToken).AsTask()).ConfigureAwait(false);
     }
 
     private static Task<IReadOnlyList<string>> VerifyAsync(IUnderStore under, string? name, ParseResult words,

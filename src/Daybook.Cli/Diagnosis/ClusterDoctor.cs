@@ -26,6 +26,7 @@ internal static class ClusterDoctor
         if (!opens)
             return;
         await LeakDoctor.RunAsync(checkup, cluster, cancellationToken).ConfigureAwait(false);
+        await DerivedDoctor.RunAsync(checkup, cluster, cancellationToken).ConfigureAwait(false);
         await LevelDoctor.RunAsync(checkup, cluster, cancellationToken).ConfigureAwait(false);
     }
 

@@ -14,7 +14,7 @@ namespace Daybook.Cli.Diagnosis;
 
 /// <summary>
 /// <c>daybook doctor</c> checks that the ledgers and the coordination records in a book's folder belong together; <c>daybook repair</c>
-/// rebuilds manifests from ledgers where they do not. The book must be closed.
+/// rebuilds manifests from ledgers where they do not, and drops damaged derived data. The book must be closed.
 /// </summary>
 internal static class FolderCommands
 {
@@ -65,7 +65,7 @@ internal static class FolderCommands
     public static Command Repair()
     {
         var (data, under) = (BookOption.Create(), UnderPlace.Option());
-        var apply = new Option<bool>("--apply") { Description = "Write the rebuilt records." };
+        var apply = new Option<bool>("--apply") { Description = "Write the rebuilt records, and drop damaged derived data." };
         var command = new Command("repair",
             "Show which coordination records of a closed book can be rebuilt from its ledgers. Exits with 1 if it needs repair.")
         {

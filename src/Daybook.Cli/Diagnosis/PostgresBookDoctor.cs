@@ -37,6 +37,7 @@ internal static class PostgresBookDoctor
             && await checkup.RehearseAsync(book, cancellationToken).ConfigureAwait(false))
         {
             await LeakDoctor.RunAsync(checkup, book, cancellationToken).ConfigureAwait(false);
+            await DerivedDoctor.RunAsync(checkup, book, cancellationToken).ConfigureAwait(false);
             await LevelDoctor.RunAsync(checkup, book, cancellationToken).ConfigureAwait(false);
         }
     }

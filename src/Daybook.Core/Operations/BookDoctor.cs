@@ -25,7 +25,8 @@ internal static class BookDoctor
             report(promoted.Message);
             return false;
         }
-        return await new ManifestRepair(book.Ledgers, book.Coordinator, report).RunAsync(apply, cancellationToken).ConfigureAwait(false);
+        return await new ManifestRepair(book.Ledgers, book.Coordinator, report).RunAsync(apply, cancellationToken).ConfigureAwait(false)
+            && await new DerivedRepair(book, report).RunAsync(apply, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Does what a takeover does, with a lease, a record and ledgers that belong to no book.</summary>

@@ -15,7 +15,7 @@ internal sealed class BackupCopies(ILedgerStore ledgers, IUnderStore under, stri
     /// <summary>A copy that is spread over this many earlier ones is made anew as a whole.</summary>
     private const int MostShared = 64;
 
-    private readonly CopiedObjects _objects = new(under);
+    private readonly CopiedObjects _objects = new(under) { VerifiesDerived = true };
     private readonly Dictionary<LedgerId, LedgerCopy> _copies = [];
     private HashSet<string>? _there;
 
@@ -40,20 +40,36 @@ internal sealed class BackupCopies(ILedgerStore ledgers, IUnderStore under, stri
             return _copies[ledger] = copy;
         var reader = await ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
         var shared = index is null ? 0 : Shareable(copy!, index.Value);
-        (copy, var stored) = await StoreAsync(copy, shared).ConfigureAwait(false);
+        var start = index is null ? null
+            : await FindStartAsync(reader, copy!, index.Value, entries, cancellationToken).ConfigureAwait(false);
+        (copy, var stored) = await StoreAsync(copy, shared, start).ConfigureAwait(false);
         if (shared > 0 && !stored.BeginsLike(index!.Value, shared)) // the earlier copy is from another history
-            (copy, _) = await StoreAsync(null, 0).ConfigureAwait(false);
+            (copy, _) = await StoreAsync(null, 0, null).ConfigureAwait(false);
         return rest.IsEmpty ? _copies[ledger] = copy : copy;
 
-        async ValueTask<(LedgerCopy, PageIndex)> StoreAsync(LedgerCopy? from, int count)
+        async ValueTask<(LedgerCopy, PageIndex)> StoreAsync(LedgerCopy? from, int count, CopiedStart? packed)
         {
             var objects = $"{prefix}/{ledger}/{scheduler.NewId():N}";
             var begun = count > 0 ? from!.Grown(objects, count) : new LedgerCopy { State = CopyState.Begun, Objects = objects };
-            var made = await _objects.StoreAsync(reader, new EntryId(entries - 1), rest, begun, cancellationToken).ConfigureAwait(false);
+            var made = await _objects.StoreAsync(reader, new EntryId(entries - 1), rest, begun, cancellationToken, packed)
+                .ConfigureAwait(false);
             var pages = await _objects.ReadIndexAsync(made, cancellationToken).ConfigureAwait(false);
             Bytes += Math.Max(0, pages.Bytes - ((long)count * PageIndex.ObjectBytes));
             return (made, pages);
         }
+    }
+
+    /// <summary>The part of an earlier copy before the page of its last entry, which may have been cut.</summary>
+    /// <returns>Null if the ledger must be read from its start.</returns>
+    private async ValueTask<CopiedStart?> FindStartAsync(
+        ILedgerReader reader, LedgerCopy copy, PageIndex index, long entries, CancellationToken cancellationToken)
+    {
+        if (copy.Entries == 0 || copy.Earlier?.Count >= MostShared)
+            return null;
+        var (page, first, _) = index.Find(new EntryId(copy.Entries - 1));
+        return first > 0 && first < entries && await earlier.BeginsAlikeAsync(reader, copy, first, cancellationToken).ConfigureAwait(false)
+            ? await _objects.TryReadStartAsync(copy, index, page, cancellationToken).ConfigureAwait(false)
+            : null;
     }
 
     /// <summary>How many objects of an earlier copy a longer one can share: those that end before its last entry,

@@ -28,6 +28,7 @@ public static class BackupExtensions
         var ledgers = new MeteredLedgers(hosted.Storage.Ledgers, hosted.NewMeter("The backup"));
         var backup = new BookBackup(ledgers, hosted.Storage.Coordinator, hosted.HeadOf, hosted.Scheduler, hosted.Time)
         {
+            Warn = hosted.WarnOfDamage,
             SinkProgress = await hosted.TryReactionsAsync(cancellationToken).ConfigureAwait(false),
         };
         return await backup.RunAsync(under, cancellationToken).ConfigureAwait(false);

@@ -18,6 +18,9 @@ internal sealed class BookBackup(
     /// <summary>The checkpoints of reactions in the sink, read before the backup, for it to adopt.</summary>
     public IReadOnlyList<ReactionProgress> SinkProgress { get; init; } = [];
 
+    /// <summary>Receives a description of each damaged ledger that the backup does without.</summary>
+    public Action<string>? Warn { get; init; }
+
     /// <exception cref="DaybookException">The under-store or the book's store failed. Earlier backups are not affected.</exception>
     public async ValueTask<Backup> RunAsync(IUnderStore under, CancellationToken cancellationToken)
     {
@@ -29,7 +32,7 @@ internal sealed class BookBackup(
         var earlier = await EarlierBackup.OpenAsync(before, book, under, scheduler, cancellationToken).ConfigureAwait(false);
         await using var closing = earlier.ConfigureAwait(false);
         var copies = new BackupCopies(ledgers, under, BackupObjects.LedgersOf(book.Id), earlier, scheduler);
-        var image = await BookImage.CaptureAsync(book, CopyAsync, owned, scheduler, time, cancellationToken).ConfigureAwait(false);
+        var image = await BookImage.CaptureAsync(book, CopyAsync, owned, scheduler, time, Warn, cancellationToken).ConfigureAwait(false);
         await place.CompleteAsync(name, image, cancellationToken).ConfigureAwait(false);
         image = await place.ReadAsync(name, cancellationToken).ConfigureAwait(false);
         return new Backup(name, image.Taken, image.Position) { CopiedBytes = copies.Bytes };

@@ -11,22 +11,27 @@ namespace Daybook.Tiering.Backups;
 /// <param name="under">Its under-store; null for none.</param>
 internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, IUnderStore? under)
 {
+    /// <summary>Reads the offloaded ledgers too; null if the book has no tiers.</summary>
+    public ILedgerStore? Tiers { get; init; }
+
     /// <returns>A sentence for each ledger that is damaged, and what to do about it.</returns>
     public async ValueTask<IReadOnlyList<string>> RunAsync(CancellationToken cancellationToken)
     {
-        var found = new List<string>();
+        var book = new StoredBook(Tiers ?? ledgers, coordinator);
+        var derived = await JournalCheck.VerifyDerivedAsync(book, cancellationToken).ConfigureAwait(false);
+        var found = derived.Values.ToList();
         await foreach (var ledger in ledgers.ListAsync(cancellationToken).ConfigureAwait(false))
         {
             if (await DamageOfAsync(ledger, () => JournalCheck.VerifyLedgerAsync(ledgers, ledger, cancellationToken)).ConfigureAwait(false)
-                is { } damage)
-                found.Add($"{damage} {await CureOfAsync(ledger, cancellationToken).ConfigureAwait(false)}");
+                is { } damage && !derived.ContainsKey(ledger))
+                found.Add($"{damage} Restore the book from a backup.");
         }
         if (under is null)
             return found;
         var (copies, objects) = (new LedgerCopies(coordinator), new CopiedObjects(under));
         await foreach (var ledger in copies.ListAsync(CopyState.Complete, cancellationToken).ConfigureAwait(false))
         {
-            if (await copies.FindAsync(ledger, cancellationToken).ConfigureAwait(false) is { } copy
+            if (!derived.ContainsKey(ledger) && await copies.FindAsync(ledger, cancellationToken).ConfigureAwait(false) is { } copy
                 && await DamageOfAsync(ledger, () => VerifyCopyAsync(ledger, copy)).ConfigureAwait(false) is { } damage)
                 found.Add($"{damage} If the ledger is still in its original store, it is copied again before it is deleted there.");
         }
@@ -62,19 +67,5 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
             return $"Ledger {ledger}: {e.Message}";
         }
         return null;
-    }
-
-    private async ValueTask<string> CureOfAsync(LedgerId ledger, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (await JournalCheck.HasSummariesAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false))
-                return "It holds only summaries, so nothing is lost. The application replaces it after a filtered read has met it.";
-        }
-        catch (DaybookException e) when (!e.IsTransient)
-        {
-            // The damage hides what the ledger is for.
-        }
-        return "Restore the book from a backup.";
     }
 }

@@ -14,6 +14,10 @@ internal sealed class EarlierBackup(StoredBook book, BookImage? image, TieredLed
 {
     private readonly LedgerCopies _offloaded = new(book.Coordinator);
 
+    /// <summary>The metadata of the last link that had the same command in both. A partition's links are compared before its runs.
+    /// </summary>
+    private ReadOnlyMemory<byte> _sharedLink;
+
     public IReadOnlyDictionary<LedgerId, LedgerCopy> Copies { get; } = image?.Copies().ToDictionary() ?? [];
 
     public static async ValueTask<EarlierBackup> OpenAsync(
@@ -37,10 +41,19 @@ internal sealed class EarlierBackup(StoredBook book, BookImage? image, TieredLed
         var reader = await book.Ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
         if (!reader.Metadata.Span.SequenceEqual(copy.Metadata))
             return false;
+        if (JournalCheck.HasOneWriter(copy.Metadata, _sharedLink.Span))
+            return true;
         return index.Count > 1 && JournalCheck.IsLink(copy.Metadata)
             ? await EndsAlikeAsync(reader, new EntryId(copy.Entries - 1), cancellationToken).ConfigureAwait(false)
             : await IsEqualAsync(reader, copy, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Whether the backup's copy of a journal's ledger has the same first entries as the book.</summary>
+    public async ValueTask<bool> BeginsAlikeAsync(
+        ILedgerReader reader, LedgerCopy copy, long entries, CancellationToken cancellationToken) =>
+        ReferenceEquals(copy, Copies.GetValueOrDefault(reader.Id)) && JournalCheck.IsRecentLink(copy.Metadata)
+        && reader.Metadata.Span.SequenceEqual(copy.Metadata)
+        && await EndsAlikeAsync(reader, new EntryId(entries - 1), cancellationToken).ConfigureAwait(false);
 
     public ValueTask DisposeAsync() => ledgers?.DisposeAsync() ?? default;
 
@@ -55,7 +68,10 @@ internal sealed class EarlierBackup(StoredBook book, BookImage? image, TieredLed
             if (!await IsCopiedAsync(LedgerMark.Of(reader.Id, entry.Id, entry.Data.Span), copied, cancellationToken).ConfigureAwait(false))
                 return false;
             if (JournalCheck.HasCommand(reader.Id, entry))
+            {
+                _sharedLink = reader.Metadata;
                 break;
+            }
         }
         return true;
     }
@@ -72,7 +88,7 @@ internal sealed class EarlierBackup(StoredBook book, BookImage? image, TieredLed
         }
     }
 
-    /// <summary>Recovery points, runs and rewritten ledgers can differ anywhere and still end alike, so all their entries count.</summary>
+    /// <summary>Side ledgers without a token can differ anywhere and still end alike, so all their entries count.</summary>
     private static async ValueTask<bool> IsEqualAsync(ILedgerReader reader, LedgerCopy copy, CancellationToken cancellationToken)
     {
         using var packer = new PagePacker(static (_, _) => default);

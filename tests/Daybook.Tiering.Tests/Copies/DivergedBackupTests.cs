@@ -48,7 +48,7 @@ public sealed class DivergedBackupTests : IDisposable
     }
 
     [Theory]
-    [InlineData(LedgerPurpose.RecoveryPoint, 0)]
+    [InlineData(LedgerPurpose.Timers, 0)]
     [InlineData(LedgerPurpose.Rewritten, 0)]
     [InlineData(LedgerPurpose.Journal, 1)] // it has grown, and could share its first object
     [InlineData(LedgerPurpose.Journal, -1)]

@@ -123,9 +123,15 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
             next = frames.Last.Next;
         }
         var start = chain.Count == 0 ? default : chain[0].First;
-        var heads = await HeadRepair.IndexAsync(ledgers, own, next ?? start, cancellationToken).ConfigureAwait(false);
+        var heads = await UnlessDamagedAsync(start, () => HeadRepair.IndexAsync(ledgers, own, next ?? start, cancellationToken))
+            .ConfigureAwait(false);
         var point = start == default ? null
             : await HeadRepair.RecoveryPointAsync(ledgers, own, start, heads, cancellationToken).ConfigureAwait(false);
+        if (start != default && point is null && now is { RecoveryPoint: not null } && now.Start == start)
+        {
+            (heads, point) = (now.Heads, now.RecoveryPoint); // the next owner would delete what is left of the only copy
+            LeaveOut($" in '{key}': the lost part of its recovery point or stream index. Restore the book from a backup.");
+        }
         if (start > default(JournalOffset) && point is null)
             LeaveOut($" in '{key}': everything before offset {start}, because there is no recovery point with all its stream heads.");
         var known = now?.Start == start ? now.Timers : null;
@@ -133,7 +139,7 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
             : await TimersAsync(key, own, start, next ?? start, cancellationToken).ConfigureAwait(false) ?? known;
         report($"'{key}': {Describe(chain, next ?? start)}.");
         var epoch = own.Select(ledger => ledger.Origin?.Epoch ?? default).Append(now?.Epoch ?? default).Max();
-        var commands = await CommandsAsync(own, start, cancellationToken).ConfigureAwait(false);
+        var commands = await UnlessDamagedAsync(start, () => CommandsAsync(own, start, cancellationToken)).ConfigureAwait(false);
         return new JournalManifest
         {
             Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = timers, Commands = commands, Heads = heads,
@@ -141,6 +147,20 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
                 ?? (heads is not null || point?.Heads is not null ? BookLevels.V03
                     : await LevelRepair.FindAsync(ledgers, chain, cancellationToken).ConfigureAwait(false)),
         };
+    }
+
+    /// <summary>A journal that has all its records does without an index that cannot be read.</summary>
+    private static async ValueTask<T?> UnlessDamagedAsync<T>(JournalOffset start, Func<ValueTask<T?>> find)
+        where T : class
+    {
+        try
+        {
+            return await find().ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (start == default && e.Code == ErrorCode.Corrupted)
+        {
+            return null;
+        }
     }
 
     /// <summary>A complete ledger of timers that reaches from the truncated records into the chain; null if there is none.</summary>

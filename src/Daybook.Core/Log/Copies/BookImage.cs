@@ -55,16 +55,19 @@ internal sealed record BookImage
     /// <param name="owned">The end of a journal that this process writes; null for others.</param>
     /// <param name="scheduler">Runs the pauses.</param>
     /// <param name="time">The clock.</param>
+    /// <param name="warn">Receives a description of each damaged ledger that the image does without.</param>
     /// <param name="cancellationToken">Stops it.</param>
     public static async ValueTask<BookImage> CaptureAsync(
         StoredBook book, Func<LedgerId, long, ReadOnlyMemory<byte>, ValueTask<byte[]>> copy, Func<PartitionId, JournalOffset?> owned,
-        Scheduler scheduler, TimeProvider time, CancellationToken cancellationToken)
+        Scheduler scheduler, TimeProvider time, Action<string>? warn, CancellationToken cancellationToken)
     {
         var map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
         var ends = new JournalEnds(book.Ledgers, book.Coordinator, map.Count, owned, scheduler, time);
-        var image = await new ImageCapture(book, ends, (ledger, end) => copy(ledger, end.Entries, end.Rest)).RunAsync(cancellationToken)
-            .ConfigureAwait(false);
+        var image = await new ImageCapture(book, ends, CopyAsync, new DerivedCopies(book, ends, CopyAsync, warn))
+            .RunAsync(cancellationToken).ConfigureAwait(false);
         return image with { Placement = map.Rule.ToStored() };
+
+        ValueTask<byte[]> CopyAsync(LedgerId ledger, LedgerEnd end) => copy(ledger, end.Entries, end.Rest);
     }
 
     /// <summary>Null unless partitions and journals match, and every ledger has a copy.</summary>

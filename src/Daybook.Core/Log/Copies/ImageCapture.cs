@@ -11,7 +11,9 @@ namespace Daybook.Core.Log;
 /// <param name="book">The book, with the id from <see cref="IdOfAsync"/>.</param>
 /// <param name="ends">Measures its journals.</param>
 /// <param name="copy">Copies a ledger up to an end, unless it has done so before, and returns the offload record of the copy.</param>
-internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<LedgerId, LedgerEnd, ValueTask<byte[]>> copy)
+/// <param name="derived">Copies the runs, summaries and recovery points.</param>
+internal sealed class ImageCapture(
+    StoredBook book, JournalEnds ends, Func<LedgerId, LedgerEnd, ValueTask<byte[]>> copy, DerivedCopies derived)
 {
     private const int Attempts = 10;
 
@@ -22,11 +24,12 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         {
             try
             {
-                foreach (var end in await ends.MeasureAsync(cancellationToken).ConfigureAwait(false)) // before the cut: it takes long
+                var journals = await derived.MeasureAsync(cancellationToken).ConfigureAwait(false);
+                foreach (var (i, end) in journals.Index()) // before the cut: it takes long
                 {
                     await ForClosedAsync(end.Manifest, copy, cancellationToken).ConfigureAwait(false);
-                    await ForRunsAsync(end.Manifest, copy, cancellationToken).ConfigureAwait(false);
-                    await TryCopyHeadsAsync(end.Manifest, withPoint: false, cancellationToken).ConfigureAwait(false);
+                    await AddOptionalAsync(i, end.Manifest with { Summaries = null }, [], cancellationToken).ConfigureAwait(false);
+                    await TryCopyHeadsAsync(i, end.Manifest, withPoint: false, cancellationToken).ConfigureAwait(false);
                 }
                 return await CutAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -65,14 +68,14 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
     private async ValueTask<BookImage> CutAsync(CancellationToken cancellationToken)
     {
         // What a recovery point shows was durable before a manifest named it, and so before the cut.
-        var before = await ends.MeasureAsync(cancellationToken).ConfigureAwait(false);
+        var before = await derived.MeasureAsync(cancellationToken).ConfigureAwait(false);
         var records = new Dictionary<string, JsonElement>();
         for (var i = 0; i < before.Length; i++)
             before[i] = await AddHeadsAsync(i, before[i], records, cancellationToken).ConfigureAwait(false);
         for (var i = 0; i < before.Length; i++)
         {
-            var manifest = await ForRunsAsync(before[i].Manifest, AddAsync, cancellationToken).ConfigureAwait(false);
-            before[i] = before[i] with { Manifest = await ForSummariesAsync(manifest, AddAsync, cancellationToken).ConfigureAwait(false) };
+            var manifest = await AddOptionalAsync(i, before[i].Manifest, records, cancellationToken).ConfigureAwait(false);
+            before[i] = before[i] with { Manifest = manifest };
         }
         await CarryAsync(CopyKind.BeforeCut).ConfigureAwait(false);
         var (moment, cut) = await BookCut.TakeAsync(ends, before, cancellationToken).ConfigureAwait(false);
@@ -110,19 +113,19 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
     {
         for (var attempt = 1; ; attempt++)
         {
-            if (await TryCopyHeadsAsync(end.Manifest, withPoint: true, cancellationToken).ConfigureAwait(false) is var copies
+            if (await TryCopyHeadsAsync(partition, end.Manifest, withPoint: true, cancellationToken).ConfigureAwait(false) is var copies
                 && copies.Lost is null)
             {
                 copies.Copied.ForEach(each => records[BookKeys.OffloadedLedger(each.Ledger)] = JsonElement.Parse(each.Record));
                 return end;
             }
-            end = attempt < Attempts ? (await ends.MeasureAsync(cancellationToken).ConfigureAwait(false))[partition] : throw copies.Lost;
+            end = attempt < Attempts ? (await derived.MeasureAsync(cancellationToken).ConfigureAwait(false))[partition] : throw copies.Lost;
         }
     }
 
     /// <summary>The newest runs come first, because they are the next to be merged.</summary>
     private async ValueTask<(List<(LedgerId Ledger, byte[] Record)> Copied, DaybookException? Lost)> TryCopyHeadsAsync(
-        JournalManifest journal, bool withPoint, CancellationToken cancellationToken)
+        int partition, JournalManifest journal, bool withPoint, CancellationToken cancellationToken)
     {
         var (copied, lost) = (new List<(LedgerId, byte[])>(), default(DaybookException));
         foreach (var (ledger, _) in journal.SideLedgers.Reverse()
@@ -130,8 +133,7 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         {
             try
             {
-                var end = await ends.OfAsync(ledger, null, cancellationToken).ConfigureAwait(false);
-                copied.Add((ledger, await copy(ledger, end).ConfigureAwait(false)));
+                copied.Add((ledger, await derived.CopyAsync(new PartitionId(partition), ledger, cancellationToken).ConfigureAwait(false)));
             }
             catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
             {
@@ -154,49 +156,27 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         }
     }
 
-    /// <summary>Visits the runs of the command index. A busy partition merges its newest runs faster than a retry could catch them, so the
-    /// index ends before a run that is gone, and the first owner of a restored book indexes the rest again.</summary>
-    /// <returns>The manifest with the runs that were visited.</returns>
-    private async ValueTask<JournalManifest> ForRunsAsync<T>(
-        JournalManifest journal, Func<LedgerId, LedgerEnd, ValueTask<T>> visit, CancellationToken cancellationToken)
+    /// <summary>Adds the summaries and the runs of the command index. A busy partition merges them faster than a retry could catch them,
+    /// so one that is gone is left out, and the first owner of a restored book rebuilds it.</summary>
+    /// <returns>The manifest with those that were added.</returns>
+    private async ValueTask<JournalManifest> AddOptionalAsync(
+        int partition, JournalManifest journal, Dictionary<string, JsonElement> records, CancellationToken cancellationToken)
     {
-        foreach (var run in journal.Commands?.Runs ?? [])
+        foreach (var (ledger, _) in journal.Derived().ToList())
         {
+            if (journal.FindDerived(ledger) is not (LedgerPurpose.Commands or LedgerPurpose.Summaries))
+                continue;
             try
             {
-                await visit(run.Layout.Ledger, await ends.OfAsync(run.Layout.Ledger, null, cancellationToken).ConfigureAwait(false))
-                    .ConfigureAwait(false);
+                var record = await derived.CopyAsync(new PartitionId(partition), ledger, cancellationToken).ConfigureAwait(false);
+                records[BookKeys.OffloadedLedger(ledger)] = JsonElement.Parse(record);
             }
-            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger && run.End > journal.Start
-                && !journal.Commands!.Runs.Any(other => other.HasOutcomes && other.End > run.From))
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger && journal.Without(ledger) is { } rest)
             {
-                return journal with { Commands = journal.Commands.Before(run.From) };
+                journal = rest;
             }
         }
         return journal;
-    }
-
-    /// <summary>Visits the ledgers of summaries. One that was merged meanwhile, or is damaged, is left out, and the first owner of a
-    /// restored book summarizes its records again.</summary>
-    /// <returns>The manifest with those that were visited.</returns>
-    private async ValueTask<JournalManifest> ForSummariesAsync<T>(
-        JournalManifest journal, Func<LedgerId, LedgerEnd, ValueTask<T>> visit, CancellationToken cancellationToken)
-    {
-        var visited = new List<SummaryLedger>();
-        foreach (var each in journal.Summaries ?? [])
-        {
-            try
-            {
-                var end = await ends.OfAsync(each.Ledger, null, cancellationToken).ConfigureAwait(false);
-                await visit(each.Ledger, end).ConfigureAwait(false);
-                visited.Add(each);
-            }
-            catch (DaybookException e) when (SummaryReader.IsLoss(e))
-            {
-                continue;
-            }
-        }
-        return journal with { Summaries = SummaryLedger.ListOf(visited) };
     }
 
     /// <summary>Visits every ledger of a journal except the last, which may still be written.</summary>

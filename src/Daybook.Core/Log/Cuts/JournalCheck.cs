@@ -10,11 +10,14 @@ internal static class JournalCheck
     private const int CommandWindow = 250_000;
     private const int Attempts = 60;
 
-    /// <summary>Reads every entry of a ledger, and verifies its frame if the ledger belongs to a journal.</summary>
+    /// <summary>Reads every entry of a ledger, and verifies its frame if the ledger belongs to a journal. Derived ledgers are left to
+    /// <see cref="VerifyDerivedAsync"/>.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
     public static async ValueTask VerifyLedgerAsync(ILedgerStore ledgers, LedgerId ledger, CancellationToken cancellationToken)
     {
         var reader = await ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
+        if (IsDerived(reader.Metadata.Span))
+            return;
         var isOfJournal = LedgerOrigin.TryRead(reader.Metadata.Span) is { Purpose: not LedgerPurpose.Plugin };
         await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
         {
@@ -26,10 +29,31 @@ internal static class JournalCheck
     /// <summary>Whether a ledger was written as a link of a journal, as opposed to derived from links.</summary>
     public static bool IsLink(ReadOnlySpan<byte> metadata) => LedgerOrigin.TryRead(metadata) is { Purpose: LedgerPurpose.Journal };
 
-    /// <summary>Whether a ledger has only summaries, which its owner can build again.</summary>
-    public static async ValueTask<bool> HasSummariesAsync(ILedgerStore ledgers, LedgerId ledger, CancellationToken cancellationToken) =>
-        await FoundLedger.FindAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false) is
-            { Origin.Purpose: LedgerPurpose.Summaries };
+    /// <summary>Whether a ledger is a run, a recovery point or has summaries.</summary>
+    public static bool IsDerived(ReadOnlySpan<byte> metadata) => LedgerOrigin.TryRead(metadata)?.Purpose.IsDerived() == true;
+
+    /// <summary>Whether a ledger is a link that was begun at level 0.4.0 or later. No release that mixed the ledgers of two histories in a
+    /// backup can have copied it.</summary>
+    public static bool IsRecentLink(ReadOnlySpan<byte> metadata) =>
+        LedgerOrigin.TryRead(metadata) is { Purpose: LedgerPurpose.Journal, Level: not null };
+
+    /// <summary>Whether the same process wrote this ledger in two histories of a book, given that its id and metadata are equal. Its token
+    /// shows that. So does, for an older run of heads, a command of its owner or a later one that both histories have.</summary>
+    /// <param name="metadata">The ledger's metadata.</param>
+    /// <param name="sharedLink">The metadata of a link with such a command; empty if none is known.</param>
+    public static bool HasOneWriter(ReadOnlySpan<byte> metadata, ReadOnlySpan<byte> sharedLink) =>
+        LedgerOrigin.TryRead(metadata) is { } origin
+        && (origin.Token is not null || (origin.Purpose == LedgerPurpose.Heads && LedgerOrigin.TryRead(sharedLink) is { } link
+            && link.Partition == origin.Partition && link.Epoch >= origin.Epoch));
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the entry does not match its checksum.</exception>
+    public static void VerifyEntry(LedgerId ledger, LedgerEntry entry) => EntryFrame.Open(entry.Data.Span, ledger, entry.Id);
+
+    /// <summary>Reads the derived ledgers that a book uses, and reports the damaged ones to their owners.</summary>
+    /// <returns>The finding and the remedy for each of those.</returns>
+    public static async ValueTask<Dictionary<LedgerId, string>> VerifyDerivedAsync(StoredBook book, CancellationToken cancellationToken) =>
+        (await new DerivedCheck(book).RunAsync(cancellationToken).ConfigureAwait(false))
+            .ToDictionary(damage => damage.Ledger, damage => damage.Message);
 
     /// <summary>Whether an entry of a link records a command, with its id and time.</summary>
     public static bool HasCommand(LedgerId ledger, LedgerEntry entry) =>

@@ -24,6 +24,8 @@ internal sealed class HeadRunReader(ILedgerStore ledgers, HeadRun run, HeadMemor
     /// <inheritdoc cref="RunReader.IsDamaged"/>
     public bool IsDamaged => _ledger.IsDamaged;
 
+    public void MarkDamaged() => _ledger.MarkDamaged();
+
     public ValueTask<RunFilter> ReadFilterAsync(CancellationToken cancellationToken) => _ledger.ReadFilterAsync(cancellationToken);
 
     /// <summary>Counts toward loading the filter.</summary>

@@ -17,10 +17,10 @@ internal sealed class JournalHeads(Journal journal) : IHeadStore
         written, (manifest, _) => new(manifest with { Heads = change(manifest.Heads), Level = manifest.Level ?? BookLevels.V03 }), changed);
 
     /// <summary>Whether a replay can make up for a run and all later ones. It cannot if their records were truncated.</summary>
-    public bool CanDrop(HeadRun run) => Without(Manifest, run) is not null;
+    public bool CanDrop(HeadRun run) => Manifest.Without(run) is not null;
 
     /// <summary>Takes a run and all later ones out of the manifest. No flush may follow in this ownership.</summary>
-    public ValueTask DropAsync(HeadRun run) => journal.Side.CommitAsync(null, (manifest, _) => new(Without(manifest, run) ?? manifest));
+    public ValueTask DropAsync(HeadRun run) => journal.Side.CommitAsync(null, (manifest, _) => new(manifest.Without(run) ?? manifest));
 
     /// <summary>Drops the runs that show records which the store has lost. Call it before the replay of a takeover.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: no replay can make up for them.</exception>
@@ -33,7 +33,4 @@ internal sealed class JournalHeads(Journal journal) : IHeadStore
                 $"{journal.RecoveredNext}, but its stream index shows later records. Restore the book from a backup.");
         await DropAsync(ahead).ConfigureAwait(false);
     }
-
-    private static JournalManifest? Without(JournalManifest manifest, HeadRun run) =>
-        manifest.WithOnly(manifest.Heads?.Take(manifest.Heads.Runs.Count(other => other.Last < run.First))?.Before(manifest.HeadsEnd));
 }

@@ -19,6 +19,9 @@ internal sealed class OpenHeads(ILedgerStore ledgers, Func<HeadIndex?> index, He
     /// <summary>Learns of the merges of another process, after a run was not found; null if this one owns the index.</summary>
     public Func<CancellationToken, ValueTask>? Reload { get; init; }
 
+    /// <summary>Tells the owner of a damaged run; null if this process owns the index.</summary>
+    public Func<LedgerId, CancellationToken, ValueTask>? Report { get; init; }
+
     public HeadMemory Memory => memory;
 
     public HeadRuns Current => _current is var runs && ReferenceEquals(runs.Index, index()) ? runs : Refresh();
@@ -134,8 +137,11 @@ internal sealed class OpenHeads(ILedgerStore ledgers, Func<HeadIndex?> index, He
             {
                 if (e.Code == ErrorCode.NoSuchLedger && Reload is { } reload)
                     await reload(cancellationToken).ConfigureAwait(false);
-                if (runs.All.All(Current.All.Contains))
-                    throw;
+                if (!runs.All.All(Current.All.Contains))
+                    continue;
+                if (Report is { } report && runs.All.LastOrDefault(open => open.IsDamaged) is { } damaged)
+                    await report(damaged.Run.Layout.Ledger, cancellationToken).ConfigureAwait(false);
+                throw;
             }
         }
     }

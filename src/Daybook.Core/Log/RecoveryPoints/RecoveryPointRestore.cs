@@ -21,9 +21,22 @@ internal sealed class RecoveryPointRestore(PartitionState state)
     /// <inheritdoc cref="RecoveryPoint.Heads"/>
     public JournalOffset? Heads { get; private set; }
 
-    /// <summary>Reads a whole recovery point.</summary>
+    /// <summary>Reads a whole recovery point, and reports damage to the journal's owner.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it is damaged or incomplete.</exception>
     public async ValueTask<PartitionState> ReadAsync(JournalReader journal, LedgerId ledger, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReadEntriesAsync(journal, ledger, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (DerivedLedgers.IsLoss(e))
+        {
+            await journal.ReportDamageAsync(ledger, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async ValueTask<PartitionState> ReadEntriesAsync(JournalReader journal, LedgerId ledger, CancellationToken cancellationToken)
     {
         var reader = await journal.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
         if (reader.LastAddConfirmed >= new EntryId(0))

@@ -23,6 +23,11 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
     /// <summary>Whether lookups have cost as much as loading the filter. So a new owner reads filters only as its load requires.</summary>
     public bool IsWorthFilter => Volatile.Read(ref _lookups) > FewLookups + layout.Filter / FilterBytesPerLookup;
 
+    private JournalReader? Journal { get; init; }
+
+    /// <summary>A reader that reports damage to the journal's owner.</summary>
+    public static RunReader Reporting(JournalReader journal, RunLayout run) => new(journal.Store, run) { Journal = journal };
+
     /// <summary>The description in the last entry of a run; null if the run was not finished.</summary>
     public static async ValueTask<T?> ReadSummaryAsync<T>(
         ILedgerStore store, FoundLedger run, JsonTypeInfo<T> type, CancellationToken cancellationToken)
@@ -34,6 +39,8 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
             ? JsonSerializer.Deserialize(summary.Body, type)
             : null;
     }
+
+    public void MarkDamaged() => _isDamaged = true;
 
     public void CountLookups(int count) => Interlocked.Add(ref _lookups, count);
 
@@ -85,7 +92,7 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
         }
         catch (DaybookException e)
         {
-            Note(e);
+            await NoteAsync(e, cancellationToken).ConfigureAwait(false);
             throw;
         }
     }
@@ -98,11 +105,11 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
         var end = last is { } entry ? new EntryId(entry) : _ledger!.LastAddConfirmed;
         var entries = _ledger!.ReadAsync(new EntryId(first), end, token).GetAsyncEnumerator(token);
         await using var disposing = entries.ConfigureAwait(false);
-        while (await NextAsync(entries).ConfigureAwait(false) is { } next)
+        while (await NextAsync(entries, token).ConfigureAwait(false) is { } next)
             yield return next;
     }
 
-    private async ValueTask<JournalEntry?> NextAsync(IAsyncEnumerator<LedgerEntry> entries)
+    private async ValueTask<JournalEntry?> NextAsync(IAsyncEnumerator<LedgerEntry> entries, CancellationToken cancellationToken)
     {
         try
         {
@@ -110,7 +117,7 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
         }
         catch (DaybookException e)
         {
-            Note(e);
+            await NoteAsync(e, cancellationToken).ConfigureAwait(false);
             throw;
         }
     }
@@ -123,9 +130,10 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
             : throw new DaybookException(ErrorCode.Corrupted, $"The run in ledger {layout.Ledger} is incomplete.");
     }
 
-    private void Note(DaybookException failure)
+    private ValueTask NoteAsync(DaybookException failure, CancellationToken cancellationToken)
     {
         if (failure.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger or ErrorCode.NoSuchEntry)
             _isDamaged = true;
+        return Journal is null || !DerivedLedgers.IsLoss(failure) ? default : Journal.ReportDamageAsync(layout.Ledger, cancellationToken);
     }
 }

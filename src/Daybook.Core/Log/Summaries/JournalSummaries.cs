@@ -38,8 +38,8 @@ internal sealed record JournalSummaries(JournalReader Journal)
             await refresh(cancellationToken).ConfigureAwait(false);
         if (!Stored.Contains(ledger))
             return true;
-        if (SummaryReader.IsLoss(failure))
-            Lost.TryAdd(ledger.Ledger, failure);
+        if (DerivedLedgers.IsLoss(failure) && Lost.TryAdd(ledger.Ledger, failure) && Recent is null)
+            await Journal.ReportDamageAsync(ledger.Ledger, cancellationToken).ConfigureAwait(false);
         return false;
     }
 }

@@ -12,10 +12,6 @@ internal sealed class SummaryReader(SummaryLedger ledger, ILedgerReader reader)
     public static async ValueTask<SummaryReader> OpenAsync(ILedgerStore store, SummaryLedger ledger, CancellationToken cancellationToken) =>
         new(ledger, await store.OpenAsync(ledger.Ledger, cancellationToken).ConfigureAwait(false));
 
-    /// <summary>Whether a failure of this class means that the ledger will never be readable.</summary>
-    public static bool IsLoss(DaybookException failure) =>
-        failure.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger or ErrorCode.NoSuchEntry or ErrorCode.NoSuchObject;
-
     /// <summary>The ranges of the block that has an offset, which must lie within the ledger's bounds.</summary>
     public async ValueTask<List<RangeSummary>> ReadAsync(JournalOffset offset, bool withTenants, CancellationToken cancellationToken)
     {

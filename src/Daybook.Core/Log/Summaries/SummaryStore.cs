@@ -72,7 +72,7 @@ internal sealed class SummaryStore(Journal journal, JournalSummaries summaries, 
                 reader ??= await SummaryReader.OpenAsync(journal.Reader.Store, ledger, cancellationToken).ConfigureAwait(false);
                 ranges = await reader.ReadAsync(next, withTenants: true, cancellationToken).ConfigureAwait(false);
             }
-            catch (DaybookException e) when (SummaryReader.IsLoss(e))
+            catch (DaybookException e) when (DerivedLedgers.IsLoss(e))
             {
                 summaries.Lost.TryAdd(ledger.Ledger, e);
                 throw;

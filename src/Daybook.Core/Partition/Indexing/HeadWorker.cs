@@ -15,7 +15,6 @@ internal sealed partial class HeadWorker : IDisposable
     private readonly PartitionId _partition;
     private readonly JournalHeads _store;
     private readonly PartitionServices _services;
-    private readonly InlineStates _states;
     private readonly AsyncLock _flushing;
     private readonly Job _flushes;
     private readonly Job _merges;
@@ -26,7 +25,7 @@ internal sealed partial class HeadWorker : IDisposable
     public HeadWorker(PartitionId partition, Journal journal, PartitionServices services)
     {
         (_partition, _store, _services, _fails) = (partition, new JournalHeads(journal), services, new ConditionLog(services.Time));
-        (Indexer, _states, _flushing) = (new(_store, services.HeadMemory), new(services), new(services.Scheduler));
+        (Indexer, States, _flushing) = (new(_store, services.HeadMemory), new(services), new(services.Scheduler));
         var jobs = new IndexJobs(services.Jobs, partition, FailedAsync, _ended.Token);
         _flushes = new IndexJobs(services.Jobs, partition, FlushFailedAsync, _ended.Token).Start("stream-index", FlushIfDueAsync);
         _merges = jobs.Start("stream-index-merge", token => MergeAsync(long.MaxValue, token));
@@ -34,6 +33,8 @@ internal sealed partial class HeadWorker : IDisposable
     }
 
     public HeadIndexer Indexer { get; }
+
+    public InlineStates States { get; }
 
     public bool IsRunning => _flushes.IsBusy || _merges.IsBusy;
 
@@ -133,6 +134,13 @@ internal sealed partial class HeadWorker : IDisposable
         return true;
     }
 
+    /// <summary>Drops a damaged run and ends the ownership, so that the next one rebuilds the run.</summary>
+    public async ValueTask RebuildAsync(LedgerId damaged)
+    {
+        Indexer.Open.Current.All.FirstOrDefault(open => open.Run.Layout.Ledger == damaged)?.MarkDamaged();
+        await DropDamagedAsync().ConfigureAwait(false);
+    }
+
     /// <summary>Completes when no background work is left, or what was cancelled has ended.</summary>
     public async Task IdleAsync()
     {
@@ -167,10 +175,10 @@ internal sealed partial class HeadWorker : IDisposable
             _owner!.Post(request);
             if (await request.Task.ConfigureAwait(false) is not { } flush)
                 return false;
-            await _states.AddAsync(flush).ConfigureAwait(false);
+            await States.AddAsync(flush).ConfigureAwait(false);
             await Indexer.WriteAsync(flush, token).ConfigureAwait(false);
             Publish(flush.Last);
-            if (!_states.HasHung)
+            if (!States.HasHung)
                 flush.Recycle();
             return request.HasMore;
         }

@@ -117,6 +117,14 @@ internal sealed partial class IndexWorker : IDisposable
         Publish();
     }
 
+    /// <summary>Starts to rebuild a damaged run from the journal.</summary>
+    public void Rebuild(LedgerId damaged)
+    {
+        foreach (var open in Runs.Current.All.Where(open => open.Run.Layout.Ledger == damaged))
+            open.Reader.MarkDamaged();
+        _compacting.Wake();
+    }
+
     /// <summary>Completes when no background work is left, or what was cancelled has ended.</summary>
     public async Task IdleAsync()
     {

@@ -18,18 +18,35 @@ internal sealed class InlineStates(PartitionServices services)
     /// <summary>Gives the heads their states. One that cannot be written is left out, which costs only speed.</summary>
     public async ValueTask AddAsync(HeadFlush flush)
     {
-        if (HasHung || !flush.Heads.Any(Suits))
+        if (HasHung || !flush.Heads.Any(head => Suits(head.Model, head.State)))
             return;
+        await WatchAsync((buffer, watch) =>
+        {
+            foreach (ref var head in flush.Heads.AsSpan())
+            {
+                if (Suits(head.Model, head.State) && TryWrite(head.Name, head.Model!, head.State!, buffer, watch))
+                    head.Head = head.Head with { State = new(head.Head.Version, head.Model!.Fingerprint, buffer.Copy()) };
+            }
+        }).ConfigureAwait(false);
+    }
+
+    /// <summary>Whether a flush would store a state. If not, a read must leave its head clean, or each would write it again.</summary>
+    public async ValueTask<bool> FitsAsync(string stream, AggregateModel? model, object? state)
+    {
+        var fits = false;
+        if (!HasHung && Suits(model, state))
+            await WatchAsync((buffer, watch) => fits = TryWrite(stream, model!, state!, buffer, watch)).ConfigureAwait(false);
+        return fits;
+    }
+
+    private async ValueTask WatchAsync(Action<SmallBuffer, FoldWatch> serialize)
+    {
         try
         {
             await FoldWatch.RunAsync(services.Scheduler, services.Time, services.Limits.HandlerTimeout, watch =>
             {
-                var buffer = new SmallBuffer();
-                foreach (ref var head in flush.Heads.AsSpan())
-                {
-                    if (Suits(head))
-                        Add(ref head, buffer, watch);
-                }
+                using var buffer = new SmallBuffer();
+                serialize(buffer, watch);
                 return default;
             }).ConfigureAwait(false);
         }
@@ -39,33 +56,32 @@ internal sealed class InlineStates(PartitionServices services)
         }
     }
 
-    private bool Suits(CapturedHead head) =>
-        head is { Model: { } model, State: { } state } && Suit(model, services.Limits) && model.Form.IsStorable(state);
+    private bool Suits(AggregateModel? model, object? state) =>
+        model is not null && state is not null && Suit(model, services.Limits) && model.Form.IsStorable(state);
 
-    private static void Add(ref CapturedHead head, SmallBuffer buffer, FoldWatch watch)
+    private static bool TryWrite(string stream, AggregateModel model, object state, SmallBuffer buffer, FoldWatch watch)
     {
         buffer.Length = 0;
-        watch.Enter(head.Name);
+        watch.Enter(stream);
         try
         {
-            head.Model!.Form.Write(head.State!, buffer);
+            model.Form.Write(state, buffer);
+            return buffer.Length <= InlineState.MostBytes;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return;
+            return false;
         }
         finally
         {
             watch.Leave();
         }
-        if (buffer.Length <= InlineState.MostBytes)
-            head.Head = head.Head with { State = new(head.Head.Version, head.Model.Fingerprint, buffer.Copy()) };
     }
 
     /// <summary>Stops the serializer of a large state early.</summary>
-    private sealed class SmallBuffer : IBufferWriter<byte>
+    private sealed class SmallBuffer : IBufferWriter<byte>, IDisposable
     {
-        private readonly byte[] _bytes = new byte[32 * 1024];
+        private readonly byte[] _bytes = ArrayPool<byte>.Shared.Rent(32 * 1024);
         private Memory<byte> _free;
 
         public int Length { get; set; }
@@ -80,6 +96,8 @@ internal sealed class InlineStates(PartitionServices services)
             _free = _free[Length..];
             return copy;
         }
+
+        public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
 
         public void Advance(int count) => Length += count;
 

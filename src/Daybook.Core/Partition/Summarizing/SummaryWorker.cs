@@ -92,6 +92,13 @@ internal sealed partial class SummaryWorker
         _isLeaving = false; // a move may be called off
     }
 
+    /// <summary>Has a damaged ledger deleted. Its gap is filled like any other.</summary>
+    public void Rebuild(LedgerId damaged, DaybookException failure)
+    {
+        Source.Lost.TryAdd(damaged, failure);
+        _storing.Wake();
+    }
+
     /// <summary>Completes when no background work is left, or what was cancelled has ended.</summary>
     public async Task IdleAsync()
     {
