@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 
 namespace Daybook.Tiering.Copies;
@@ -8,15 +9,20 @@ internal sealed class CopiedObjects(IUnderStore under)
     /// <summary>Runs after each object, so that others get the disk and the network, too.</summary>
     public Func<CancellationToken, ValueTask> Rest { get; set; } = static _ => default;
 
+    /// <summary>Whether a damaged entry of a derived ledger fails its copy, even if the ledger's store does not notice.</summary>
+    public bool VerifiesDerived { get; init; }
+
     /// <summary>Stores the entries of a ledger up to one of them, and reads them back.</summary>
     /// <param name="ledger">The ledger.</param>
     /// <param name="last">The last entry to copy.</param>
     /// <param name="rest">What follows it in the copy as one more entry; empty for nothing.</param>
     /// <param name="begun">Has the prefix of the objects, and those that are there already.</param>
     /// <param name="cancellationToken">Stops between two objects.</param>
+    /// <param name="start">The entries that need not be read; null for none.</param>
     /// <returns>The complete copy.</returns>
     public async ValueTask<LedgerCopy> StoreAsync(
-        ILedgerReader ledger, EntryId last, ReadOnlyMemory<byte> rest, LedgerCopy begun, CancellationToken cancellationToken)
+        ILedgerReader ledger, EntryId last, ReadOnlyMemory<byte> rest, LedgerCopy begun, CancellationToken cancellationToken,
+        CopiedStart? start = null)
     {
         var there = begun.Earlier?[^1].End ?? 0;
         using var packer = new PagePacker(async (number, content) =>
@@ -26,8 +32,15 @@ internal sealed class CopiedObjects(IUnderStore under)
             await under.PutAsync(begun.NameOf(number), content, cancellationToken).ConfigureAwait(false);
             await Rest(cancellationToken).ConfigureAwait(false);
         });
-        await foreach (var entry in ledger.ReadAsync(new EntryId(0), last, cancellationToken).ConfigureAwait(false))
+        if (start is not null)
+            packer.Resume(start);
+        var verifies = VerifiesDerived && JournalCheck.IsDerived(ledger.Metadata.Span);
+        await foreach (var entry in ledger.ReadAsync(new EntryId(start?.Entries ?? 0), last, cancellationToken).ConfigureAwait(false))
+        {
+            if (verifies)
+                JournalCheck.VerifyEntry(ledger.Id, entry);
             await packer.AddAsync(entry.Data).ConfigureAwait(false);
+        }
         if (!rest.IsEmpty)
             await packer.AddAsync(rest).ConfigureAwait(false);
         var index = await packer.EndAsync(ledger.Id, ledger.Metadata).ConfigureAwait(false);
@@ -66,6 +79,28 @@ internal sealed class CopiedObjects(IUnderStore under)
             }
             await Rest(cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Reads what a longer copy needs to continue with the first entry that begins in a page.</summary>
+    /// <returns>Null if the object with that page is damaged or gone.</returns>
+    public async ValueTask<CopiedStart?> TryReadStartAsync(LedgerCopy copy, PageIndex index, int page, CancellationToken cancellationToken)
+    {
+        var (number, before) = Math.DivRem(page, PageIndex.PagesPerObject);
+        var content = new byte[(before * PageIndex.PageBytes) + index.LengthOf(page)];
+        try
+        {
+            await ReadAsync(copy.NameOf(number), content, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchObject)
+        {
+            return null;
+        }
+        for (var (at, next) = (0, page - before); next <= page; at += PageIndex.PageBytes, next++)
+        {
+            if (!index.Verifies(next, content.AsSpan(at, index.LengthOf(next))))
+                return null;
+        }
+        return new CopiedStart(index, page, content.AsMemory(0, (before * PageIndex.PageBytes) + index.RowOf(page).Start));
     }
 
     /// <summary>Reads the index of a copy.</summary>

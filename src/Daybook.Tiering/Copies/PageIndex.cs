@@ -100,6 +100,10 @@ internal readonly struct PageIndex
         return (low, FirstOf(low), BinaryPrimitives.ReadInt32LittleEndian(Row(low)[8..]));
     }
 
+    /// <summary>What <see cref="Encode"/> got for a page.</summary>
+    public (uint Checksum, uint First, int Start) RowOf(int page) =>
+        (BinaryPrimitives.ReadUInt32LittleEndian(Row(page)), FirstOf(page), BinaryPrimitives.ReadInt32LittleEndian(Row(page)[8..]));
+
     /// <summary>The length of a page; only the last one is shorter than the others.</summary>
     public int LengthOf(int page) => (int)Math.Min(PageBytes, Bytes - ((long)page * PageBytes));
 

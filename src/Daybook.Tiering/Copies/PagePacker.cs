@@ -16,6 +16,16 @@ internal sealed class PagePacker(Func<int, ReadOnlyMemory<byte>, ValueTask> put)
 
     private long Position => ((long)_objects * PageIndex.ObjectBytes) + _filled;
 
+    /// <summary>Continues as if it had packed the first entries itself. Call it before any is added.</summary>
+    public void Resume(CopiedStart start)
+    {
+        (_entries, _objects, _filled) = (start.Entries, start.Page / PageIndex.PagesPerObject, start.Bytes.Length);
+        start.Bytes.CopyTo(_object);
+        var rows = Enumerable.Range(0, start.Page).Select(start.Index.RowOf).ToList();
+        _starts.AddRange(rows.Select(row => (row.First, row.Start)));
+        _checksums.AddRange(rows.Take(_objects * PageIndex.PagesPerObject).Select(row => row.Checksum));
+    }
+
     public async ValueTask AddAsync(ReadOnlyMemory<byte> entry)
     {
         var rest = PageIndex.PageBytes - (_filled % PageIndex.PageBytes);

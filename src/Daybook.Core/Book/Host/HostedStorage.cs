@@ -5,6 +5,7 @@ using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using Daybook.Subjects;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
@@ -12,7 +13,7 @@ namespace Daybook;
 /// The storage of a book that is running in this process, for a backup or a move to other stores. Once a move has stopped the partitions,
 /// disposing of this closes the book, however the move ends.
 /// </summary>
-internal sealed class HostedStorage : IAsyncDisposable
+internal sealed partial class HostedStorage : IAsyncDisposable
 {
     private static readonly TimeSpan s_sinkPatience = TimeSpan.FromSeconds(5);
 
@@ -44,6 +45,9 @@ internal sealed class HostedStorage : IAsyncDisposable
 
     /// <summary>Logs how many entries an operation has read.</summary>
     public ProgressMeter NewMeter(string operation) => _book.Checked.NewMeter(operation, "entries");
+
+    /// <summary>Logs damage that a backup has met.</summary>
+    public void WarnOfDamage(string finding) => LogLeftOut(_book.Checked.Logger, finding);
 
     /// <summary>The end of a journal that this process writes; null for others.</summary>
     public JournalOffset? HeadOf(PartitionId partition) => _book.HeadOf(partition);
@@ -99,4 +103,7 @@ internal sealed class HostedStorage : IAsyncDisposable
 
     private Task EachAsync(Func<PartitionId, ValueTask> act) =>
         Task.WhenAll(_book.Partitions.Select(partition => act(partition.Partition).AsTask()));
+
+    [LoggerMessage(1902, LogLevel.Warning, "The backup leaves out a ledger that it does not need: {Finding}")]
+    private static partial void LogLeftOut(ILogger logger, string finding);
 }

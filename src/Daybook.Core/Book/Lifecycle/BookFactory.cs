@@ -32,6 +32,7 @@ internal static partial class BookFactory
         var jobs = engine.Parts.Own(plan.Jobs.NewScope());
         new EndedBook(engine.Storage, engine.Router, engine.Services.Ownership).Start(jobs);
         engine.Leaks.Start(jobs, engine.Router);
+        new DerivedHealer(engine.Storage, engine.Router, engine.Services).Start(jobs);
         engine.Upgrade.Start(jobs);
         engine.Parts.Own(engine.Deploys).Start();
         engine.Progress.Start();

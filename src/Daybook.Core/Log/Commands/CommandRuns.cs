@@ -27,7 +27,7 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
 
     /// <summary>The runs of a journal, for a reader that looks up only a few commands.</summary>
     public static CommandRuns WithoutFilters(JournalReader journal) => journal.Manifest.Commands is { } index
-        ? new(index, [.. index.Runs.Reverse().Select(run => new OpenRun(run, new RunReader(journal.Store, run.Layout), null))])
+        ? new(index, [.. index.Runs.Reverse().Select(run => new OpenRun(run, RunReader.Reporting(journal, run.Layout), null))])
         : None;
 
     /// <summary>False if the id is certainly in no run. It reads nothing.</summary>

@@ -34,7 +34,7 @@ internal sealed class StoredRecords
     {
         foreach (var run in manifest.Commands?.Runs.Where(run => run.HasOutcomes) ?? [])
         {
-            await foreach (var block in new RunReader(journal.Store, run.Layout).ReadAllAsync(cancellationToken).ConfigureAwait(false))
+            await foreach (var block in RunReader.Reporting(journal, run.Layout).ReadAllAsync(cancellationToken).ConfigureAwait(false))
                 yield return Of(block, offset => run.Includes(offset) && offset < manifest.Start);
         }
     }

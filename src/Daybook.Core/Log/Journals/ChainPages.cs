@@ -18,6 +18,8 @@ internal sealed class ChainPages(ICoordinator coordinator, string manifestKey)
     private readonly string _stem = $"{BookKeys.ChainPages}/{manifestKey[(manifestKey.LastIndexOf('/') + 1)..]}-";
     private readonly ConcurrentDictionary<ChainPart, ChainPage> _cached = new(concurrencyLevel: 1, capacity: 0);
 
+    public ICoordinator Coordinator => coordinator;
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/> when the page is gone: as with a ledger that is gone, a
     /// newer manifest shows what replaced it. <see cref="ErrorCode.Corrupted"/> when it is not what the reference describes.</exception>
     public async ValueTask<ChainPage> ReadAsync(ChainPart part, CancellationToken cancellationToken)

@@ -37,7 +37,7 @@ internal sealed class Journal(
     public int MaxEntryBytes => ledgers.MaxEntryBytes;
 
     /// <summary>Writes and deletes the ledgers beside the chain.</summary>
-    public SideLedgers Side => LazyInitializer.EnsureInitialized(ref _side, () => new(this, ledgers, identity));
+    public SideLedgers Side => LazyInitializer.EnsureInitialized(ref _side, () => new(this, ledgers, identity, scheduler.NewId));
 
     /// <summary>Ends the ownership. It is called when the stored manifest turns out to have another version, because there is a later
     /// owner (invariant J2) or a write of unknown outcome has taken effect. The next takeover reads it again.</summary>
@@ -80,7 +80,9 @@ internal sealed class Journal(
         RecoveryPoint point = null!;
         return Side.ReplaceAsync(
             Side.Origin(LedgerPurpose.RecoveryPoint), async writer => point = await fill(writer).ConfigureAwait(false),
-            (r, _) => r with { RecoveryPoint = point, Level = r.Level ?? (point.Heads is null ? null : BookLevels.V03) },
+            (r, _) => r.Start.Value > 0 && point.Heads > r.HeadsEnd // only the old point can still restore the streams
+                ? throw new DaybookException(ErrorCode.Unavailable, "A damaged run that the new recovery point needs was dropped.")
+                : r with { RecoveryPoint = point, Level = r.Level ?? (point.Heads is null ? null : BookLevels.V03) },
             cancellationToken);
     }
 

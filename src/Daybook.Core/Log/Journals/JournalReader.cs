@@ -51,6 +51,10 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
         return now.Recent is [.., var last] && (known.Recent is not [.., var before] || before.Id != last.Id);
     }
 
+    /// <summary>Tells the owner that a derived ledger could not be read; see <see cref="DamageReports"/>.</summary>
+    public ValueTask ReportDamageAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+        pages is null ? default : DamageReports.AddAsync(pages.Coordinator, key, ledger, cancellationToken);
+
     /// <summary>Searches the chain. If a page was replaced meanwhile, it searches the manifest that is known by then.</summary>
     public async ValueTask<T> SearchAsync<TArgument, T>(
         TArgument argument, Func<JournalChain, TArgument, CancellationToken, ValueTask<T>> search, CancellationToken cancellationToken)

@@ -78,6 +78,10 @@ internal sealed record LedgerOrigin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Version? Level { get; init; }
 
+    /// <summary>A random id of a side ledger, from level 0.4.0 on. A copy of the book reuses ledger ids, but never this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? Token { get; init; }
+
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, JournalManifestJson.Default.LedgerOrigin);
 
     /// <summary>Null for a ledger that was created without, or by something else.</summary>

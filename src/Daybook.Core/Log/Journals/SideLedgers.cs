@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Coordination;
 using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
@@ -11,7 +12,8 @@ namespace Daybook.Core.Log;
 /// <param name="journal">The owner's journal.</param>
 /// <param name="ledgers">Where the ledgers are.</param>
 /// <param name="identity">Which journal it is.</param>
-internal sealed class SideLedgers(Journal journal, ILedgerStore ledgers, JournalIdentity identity)
+/// <param name="newToken">Makes a <see cref="LedgerOrigin.Token"/>.</param>
+internal sealed class SideLedgers(Journal journal, ILedgerStore ledgers, JournalIdentity identity, Func<Guid> newToken)
 {
     private readonly ConcurrentDictionary<LedgerId, bool> _inUse = []; // being written, named or replaced
     private readonly ConcurrentDictionary<LedgerId, bool> _deleted = [];
@@ -37,7 +39,7 @@ internal sealed class SideLedgers(Journal journal, ILedgerStore ledgers, Journal
     public async ValueTask<LedgerId> WriteAsync(
         LedgerOrigin origin, Func<ILedgerWriter, ValueTask> fill, CancellationToken cancellationToken)
     {
-        var writer = await ledgers.CreateAsync(origin.ToBytes(), cancellationToken).ConfigureAwait(false);
+        var writer = await ledgers.CreateAsync(MetadataOf(origin), cancellationToken).ConfigureAwait(false);
         _inUse[writer.Id] = true;
         try
         {
@@ -123,6 +125,10 @@ internal sealed class SideLedgers(Journal journal, ILedgerStore ledgers, Journal
 
     private static JournalManifest WithLoose(JournalManifest manifest, LedgerId[] loose) =>
         manifest with { Loose = loose.Length == 0 ? null : loose };
+
+    /// <summary>A long placement rule may leave no room for the token, which only saves backups some reading.</summary>
+    private byte[] MetadataOf(LedgerOrigin origin) => journal.Manifest.WritesAt >= BookLevels.V04
+        && (origin with { Token = newToken() }).ToBytes() is { Length: <= LedgerErrors.MaxMetadataBytes } bytes ? bytes : origin.ToBytes();
 
     private async ValueTask NoteAsync(LedgerId ledger)
     {

@@ -61,7 +61,7 @@ internal sealed class JournalSearch(PartitionId partition, JournalSummaries summ
             from = Max(oldest, runs[^1].From);
             foreach (var run in runs.Where(run => run.End > from))
             {
-                var blocks = new RunReader(summaries.Journal.Store, run.Layout).ReadAllAsync(cancellationToken);
+                var blocks = RunReader.Reporting(summaries.Journal, run.Layout).ReadAllAsync(cancellationToken);
                 await foreach (var block in blocks.ConfigureAwait(false))
                     page.Offer(block, run, from, end);
             }

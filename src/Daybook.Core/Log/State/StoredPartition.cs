@@ -49,7 +49,11 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
         if (recovered is not var (journal, state))
             return null;
         var memory = HeadMemory.Default(Scheduler.ThreadPool);
-        return new(id, journal, state, new OpenHeads(ledgers, () => journal.Manifest.Heads, memory) { Reload = ReloadAsync });
+        var heads = new OpenHeads(ledgers, () => journal.Manifest.Heads, memory)
+        {
+            Reload = ReloadAsync, Report = journal.ReportDamageAsync,
+        };
+        return new(id, journal, state, heads);
 
         async ValueTask ReloadAsync(CancellationToken token) => journal.Manifest =
             await new ManifestRecord(coordinator, BookKeys.Manifest(id)).ReadWholeAsync(token).ConfigureAwait(false) ?? journal.Manifest;

@@ -52,6 +52,7 @@ internal static class BookKeys
     public const string DeadLetters = "dead-letters";
     public const string Offloaded = "offloaded";
     public const string Incomplete = "incomplete";
+    public const string Damaged = "damaged";
     public const string Removals = "removals";
     public const string RemovalProgress = "removal-progress";
     public const string Features = "features";
@@ -76,7 +77,8 @@ internal static class BookKeys
     /// <summary>
     /// What each kind of copy does with each record. A rebuilt record is written from the copy's own ledgers and id. A record that is not
     /// listed stays behind: <see cref="UnderStore"/>, <see cref="FormerRoots"/>, <see cref="Offloaded"/>, <see cref="Placements"/>,
-    /// <see cref="Handovers"/>, <see cref="Attempts"/>, <see cref="FeatureCaches"/>, and the checks, which must run again on a copy.
+    /// <see cref="Handovers"/>, <see cref="Attempts"/>, <see cref="FeatureCaches"/>, <see cref="Damaged"/>, and the checks, which must run
+    /// again on a copy.
     /// </summary>
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [

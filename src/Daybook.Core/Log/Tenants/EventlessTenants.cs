@@ -35,7 +35,7 @@ internal sealed class EventlessTenants(int listedRecords = 250_000)
         var manifest = journal.Manifest;
         foreach (var run in manifest.Commands?.Runs.Where(run => run.HasOutcomes && from < end && run.From < end && run.End > from) ?? [])
         {
-            await foreach (var block in new RunReader(journal.Store, run.Layout).ReadAllAsync(cancellationToken).ConfigureAwait(false))
+            await foreach (var block in RunReader.Reporting(journal, run.Layout).ReadAllAsync(cancellationToken).ConfigureAwait(false))
                 Add(block, names);
         }
         var cursor = new JournalCursor(journal, from < manifest.Start ? manifest.Start : from);

@@ -31,6 +31,7 @@ internal sealed class TenantRemains(TenantScope scope, StoredPartition stored, O
         var index = new OpenHeads(book.Ledgers, () => latest.Reader.Manifest.Heads, HeadMemory.Default(Scheduler.ThreadPool))
         {
             Reload = async token => latest = await book.ReadJournalAsync(journal.Partition, token).ConfigureAwait(false) ?? latest,
+            Report = journal.Reader.ReportDamageAsync,
         };
         return new TenantRemains(scope, stored!, index, timers);
     }

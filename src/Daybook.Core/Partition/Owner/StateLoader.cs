@@ -87,12 +87,15 @@ internal sealed class StateLoader(
     private async Task FoldAsync(StateLoad load, StoredHead found)
     {
         var (view, state) = (load.Known.Over(found).View with { Inline = InlineOf(load, found) }, default(object));
+        bool isWorthStoring;
         try
         {
             using var turn = await _folding.EnterAsync(ended).ConfigureAwait(false);
             if (load.Model is { } model && view.Version > 0)
                 state = await WatchAsync(watch => streams.FoldAsync(load.Head.Name, view, model, view.Version, ended, watch))
                     .ConfigureAwait(false);
+            isWorthStoring = view.Version - (view.Inline?.Version ?? 0) > 1
+                && await heads.States.FitsAsync(load.Head.Name, load.Model, state).ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -101,7 +104,7 @@ internal sealed class StateLoader(
         }
         post(new StateLoaded(load.Head, load.Model, state, null)
         {
-            Found = found, IsWorthStoring = MayBeInline(load) && view.Version - (view.Inline?.Version ?? 0) > 1,
+            Found = found, IsWorthStoring = isWorthStoring,
         });
     }
 
