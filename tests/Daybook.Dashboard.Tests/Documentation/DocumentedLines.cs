@@ -11,7 +11,7 @@ internal static partial class DocumentedLines
     private static readonly string[] s_runInOrder =
     [
         "changing-an-event.md", "rolling-back.md", "restoring-replicas.md", "offboarding.md",
-        "setting-up-a-cluster.md", "replacing-a-bookie.md", "restoring-a-cluster.md", "deleting-a-book.md",
+        "setting-up-a-cluster.md", "replacing-a-bookie.md", "restoring-a-cluster.md", "deleting-a-book.md", "disaster-recovery.md",
     ];
 
     /// <summary>All, each once. Text that only names a command, such as <c>daybook keys copy</c>, is not among them.</summary>
