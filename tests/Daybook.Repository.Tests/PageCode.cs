@@ -20,8 +20,9 @@ internal static partial class PageCode
     internal static IReadOnlyList<MetadataReference> References { get; } =
         [.. Platform().Select(path => MetadataReference.CreateFromFile(path))];
 
+    /// <summary>The page on Aspire needs its SDK, so <c>AspireTests</c> builds and runs that one.</summary>
     internal static IEnumerable<string> Pages => Repository.Files("docs", ".md").Concat(Repository.Files("src", ".md"))
-        .Prepend("README.md").Where(page => Blocks(page).Any());
+        .Prepend("README.md").Where(page => page != "docs/deploy/aspire.md" && Blocks(page).Any());
 
     internal static IEnumerable<string> Blocks(string page) => BlocksIn(Repository.Read(page));
 
