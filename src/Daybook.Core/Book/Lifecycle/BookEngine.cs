@@ -35,8 +35,8 @@ internal sealed class BookEngine
         Progress = Parts.Own(
             new BookProgress(Storage, plan.Jobs, plan.Logger) { Import = Upgrade.ReactionStartingAsync, Level = Level });
         var readModels = Parts.Own(new ReadModels(
-            plan.ReadModels with { Site = Site with { Vacancies = new(scheduler) }, Jobs = plan.Jobs }, _readiness, _closing, time,
-            plan.Logging));
+            plan.ReadModels with { Site = Site with { Vacancies = new(scheduler) }, Jobs = plan.Jobs, Memory = plan.Account },
+            _readiness, _closing, time, plan.Logging));
         _atomic = new AtomicSource(options.Partitions);
         Projections = Parts.Own(
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing)
@@ -57,7 +57,7 @@ internal sealed class BookEngine
         {
             DeadLetters = DeadLetters, Parked = DeadLetters.Parked, Pause = new RequestPause(scheduler), Features = Services.Features,
         };
-        Feeds = new BookFeeds(Storage, _closing, plan.Map, Router.FeedOf, scheduler, time);
+        Feeds = NewFeeds();
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         _closing.Token.Register(() => Network?.Close());
@@ -118,8 +118,8 @@ internal sealed class BookEngine
 
     /// <summary>Makes projections that are added while the book runs.</summary>
     public ProjectionSet NewProjections(ReadModelPlan added) =>
-        new(new ReadModels(added with { Site = Site, Jobs = Plan.Jobs }, new BookReadiness(Plan.Scheduler), _closing, Plan.Time,
-            Plan.Logging), Progress, _atomic);
+        new(new ReadModels(added with { Site = Site, Jobs = Plan.Jobs, Memory = Plan.Account }, new BookReadiness(Plan.Scheduler),
+            _closing, Plan.Time, Plan.Logging), Progress, _atomic);
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>
@@ -152,6 +152,17 @@ internal sealed class BookEngine
         Replayed = Upgrade.ReplayedAsync,
         Leaving = Progress.LeaveAsync,
     };
+
+    /// <summary>Each journal has two caches: fresh entries and idle cursors.</summary>
+    private BookFeeds NewFeeds()
+    {
+        var each = Math.Clamp(Plan.JournalCacheBytes / 2 / Plan.Map.Count, ReadLimit.LeastBytes, JournalReader.MostCacheBytes);
+        Plan.Features.Owned.Add(owner => owner.Journal.Reader.CacheBytes = each);
+        var listed = Plan.Account.AddCache("journal-entries", 2 * each * Plan.Map.Count,
+            () => Router.Owners.Sum(owner => owner.Journal.Reader.Fresh.Bytes + owner.Journal.Reader.IdleBytes));
+        _closing.Token.Register(listed.Dispose);
+        return new(Storage, _closing, Plan.Map, Router.FeedOf, Plan.Scheduler, Plan.Time) { Memory = Plan.Account, CacheBytes = each };
+    }
 
     private void TellFeatures(PartitionOwner owner) => Plan.Features.Owned.ForEach(owned => owned(owner));
 

@@ -23,7 +23,7 @@ internal static partial class BookFactory
         EngineMemory.Attach(engine);
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
         if (plan.Seams.ObservedAs is { } name)
-            engine.Parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status, engine.Router));
+            engine.Parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status, engine.Router, plan.Account));
         made(book);
         foreach (var feature in plan.Seams.Features)
             feature.Attach(book, plan.Features);

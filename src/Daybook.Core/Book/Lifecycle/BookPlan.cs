@@ -48,7 +48,10 @@ internal sealed record BookPlan
         Options, new(Timers: ReadModels.Names.Contains(TimerLedger.Table), Keys: Models.Now.Codec.Transforms, Tiers: Tiers is not null));
 
     /// <summary>Who holds how much of the memory budget.</summary>
-    public MemoryAccount Account => field ??= new(Memory.Budget, Memory.WorkingBytes, Scheduler, Time);
+    public MemoryAccount Account => field ??= new(Memory.Budget, Memory.WorkingBytes - JournalCacheBytes, Scheduler, Time);
+
+    /// <summary>The part of the working memory that keeps entries for the readers of journals.</summary>
+    public long JournalCacheBytes => Memory.WorkingBytes / 4;
 
     /// <summary>The sizes that partitions keep to.</summary>
     public PartitionLimits Limits => field ??= Seams.Limits(new()

@@ -106,19 +106,19 @@ internal sealed class PartitionFeed(
 
     /// <summary>Like <see cref="IEventFeed.ReadAsync"/>, but it may leave out what fails a filter.</summary>
     public async ValueTask<FeedBatch> ReadFilteredAsync(
-        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
-        CutCommits.RequireNone(await ReadPastCutCommitsAsync(from, maxRecords, filter, cancellationToken).ConfigureAwait(false), partition);
+        JournalOffset from, ReadLimit limit, RangeFilter? filter, CancellationToken cancellationToken) =>
+        CutCommits.RequireNone(await ReadPastCutCommitsAsync(from, limit, filter, cancellationToken).ConfigureAwait(false), partition);
 
     /// <summary>The same, but it leaves <see cref="CutCommits"/> to the caller.</summary>
     public ValueTask<FeedBatch> ReadPastCutCommitsAsync(
-        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
-        ReadAsync(from, cursor => cursor.ReadAsync(Head, maxRecords, withCopies: false, filter, cancellationToken), cancellationToken);
+        JournalOffset from, ReadLimit limit, RangeFilter? filter, CancellationToken cancellationToken) =>
+        ReadAsync(from, cursor => cursor.ReadAsync(Head, limit, withCopies: false, filter, cancellationToken), cancellationToken);
 
     /// <summary>The same, but it also passes over the records before the start of the journal.</summary>
-    public ValueTask<FeedBatch> ReadKeptAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+    public ValueTask<FeedBatch> ReadKeptAsync(JournalOffset from, ReadLimit limit, CancellationToken cancellationToken) =>
         reader.Manifest.Start is var start && from < start
             ? new(new FeedBatch(from, start, []) { LacksEvents = true })
-            : ReadPastCutCommitsAsync(from, maxRecords, null, cancellationToken);
+            : ReadPastCutCommitsAsync(from, limit, null, cancellationToken);
 
     /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
     public ValueTask<StepBatch> ReadStepsAsync(
