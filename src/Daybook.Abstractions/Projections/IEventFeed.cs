@@ -36,6 +36,9 @@ public sealed record FeedBatch(JournalOffset First, JournalOffset Next, IReadOnl
     /// <summary>The events, and between them the copies that readers of a category need; null when there is no such copy.</summary>
     internal IReadOnlyList<RecordedEvent>? WithCopies { get; init; }
 
+    /// <summary>The bytes of the journal that the events keep in memory; 0 if that is not known.</summary>
+    internal long StoredBytes { get; init; }
+
     /// <summary>Whether the records had further events, which have expired.</summary>
     internal bool LacksEvents { get; init; }
 

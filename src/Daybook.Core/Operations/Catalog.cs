@@ -15,6 +15,7 @@ internal static class Catalog
         Overview.Summary,
         ProjectionRun.All,
         JobsReport.All,
+        MemoryReport.All,
         PartitionQueries.List,
         PartitionQueries.Details,
         PartsReport.All,

@@ -10,18 +10,21 @@ namespace Daybook.Embedded.Sqlite;
 internal sealed class SqliteDocuments<TDocument>
     where TDocument : class
 {
+    private const int KeptDocuments = 256;
+    private const int KeptBytes = 64 << 10;
+
     private static readonly JsonDocumentOptions s_anyDepth = new() { MaxDepth = int.MaxValue };
 
     private readonly SqliteProjectionOptions _options;
     private readonly DocumentForm<TDocument> _form;
     private readonly DocumentFold<TDocument> _fold;
-    private readonly ArrayBufferWriter<byte> _buffer = new();
     private readonly Dictionary<string, (byte[] Json, long Checksum)> _stored = new(StringComparer.Ordinal);
     private readonly List<(string Key, byte[]? Json)> _folded = [];
     private readonly string _table;
     private readonly string _select;
     private readonly string _upsert;
     private readonly string _delete;
+    private ArrayBufferWriter<byte> _buffer = new();
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: JSON loses a member of the documents.</exception>
     internal SqliteDocuments(ProjectionId projection, IDocumentProjection<TDocument> code, SqliteProjectionOptions options)
@@ -58,6 +61,7 @@ internal sealed class SqliteDocuments<TDocument>
     internal void Load(SqliteSession session)
     {
         _stored.Clear();
+        _stored.EnsureCapacity(_fold.Slots.Count);
         var select = session[_select];
         foreach (var slot in _fold.Slots)
         {
@@ -76,6 +80,7 @@ internal sealed class SqliteDocuments<TDocument>
                 slot.Load(Parse(stored.Json, stored.Checksum, slot.Key));
         }
         _fold.Apply();
+        _folded.EnsureCapacity(_fold.Slots.Count);
         foreach (var slot in _fold.Slots.OrderBy(s => s.Key, StringComparer.Ordinal)) // neighbours in the tree follow each other
             _folded.Add((slot.Key, slot.Document is null ? null : Json(slot).ToArray()));
     }
@@ -110,6 +115,11 @@ internal sealed class SqliteDocuments<TDocument>
         _fold.Clear();
         _stored.Clear();
         _folded.Clear();
+        _stored.TrimExcess(KeptDocuments);
+        if (_folded.Capacity > KeptDocuments)
+            _folded.Capacity = 0;
+        if (_buffer.Capacity > KeptBytes)
+            _buffer = new();
     }
 
     /// <summary>Reads a stored document.</summary>

@@ -103,6 +103,7 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
     {
         fold.Clear();
         _loading.Clear();
+        _loading.TrimExcess();
         _buffer = null;
     }
 

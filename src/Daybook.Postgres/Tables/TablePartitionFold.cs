@@ -94,6 +94,8 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
     {
         _last.Clear();
         _rows.Clear();
+        _last.TrimExcess();
+        _rows.TrimExcess();
         _deleted.Clear();
         _ownersSize = null;
     }

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Scheduling;
@@ -10,9 +11,11 @@ public sealed class SharedTailTests : IAsyncLifetime
 {
     private readonly MemoryEventFeed _feed = new(default);
     private readonly CountingDecoder _decoder = new();
+    private readonly MemoryAccount _account = MemoryAccount.Unlimited();
+    private readonly BatchLease _lease = BatchLease.Begin();
     private readonly SharedTail _tail;
 
-    public SharedTailTests() => _tail = new SharedTail(_feed, _decoder, new ProjectionOptions(), Scheduler.ThreadPool);
+    public SharedTailTests() => _tail = new SharedTail(_feed, _decoder, new ProjectionOptions(), Scheduler.ThreadPool, _account);
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -45,17 +48,34 @@ public sealed class SharedTailTests : IAsyncLifetime
         using var fast = _tail.Join();
         using var slow = _tail.Join();
         Assert.Equal(_feed.Head, await ReadToEndAsync(fast, default));
-        Assert.Null(await slow.ReadAsync(default, 100, Runs.Limit));
+        Assert.Null(await slow.ReadAsync(default, 100, _lease, Runs.Limit));
 
         _feed.Append("a", new Added(1), new Added(2));
         _feed.Append("a", new Added(3));
         var from = _feed.Head.Plus(-2);
-        Assert.Equal(3, (await fast.ReadAsync(from, 100, Runs.Limit))!.Events.Count);
+        Assert.Equal(3, (await fast.ReadAsync(from, 100, _lease, Runs.Limit))!.Events.Count);
         var before = _decoder.Decoded;
-        var first = await slow.ReadAsync(from, 1, Runs.Limit);
+        var first = await slow.ReadAsync(from, 1, _lease, Runs.Limit);
         Assert.Equal((from.Plus(1), 2), (first!.Next, first.Events.Count)); // a record is never split
-        Assert.Equal(new Added(3), (await slow.ReadAsync(first.Next, 1, Runs.Limit))!.Events.Single().Body);
+        Assert.Equal(new Added(3), (await slow.ReadAsync(first.Next, 1, _lease, Runs.Limit))!.Events.Single().Body);
         Assert.Equal(before, _decoder.Decoded);
+    }
+
+    [Fact]
+    public async Task Events_are_counted_once_until_the_last_batch_is_released()
+    {
+        _feed.Append("a", new Added(1));
+        var holder = _account.Holder("shared-batches");
+        using (TailReader one = _tail.Join(), two = _tail.Join())
+        {
+            Assert.NotNull(await one.ReadAsync(default, 100, _lease, Runs.Limit));
+            Assert.NotNull(await two.ReadAsync(default, 100, _lease, Runs.Limit));
+        }
+        Assert.Equal(EventWeight.Of(1, 0), holder.Bytes);
+
+        _lease.Dispose();
+
+        Assert.Equal(0, holder.Bytes);
     }
 
     [Fact]
@@ -63,10 +83,10 @@ public sealed class SharedTailTests : IAsyncLifetime
     {
         _feed.Append("a", new Added(1));
         using var only = _tail.Join();
-        Assert.Null(await only.ReadAsync(default, 100, Runs.Limit));
+        Assert.Null(await only.ReadAsync(default, 100, _lease, Runs.Limit));
         using (_tail.Join())
-            Assert.NotNull(await only.ReadAsync(default, 100, Runs.Limit));
-        Assert.Null(await only.ReadAsync(default, 100, Runs.Limit));
+            Assert.NotNull(await only.ReadAsync(default, 100, _lease, Runs.Limit));
+        Assert.Null(await only.ReadAsync(default, 100, _lease, Runs.Limit));
     }
 
     [Fact]
@@ -76,20 +96,20 @@ public sealed class SharedTailTests : IAsyncLifetime
         using var two = _tail.Join();
         _feed.Append("a", new Added(1));
         _feed.Append("a", new Added(-1));
-        var good = await one.ReadAsync(default, 100, Runs.Limit);
+        var good = await one.ReadAsync(default, 100, _lease, Runs.Limit);
         Assert.Equal((new JournalOffset(1), 1), (good!.Next, good.Events.Count));
-        Assert.Equal(good.Next, (await two.ReadAsync(default, 100, Runs.Limit))!.Next);
-        Assert.Null(await one.ReadAsync(good.Next, 100, Runs.Limit));
-        var waiting = two.ReadAsync(new JournalOffset(2), 100, Runs.Limit);
+        Assert.Equal(good.Next, (await two.ReadAsync(default, 100, _lease, Runs.Limit))!.Next);
+        Assert.Null(await one.ReadAsync(good.Next, 100, _lease, Runs.Limit));
+        var waiting = two.ReadAsync(new JournalOffset(2), 100, _lease, Runs.Limit);
         _feed.FailWith(new DaybookException(ErrorCode.NotOwner, "gone"));
         Assert.Null(await waiting);
     }
 
-    private static async Task<JournalOffset> ReadToEndAsync(TailReader reader, JournalOffset from)
+    private async Task<JournalOffset> ReadToEndAsync(TailReader reader, JournalOffset from)
     {
         for (var left = 200_000; left > 0;)
         {
-            var batch = (await reader.ReadAsync(from, 10_000, Runs.Limit))!;
+            var batch = (await reader.ReadAsync(from, 10_000, _lease, Runs.Limit))!;
             Assert.InRange(batch.Events.Count, 1, 10_000);
             (from, left) = (batch.Next, left - batch.Events.Count);
         }

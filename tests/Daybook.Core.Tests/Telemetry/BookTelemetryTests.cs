@@ -74,6 +74,8 @@ public sealed class BookTelemetryTests : IDisposable
                 each => each.Instrument == "daybook.command.duration" && each.Tags == $"daybook.command=Ring daybook.outcome={outcome}");
         _metrics.RecordObservableInstruments();
         Assert.Contains(_measurements, each => each is { Instrument: "daybook.partition.owned", Value: 1 });
+        Assert.Contains(_measurements, each => each is { Instrument: "daybook.memory.budget", Value: > 0 });
+        Assert.Contains(_measurements, each => each is { Instrument: "daybook.memory.held" });
         Assert.Contains(_measurements,
             each => each.Instrument == "daybook.projection.lag"
                 && each.Tags.StartsWith("daybook.projection=bells", StringComparison.Ordinal));

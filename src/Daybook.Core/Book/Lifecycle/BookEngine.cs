@@ -153,14 +153,11 @@ internal sealed class BookEngine
         Leaving = Progress.LeaveAsync,
     };
 
-    /// <summary>Each journal has two caches: fresh entries and idle cursors.</summary>
     private BookFeeds NewFeeds()
     {
-        var each = Math.Clamp(Plan.JournalCacheBytes / 2 / Plan.Map.Count, ReadLimit.LeastBytes, JournalReader.MostCacheBytes);
+        var each = Math.Clamp(Plan.CursorBytes / Plan.Map.Count, ReadLimit.LeastBytes, JournalReader.MostCacheBytes);
         Plan.Features.Owned.Add(owner => owner.Journal.Reader.CacheBytes = each);
-        var listed = Plan.Account.AddCache("journal-entries", 2 * each * Plan.Map.Count,
-            () => Router.Owners.Sum(owner => owner.Journal.Reader.Fresh.Bytes + owner.Journal.Reader.IdleBytes));
-        _closing.Token.Register(listed.Dispose);
+        Plan.Account.AddCache("read-ahead", each * Plan.Map.Count, () => Router.Owners.Sum(owner => owner.Journal.Reader.IdleBytes));
         return new(Storage, _closing, Plan.Map, Router.FeedOf, Plan.Scheduler, Plan.Time) { Memory = Plan.Account, CacheBytes = each };
     }
 

@@ -48,10 +48,10 @@ internal sealed record BookPlan
         Options, new(Timers: ReadModels.Names.Contains(TimerLedger.Table), Keys: Models.Now.Codec.Transforms, Tiers: Tiers is not null));
 
     /// <summary>Who holds how much of the memory budget.</summary>
-    public MemoryAccount Account => field ??= new(Memory.Budget, Memory.WorkingBytes - JournalCacheBytes, Scheduler, Time);
+    public MemoryAccount Account => field ??= new(Memory.Budget, Memory.WorkingBytes - CursorBytes, Scheduler, Time);
 
-    /// <summary>The part of the working memory that keeps entries for the readers of journals.</summary>
-    public long JournalCacheBytes => Memory.WorkingBytes / 4;
+    /// <summary>The part of the working memory for what idle cursors have read ahead.</summary>
+    public long CursorBytes => Memory.WorkingBytes / 8;
 
     /// <summary>The sizes that partitions keep to.</summary>
     public PartitionLimits Limits => field ??= Seams.Limits(new()

@@ -122,6 +122,7 @@ internal sealed record OpenProjections(
                 Audiences = audiences,
                 Watch = SinkWatch.Of(sink),
                 Jobs = plan.Jobs,
+                Memory = plan.Memory,
                 Claims = new SinkClaims(readiness, plan.Scheduler),
             });
             if (sink is ISupervisedSink supervised)

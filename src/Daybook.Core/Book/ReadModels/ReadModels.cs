@@ -43,6 +43,9 @@ internal sealed record ReadModelPlan
     /// <summary>The book's supervisor; null in a client of silos.</summary>
     public JobSupervisor? Jobs { get; init; }
 
+    /// <summary>Null until the plan belongs to a book.</summary>
+    public MemoryAccount? Memory { get; init; }
+
     public required Scheduler Scheduler { get; init; }
 }
 

@@ -19,6 +19,7 @@ internal sealed class BookGauges : IDisposable
     private readonly Func<IReadOnlyList<PartitionStatus>> _partitions;
     private readonly Func<IReadOnlyList<ProjectionStatus>> _projections;
     private readonly PartitionRouter _router;
+    private readonly MemoryAccount _memory;
     private readonly CommandTotals _commands;
     private readonly KeyValuePair<string, object?>[] _name;
 
@@ -48,6 +49,10 @@ internal sealed class BookGauges : IDisposable
             Jobs(jobs => jobs.Max(job => job.StalledFor.TotalSeconds)));
         Observe("daybook.job.last_success", "s", "The Unix time at which a job last made progress; 0 if none has.",
             Jobs(jobs => jobs.Max(job => job.LastSuccess?.ToUnixTimeSeconds() ?? 0)));
+        Observe("daybook.memory.budget", "By", "The memory budget of the book.",
+            book => [new Measurement<double>(book._memory.Budget, book._name)]);
+        Observe("daybook.memory.held", "By", "The estimated memory that a cache, consumer or queue holds.", Holders(use => use.Bytes));
+        Observe("daybook.memory.waiting", null, "How many of a holder's requests wait for memory.", Holders(use => use.Waiting));
         Count("daybook.partition.commands", "The commands whose outcome a partition has recorded.", total => total.All);
         Count("daybook.partition.crossing_commands", "Those that also locked a stream of another partition.", total => total.Crossing);
     }
@@ -56,11 +61,12 @@ internal sealed class BookGauges : IDisposable
     /// <param name="partitions">How its partitions are.</param>
     /// <param name="projections">How its projections are.</param>
     /// <param name="router">Has the owners of its partitions.</param>
+    /// <param name="memory">Its memory account.</param>
     public BookGauges(
         string name, Func<IReadOnlyList<PartitionStatus>> partitions, Func<IReadOnlyList<ProjectionStatus>> projections,
-        PartitionRouter router)
+        PartitionRouter router, MemoryAccount memory)
     {
-        (_router, _commands) = (router, new CommandTotals(router.Status));
+        (_router, _memory, _commands) = (router, memory, new CommandTotals(router.Status));
         (_partitions, _projections, _name) = (partitions, projections, name.Length > 0 ? [new("daybook.book", name)] : []);
         s_books[this] = true;
     }
@@ -81,6 +87,10 @@ internal sealed class BookGauges : IDisposable
     private static Func<BookGauges, IEnumerable<Measurement<double>>> Partitions(Func<PartitionStatus, double> value) =>
         book => book._partitions()
             .Select(each => new Measurement<double>(value(each), [new("daybook.partition", each.Partition.Value), .. book._name]));
+
+    private static Func<BookGauges, IEnumerable<Measurement<double>>> Holders(Func<MemoryUse, double> value) =>
+        book => book._memory.Snapshot()
+            .Select(use => new Measurement<double>(value(use), [new("daybook.holder", use.Holder), .. book._name]));
 
     /// <summary>One series for each kind of job: partitions and instances would make thousands.</summary>
     private static Func<BookGauges, IEnumerable<Measurement<double>>> Jobs(Func<IEnumerable<JobStatus>, double> value) =>

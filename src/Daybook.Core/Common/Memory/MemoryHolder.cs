@@ -10,7 +10,7 @@ internal sealed class MemoryHolder(string name, WorkingShare share)
 
     public WorkingShare Share => share;
 
-    /// <summary>The sum of its grants. Guarded by the share's lock.</summary>
+    /// <summary>The sum of its grants. Changed under the share's lock.</summary>
     internal long Bytes { get; set; }
 
     /// <summary>How many of its requests are queued. Guarded by the share's lock.</summary>
@@ -25,7 +25,11 @@ internal sealed class MemoryHolder(string name, WorkingShare share)
 
     /// <summary>Waits until <paramref name="least"/> bytes are free. The wait always ends: see <see cref="WorkingShare"/>.</summary>
     public ValueTask<MemoryGrant> TakeAsync(long least, long wanted, CancellationToken cancellationToken) =>
-        share.TakeAsync(this, least, wanted, cancellationToken);
+        share.TakeAsync(this, least, wanted, least, cancellationToken);
+
+    /// <summary>The same, but if the queue does not move, the grant may be as small as <paramref name="overdue"/>.</summary>
+    public ValueTask<MemoryGrant> TakeAsync(long least, long wanted, long overdue, CancellationToken cancellationToken) =>
+        share.TakeAsync(this, least, wanted, overdue, cancellationToken);
 }
 
 /// <summary>Bytes of the working share, held until it is disposed. Safe for many threads, and may be disposed more than once.</summary>

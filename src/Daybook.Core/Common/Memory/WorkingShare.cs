@@ -25,6 +25,13 @@ internal sealed class WorkingShare(long size, Scheduler scheduler, TimeProvider 
             return new(holder.Name, holder.Bytes, 0, holder.Waiting);
     }
 
+    /// <summary>The size that a grant would have now.</summary>
+    public long Offer(long least, long wanted)
+    {
+        lock (_lock)
+            return Math.Max(least, Math.Min(wanted, Free / 2));
+    }
+
     public MemoryGrant Take(MemoryHolder holder, long least, long wanted)
     {
         lock (_lock)
@@ -37,14 +44,15 @@ internal sealed class WorkingShare(long size, Scheduler scheduler, TimeProvider 
             return CanSpare(least) ? Grant(holder, least, wanted) : null;
     }
 
-    public async ValueTask<MemoryGrant> TakeAsync(MemoryHolder holder, long least, long wanted, CancellationToken cancellationToken)
+    public async ValueTask<MemoryGrant> TakeAsync(
+        MemoryHolder holder, long least, long wanted, long overdue, CancellationToken cancellationToken)
     {
         Request request;
         lock (_lock)
         {
             if (holder.Bytes == 0 || (_queue.Count == 0 && least <= Free))
                 return Grant(holder, least, wanted);
-            _queue.Add(request = new Request(holder, least, wanted, scheduler));
+            _queue.Add(request = new Request(holder, least, wanted, scheduler) { Overdue = overdue });
             holder.Waiting++;
             Advance();
         }
@@ -87,7 +95,7 @@ internal sealed class WorkingShare(long size, Scheduler scheduler, TimeProvider 
     private MemoryGrant Grant(MemoryHolder holder, long least, long wanted)
     {
         var grant = new MemoryGrant(holder);
-        Set(grant, Math.Max(least, Math.Min(wanted, Free / 2)));
+        Set(grant, Offer(least, wanted));
         return grant;
     }
 
@@ -110,6 +118,7 @@ internal sealed class WorkingShare(long size, Scheduler scheduler, TimeProvider 
     {
         lock (_lock)
         {
+            request.Least = request.Overdue;
             Settle(request, error);
             Advance();
         }
@@ -131,7 +140,9 @@ internal sealed class WorkingShare(long size, Scheduler scheduler, TimeProvider 
     {
         public MemoryHolder Holder => holder;
 
-        public long Least => least;
+        public long Least { get; set; } = least;
+
+        public long Overdue { get; init; }
 
         public long Wanted => wanted;
 

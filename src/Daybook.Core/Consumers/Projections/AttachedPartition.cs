@@ -7,7 +7,7 @@ namespace Daybook.Projections;
 /// <summary>The runners of one partition: one for each build of each projection. Changed by one caller at a time, read by many.</summary>
 internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext context) : IAsyncDisposable
 {
-    private readonly SharedTail _tail = new(feed, context.Decoder, context.Options, context.Scheduler);
+    private readonly SharedTail _tail = new(feed, context.Decoder, context.Options, context.Scheduler, context.Memory);
     private volatile AttachedBuild[] _builds = [];
 
     internal PartitionId Partition => feed.Partition;

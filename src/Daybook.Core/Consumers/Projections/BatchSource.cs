@@ -52,6 +52,9 @@ internal abstract class BatchSource(RunnerSetup setup)
     /// <param name="stop">Ends the run.</param>
     public abstract Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop);
 
+    /// <summary>Drops all that was read, before a wait after which the runner starts again.</summary>
+    public abstract ValueTask ReleaseAsync();
+
     /// <summary>The cause of a step's failure.</summary>
     public virtual Exception CauseOf(Exception error) => error;
 

@@ -34,11 +34,11 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
 
     /// <inheritdoc cref="PartitionFeed.ReadFilteredAsync"/>
     public async ValueTask<FeedBatch> ReadAsync(
-        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
+        JournalOffset from, ReadLimit limit, RangeFilter? filter, CancellationToken cancellationToken)
     {
         try
         {
-            var batch = await feed.ReadFilteredAsync(from, maxRecords, filter, cancellationToken).ConfigureAwait(false);
+            var batch = await feed.ReadFilteredAsync(from, limit, filter, cancellationToken).ConfigureAwait(false);
             if (batch.LacksEvents)
                 await NoteLossAsync(cancellationToken).ConfigureAwait(false);
             return batch;
@@ -46,7 +46,7 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
         catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
         {
             await RequireAcceptedAsync(e, cancellationToken).ConfigureAwait(false);
-            return await feed.ReadKeptAsync(from, maxRecords, cancellationToken).ConfigureAwait(false);
+            return await feed.ReadKeptAsync(from, limit, cancellationToken).ConfigureAwait(false);
         }
     }
 

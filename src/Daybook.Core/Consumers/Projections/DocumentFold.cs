@@ -17,12 +17,16 @@ public sealed partial class DocumentFold<TDocument>(
     /// <summary>Beyond it, an enumeration of keys is taken for one that does not end.</summary>
     private const int MaxKeysPerEvent = 100_000;
 
+    /// <summary>Collections that have grown beyond this are released after the batch.</summary>
+    private const int KeptCapacity = 256;
+
     private readonly Dictionary<string, DocumentSlot<TDocument>> _slots = new(StringComparer.Ordinal);
     private readonly List<(RecordedEvent Recorded, ProjectedEvent Local, int PrefixLength, int End)> _events = [];
     private readonly List<DocumentSlot<TDocument>> _touches = [];
     private readonly bool _separatesTenants = id.Name != TimerLedger.Table; // one queue holds the timers of all tenants
     private readonly List<string> _deleted = [];
     private int _planned;
+    private int _lastSlots;
 
     /// <summary>Every document that was planned since the last <see cref="Clear"/>.</summary>
     public IReadOnlyCollection<DocumentSlot<TDocument>> Slots => _slots.Values;
@@ -43,6 +47,7 @@ public sealed partial class DocumentFold<TDocument>(
         _touches.Clear();
         _events.EnsureCapacity(batch.Events.Count);
         _touches.EnsureCapacity(batch.Events.Count);
+        _slots.EnsureCapacity(Math.Min(_lastSlots, batch.Events.Count));
         var added = new List<DocumentSlot<TDocument>>();
         foreach (var projected in batch.Events)
         {
@@ -87,10 +92,14 @@ public sealed partial class DocumentFold<TDocument>(
     /// <summary>Forgets everything.</summary>
     public void Clear()
     {
+        _lastSlots = _slots.Count > 0 ? _slots.Count : _lastSlots;
         _slots.Clear();
         _deleted.Clear();
         _events.Clear();
         _touches.Clear();
+        _slots.TrimExcess(KeptCapacity);
+        if (_touches.Capacity > KeptCapacity)
+            (_events.Capacity, _touches.Capacity) = (0, 0);
     }
 
     /// <summary>Whether an event changes any document. Safe for many threads.</summary>

@@ -5,6 +5,8 @@ namespace Daybook.Projections;
 /// <summary>A partition's feed that passes over truncated records instead of failing.</summary>
 internal sealed class KeptFeed(PartitionFeed feed) : IEventFeed
 {
+    public PartitionFeed Owned => feed;
+
     public PartitionId Partition => feed.Partition;
 
     public Epoch Epoch => feed.Epoch;

@@ -49,7 +49,7 @@ internal sealed class PartitionBatches : BatchSource
 
     public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
     {
-        _reader.Reset();
+        await ReleaseAsync().ConfigureAwait(false);
         _applied = await _writer.StartAsync(_feed.Partition, _feed.Epoch, stop).ConfigureAwait(false);
         var lostFrom = _bounds is null ? null : await _bounds.CheckAsync(_writer, _applied, stop).ConfigureAwait(false);
         if (lostFrom is null && _feed is PartitionFeed { Recover: { } recover })
@@ -77,7 +77,11 @@ internal sealed class PartitionBatches : BatchSource
             static failed => new OffsetCheckpoint(failed.Position.Offset));
     }
 
-    public override void PassOver() => (Next, _last) = (_last.Next, DecodedBatch.Nothing);
+    public override void PassOver()
+    {
+        Next = _last.Next;
+        DropLast();
+    }
 
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
@@ -90,8 +94,26 @@ internal sealed class PartitionBatches : BatchSource
             Setup.Context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop))
             .ConfigureAwait(false);
         Next = _applied = limit;
+        DropLast();
         return new RunnerInput.Applied();
     }
 
-    public override ValueTask EndAsync() => new(_reader.EndAsync());
+    public override ValueTask ReleaseAsync()
+    {
+        DropLast();
+        _reader.Reset();
+        return default;
+    }
+
+    public override ValueTask EndAsync()
+    {
+        DropLast();
+        return new(_reader.EndAsync());
+    }
+
+    private void DropLast()
+    {
+        _last = DecodedBatch.Nothing;
+        _reader.Release();
+    }
 }

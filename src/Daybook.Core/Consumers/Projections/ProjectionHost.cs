@@ -46,6 +46,12 @@ public sealed partial class ProjectionHost(
         init => _context = _context with { Jobs = value ?? _context.Jobs };
     }
 
+    /// <inheritdoc cref="ProjectionRunnerContext.Memory"/>
+    internal MemoryAccount? Memory
+    {
+        init => _context = _context with { Memory = value ?? _context.Memory };
+    }
+
     /// <inheritdoc cref="ProjectionRunnerContext.Watch"/>
     internal SinkWatch? Watch
     {

@@ -8,7 +8,7 @@ public sealed record ProjectionOptions
 
     /// <summary>
     /// About how many records are applied in one transaction while a projection is that far behind: the more, the fewer times each document
-    /// is written. Each projection and partition then holds two such batches in memory. From 1;
+    /// is written. Batches are smaller when the memory budget has no room for them. From 1;
     /// <see cref="BatchRecords"/> when that is more. Default 32,768.
     /// </summary>
     public int CatchUpRecords { get; init; } = 32_768;

@@ -124,6 +124,8 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
     private async ValueTask<RunnerInput> PerformAsync(RunnerStep step, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
+        if (step.Act is RunnerAct.Pause or RunnerAct.Park)
+            await source.ReleaseAsync().ConfigureAwait(false);
         switch (step.Act)
         {
             case RunnerAct.Start:

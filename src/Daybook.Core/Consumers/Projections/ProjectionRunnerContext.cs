@@ -17,6 +17,9 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>The book's supervisor. A host without a book has its own.</summary>
     internal JobSupervisor Jobs { get; init; } = new(Scheduler, Time, Logger);
 
+    /// <summary>The book's account. A host without a book has no budget.</summary>
+    internal MemoryAccount Memory { get; init; } = MemoryAccount.Unlimited();
+
     /// <summary>Which events the projections get, by name. One that is not listed gets those of the application.</summary>
     internal IReadOnlyDictionary<string, EventAudience> Audiences { get; init; } = new Dictionary<string, EventAudience>();
 
@@ -34,6 +37,10 @@ internal sealed record ProjectionRunnerContext(
 
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
     internal bool HasLeftBehind => _shared.HasLeftBehind;
+
+    /// <summary>The holder of a consumer's batches. A paced build has its own, because it keeps them for long.</summary>
+    internal MemoryHolder HolderOf(string consumer, bool isPaced = false) =>
+        Memory.Holder(isPaced ? $"rebuild/{consumer}" : $"consumer/{consumer}");
 
     /// <returns>False if the job did not stop in time, and was abandoned.</returns>
     internal async ValueTask<bool> TryStopAsync(Job job)

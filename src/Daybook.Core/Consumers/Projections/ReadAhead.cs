@@ -21,16 +21,17 @@ internal sealed record DecodedBatch(JournalOffset Next, JournalOffset Head, List
 internal sealed class ReadAhead
 {
     private Task<DecodedBatch>? _reading;
+    private BatchLease? _lease;
     private JournalOffset _from;
 
-    internal void Start(JournalOffset from, Task<DecodedBatch> reading)
+    internal void Start(JournalOffset from, BatchLease lease, Task<DecodedBatch> reading)
     {
         Drop();
-        (_from, _reading) = (from, reading);
+        (_from, _lease, _reading) = (from, lease, reading);
     }
 
     /// <summary>The batch that starts at an offset, if it is the one being read; null otherwise, and then none is any more.</summary>
-    internal Task<DecodedBatch>? Take(JournalOffset from)
+    internal Task<DecodedBatch>? Take(JournalOffset from, BatchLease into)
     {
         var reading = _reading;
         if (reading is null || _from != from)
@@ -38,7 +39,8 @@ internal sealed class ReadAhead
             Drop();
             return null;
         }
-        _reading = null;
+        into.Add(_lease!);
+        (_reading, _lease) = (null, null);
         return reading;
     }
 
@@ -47,7 +49,8 @@ internal sealed class ReadAhead
     {
         if (_reading is { } reading)
             await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _reading = null;
+        _lease?.Dispose();
+        (_reading, _lease) = (null, null);
     }
 
     [Unsupervised("Nobody needs the batch any more.")]
@@ -56,6 +59,7 @@ internal sealed class ReadAhead
         // If it fails, the next reader of the same place fails the same way and is heard.
         _reading?.ContinueWith(static t => t.Exception, CancellationToken.None,
             TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-        _reading = null;
+        _lease?.Dispose();
+        (_reading, _lease) = (null, null);
     }
 }

@@ -20,6 +20,8 @@ internal sealed class RunnerReader(
     private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
     private readonly ReadAhead _ahead = new();
     private readonly Lock _lock = new();
+    private readonly BatchMemory _memory = new(context.HolderOf(writer.Projection.Name, isPaced: paceNow() is not null), feed, parts: 16);
+    private BatchLease? _lease;
 
     /// <inheritdoc cref="IProjectionRunner.Guard"/>
     internal CheckpointGuard? Guard { get; init; }
@@ -30,25 +32,34 @@ internal sealed class RunnerReader(
     /// <summary>Discards what was read ahead, because the runner starts again.</summary>
     internal void Reset() => _ahead.Drop();
 
+    /// <summary>Returns the memory of the last batch, which the caller no longer has.</summary>
+    internal void Release() => _lease?.Dispose();
+
     /// <summary>Reads the batch at an offset. The tokens are those of <see cref="BatchSource.ReadAsync"/>.</summary>
     /// <returns>Null if the runner must start again.</returns>
     internal async ValueTask<DecodedBatch?> ReadAsync(JournalOffset from, CancellationToken wait, CancellationToken stop)
     {
+        Release();
+        var lease = _lease = BatchLease.Begin();
         if (Guard is not null && feed.Head <= from)
         {
             DecodedBatch? next = null;
-            await Guard.WaitAsync(async token => next = await FetchAsync(from, machine.Skips, token).ConfigureAwait(false), wait)
+            await Guard.WaitAsync(async token => next = await FetchAsync(from, lease, machine.Skips, token).ConfigureAwait(false), wait)
                 .ConfigureAwait(false);
             return next;
         }
         var pace = paceNow();
+        if (pace is not null && feed.Head > from) // before its turn, which others need to release their memory
+            await _memory.ReserveAsync(lease, from, context.Options.BatchRecords, stop).ConfigureAwait(false);
         var read = pace is not null && feed.Head > from
-            ? await pace.RunAsync(() => FetchAsync(from, machine.Skips, stop), stop).ConfigureAwait(false)
-            : await (_ahead.Take(from) ?? FetchAsync(from, machine.Skips, feed.Head <= from ? wait : stop)).ConfigureAwait(false);
+            ? await pace.RunAsync(() => FetchAsync(from, lease, machine.Skips, stop), stop).ConfigureAwait(false)
+            : await (_ahead.Take(from, lease) ?? FetchAsync(from, lease, machine.Skips, feed.Head <= from ? wait : stop))
+                .ConfigureAwait(false);
         // A batch after which a person wants an event skipped is decoded when its turn has come.
         if (pace is null && read.Poison is null && !machine.SkipsAny
-            && feed.Head.Value - read.Next.Value >= context.Options.BatchRecords)
-            _ahead.Start(read.Next, FetchAsync(read.Next, static _ => false, stop));
+            && feed.Head.Value - read.Next.Value >= context.Options.BatchRecords
+            && _memory.TryReserve(read.Next, context.Options.RecordsOf(feed.Head.Value - read.Next.Value)) is { } spare)
+            _ahead.Start(read.Next, spare, FetchAsync(read.Next, spare, static _ => false, stop));
         return read;
     }
 
@@ -59,7 +70,7 @@ internal sealed class RunnerReader(
         tail?.Dispose();
     }
 
-    private async Task<DecodedBatch> FetchAsync(JournalOffset from, Func<RecordedEvent, bool> skips, CancellationToken stop)
+    private async Task<DecodedBatch> FetchAsync(JournalOffset from, BatchLease lease, Func<RecordedEvent, bool> skips, CancellationToken stop)
     {
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
@@ -69,14 +80,16 @@ internal sealed class RunnerReader(
         var ranges = _audience.Ranges;
         if (tail is not null && paceNow() is null && !machine.SkipsAny
             && (ranges is null || head <= from || machine.State == ProjectionState.Running)
-            && await tail.ReadAsync(from, records, stop).ConfigureAwait(false) is { } shared)
+            && await tail.ReadAsync(from, records, lease, stop).ConfigureAwait(false) is { } shared)
         {
             shared.Events.RemoveAll(projected => !_audience.MayGet(projected.Recorded) || context.Decoder.IsDeleted(projected.Recorded));
+            await _memory.CountSharedAsync(lease, shared, stop).ConfigureAwait(false);
             return Sifted(shared);
         }
-        var batch = _audience.Narrow(ranges is null
-            ? await ReadFeedAsync(from, records, null, stop).ConfigureAwait(false)
-            : await RangeFilter.ReadAsync(ranges, filter => ReadFeedAsync(from, records, filter, stop)).ConfigureAwait(false));
+        var limit = await _memory.ReserveAsync(lease, from, records, stop).ConfigureAwait(false);
+        var batch = _audience.Narrow(_memory.Count(lease, ranges is null
+            ? await ReadFeedAsync(from, limit, null, stop).ConfigureAwait(false)
+            : await RangeFilter.ReadAsync(ranges, filter => ReadFeedAsync(from, limit, filter, stop)).ConfigureAwait(false)));
         if (batch.First != from || batch.Next <= from)
             throw new InvalidOperationException(
                 $"The feed of partition {feed.Partition} was read from {from} but returned {batch.First} to {batch.Next}.");
@@ -87,10 +100,10 @@ internal sealed class RunnerReader(
 
     private DecodedBatch Sifted(DecodedBatch batch) => _audience.Sift(batch, writer.Projection.Name, context.Logger);
 
-    private ValueTask<FeedBatch> ReadFeedAsync(JournalOffset from, int records, RangeFilter? filter, CancellationToken stop) =>
-        Completeness is not null ? Completeness.ReadAsync(from, records, filter, stop)
-        : feed is PartitionFeed owned ? owned.ReadFilteredAsync(from, records, filter, stop)
-        : feed.ReadAsync(from, records, stop);
+    private ValueTask<FeedBatch> ReadFeedAsync(JournalOffset from, ReadLimit limit, RangeFilter? filter, CancellationToken stop) =>
+        Completeness is not null ? Completeness.ReadAsync(from, limit, filter, stop)
+        : feed is PartitionFeed owned ? owned.ReadFilteredAsync(from, limit, filter, stop)
+        : feed.ReadAsync(from, limit.Records, stop);
 
     private bool StaysUndecoded(RecordedEvent recorded)
     {

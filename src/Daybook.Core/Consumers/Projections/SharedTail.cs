@@ -1,3 +1,4 @@
+using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
@@ -11,11 +12,17 @@ namespace Daybook.Projections;
 /// <param name="decoder">Reads the bodies.</param>
 /// <param name="options">How much is read at a time.</param>
 /// <param name="scheduler">Runs what readers do next.</param>
-internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, ProjectionOptions options, Scheduler scheduler) : IAsyncDisposable
+/// <param name="account">Counts its events. It never waits for memory, since a reader that hangs may keep some of them.</param>
+internal sealed class SharedTail(
+    IEventFeed feed, IEventDecoder decoder, ProjectionOptions options, Scheduler scheduler, MemoryAccount account) : IAsyncDisposable
 {
     private const int MostEvents = 65_536;
-    private const long MostBytes = 16 << 20;
+    private const int KeptCapacity = 2048;
+    private const string HolderName = "shared-batches";
 
+    private readonly MemoryHolder _holder = account.Holder(HolderName);
+    private readonly BatchMemory _memory = new(account.Holder(HolderName), feed, parts: 32);
+    private readonly TailChunks _chunks = new();
     private readonly Lock _lock = new();
     private readonly Signal _read = new(scheduler);
     private readonly CancellationTokenSource _stop = new();
@@ -23,9 +30,12 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
     private readonly List<ProjectedEvent> _events = [];
     private JournalOffset _start;
     private JournalOffset _end;
-    private long _bytes;
+    private bool _isDisposed;
     private bool _isReading;
     private long _reads;
+
+    /// <summary>The tails of all partitions together keep to half of the working share.</summary>
+    private bool IsShort => _holder.Bytes > _holder.Share.Size / 2;
 
     /// <summary>Adds a reader; it leaves when it is disposed.</summary>
     public TailReader Join()
@@ -38,12 +48,17 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
 
     public async ValueTask DisposeAsync()
     {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            Release();
+        }
         await scheduler.CancelAsync(_stop).ConfigureAwait(false);
         _stop.Dispose();
     }
 
     /// <summary>The next events, if they are here or are the next to come; null when the reader must read the feed alone.</summary>
-    internal async ValueTask<DecodedBatch?> ReadAsync(TailReader reader, JournalOffset from, int maxEvents,
+    internal async ValueTask<DecodedBatch?> ReadAsync(TailReader reader, JournalOffset from, int maxEvents, BatchLease lease,
         CancellationToken cancellationToken)
     {
         var head = feed.Head;
@@ -57,7 +72,7 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
                 if (_readers.Count < 2 || (!_isReading && hasWaited && from >= _end))
                     return null; // nobody to share with, or the read has failed
                 if (from >= _start && from < _end)
-                    return Take(from, maxEvents, head);
+                    return Take(reader, maxEvents, head, lease);
                 if (from < _end || (_isReading && from > _end))
                     return null;
                 if (_isReading)
@@ -78,13 +93,15 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
         }
     }
 
-    private DecodedBatch Take(JournalOffset from, int maxEvents, JournalOffset head)
+    private DecodedBatch Take(TailReader reader, int maxEvents, JournalOffset head, BatchLease lease)
     {
-        var first = CountBefore(from);
+        var first = CountBefore(reader.Next);
         var last = Math.Min(_events.Count, first + maxEvents);
         while (last < _events.Count && last > first && _events[last].Recorded.Position.Offset == _events[last - 1].Recorded.Position.Offset)
             last++; // records are never split
         var next = last == _events.Count ? _end : _events[last].Recorded.Position.Offset;
+        _chunks.Lend(reader.Next, next, lease);
+        reader.Next = next;
         return new DecodedBatch(next, head, _events.GetRange(first, last - first));
     }
 
@@ -94,7 +111,7 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
         if (from > _end)
         {
             _events.Clear();
-            (_start, _end, _bytes) = (from, from, 0);
+            (_start, _end) = (from, from);
         }
         Release();
         _isReading = true;
@@ -105,10 +122,11 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
     {
         await scheduler.YieldAsync().ConfigureAwait(false);
         DecodedBatch? decoded = null;
+        var lease = BatchLease.Begin();
         try
         {
             var head = feed.Head;
-            var batch = await feed.ReadAsync(from, options.RecordsOf(head.Value - from.Value), _stop.Token).ConfigureAwait(false);
+            var batch = await ReadFeedAsync(from, options.RecordsOf(head.Value - from.Value), lease).ConfigureAwait(false);
             if (!batch.LacksEvents) // each reader must find that out for itself
             {
                 await decoder.PrepareAsync(batch.Events, _stop.Token).ConfigureAwait(false);
@@ -121,23 +139,31 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
         }
         lock (_lock)
         {
-            if (decoded is not null)
-                Add(decoded);
+            if (decoded is not null && !_isDisposed && _readers.Count > 0)
+                Add(decoded, lease);
+            else
+                lease.Dispose();
             _isReading = false;
             _reads++;
         }
         _read.Raise();
     }
 
+    private async ValueTask<FeedBatch> ReadFeedAsync(JournalOffset from, int records, BatchLease lease)
+    {
+        await _memory.WaitForRecordAsync(from, _stop.Token).ConfigureAwait(false);
+        var limit = _memory.Reserve(lease, from, records, IsShort);
+        return _memory.Count(lease, feed is PartitionFeed owned
+            ? await owned.ReadFilteredAsync(from, limit, null, _stop.Token).ConfigureAwait(false)
+            : await feed.ReadAsync(from, records, _stop.Token).ConfigureAwait(false));
+    }
+
     /// <summary>Adds what lies before the first event that cannot be decoded.</summary>
-    private void Add(DecodedBatch decoded)
+    private void Add(DecodedBatch decoded, BatchLease lease)
     {
         var end = decoded.Poison?.Recorded.Position.Offset ?? decoded.Next;
-        foreach (var projected in BatchDecoder.Before(decoded.Events, end))
-        {
-            _events.Add(projected);
-            _bytes += projected.Recorded.Data.Length;
-        }
+        _events.AddRange(BatchDecoder.Before(decoded.Events, end));
+        _chunks.Add(_end, end, lease);
         _end = end;
     }
 
@@ -150,14 +176,18 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
             if (reader.Next >= _start && reader.Next < needed)
                 needed = reader.Next;
         }
-        var dropped = CountBefore(needed);
-        var left = _bytes;
-        for (var i = 0; i < dropped; i++)
-            left -= _events[i].Recorded.Data.Length;
-        if (_events.Count - dropped > MostEvents || left > MostBytes)
-            (dropped, left, needed) = (_events.Count, 0, _end);
-        _events.RemoveRange(0, dropped);
-        (_bytes, _start) = (left, needed);
+        DropBefore(needed);
+        if (_isDisposed || _events.Count > MostEvents || _chunks.Bytes > 2 * _memory.MostBytes || IsShort)
+            DropBefore(_end);
+        if (_events.Count == 0 && _events.Capacity > KeptCapacity)
+            _events.Capacity = 0;
+    }
+
+    private void DropBefore(JournalOffset offset)
+    {
+        _events.RemoveRange(0, CountBefore(offset));
+        _chunks.DropBefore(offset);
+        _start = offset;
     }
 
     private int CountBefore(JournalOffset offset)
@@ -178,12 +208,12 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
 /// <summary>A reader of a <see cref="SharedTail"/>.</summary>
 internal sealed class TailReader(SharedTail tail) : IDisposable
 {
-    /// <summary>The offset that it asked for last; none yet is beyond all.</summary>
+    /// <summary>The offset that it needs next; beyond all until it has asked.</summary>
     internal JournalOffset Next { get; set; } = new(long.MaxValue);
 
     /// <inheritdoc cref="SharedTail.ReadAsync"/>
-    public ValueTask<DecodedBatch?> ReadAsync(JournalOffset from, int maxEvents, CancellationToken cancellationToken) =>
-        tail.ReadAsync(this, from, maxEvents, cancellationToken);
+    public ValueTask<DecodedBatch?> ReadAsync(JournalOffset from, int maxEvents, BatchLease lease, CancellationToken cancellationToken) =>
+        tail.ReadAsync(this, from, maxEvents, lease, cancellationToken);
 
     public void Dispose() => tail.Leave(this);
 }

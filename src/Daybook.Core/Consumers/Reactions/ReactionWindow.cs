@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Projections;
 
 namespace Daybook.Reactions;
@@ -15,8 +16,13 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
     /// <summary>The same for their stored size.</summary>
     public const int ByteLimit = 32 << 20;
 
+    /// <summary>The account is updated in steps of this size, not for every event.</summary>
+    private const long CountedBytes = 32 << 10;
+
     private readonly Lock _lock = new();
     private readonly WaitingEvents _waiting = new();
+    private readonly MemoryGrant _grant = run.Context.Memory.Holder("reaction-queues").Take(0, 0);
+    private bool _isShort;
     private int _running;
 
     public override string? Remark => IsFull ? $"No more events are read while {_waiting.Count} are waiting." : null;
@@ -26,7 +32,7 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
         get
         {
             lock (_lock)
-                return _waiting.Count >= Limit || _waiting.Bytes >= ByteLimit;
+                return _isShort || _waiting.Count >= Limit || _waiting.Bytes >= ByteLimit;
         }
     }
 
@@ -60,6 +66,7 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
     public override async ValueTask DisposeAsync()
     {
         await run.WaitForAsync(() => Volatile.Read(ref _running) == 0, CancellationToken.None).ConfigureAwait(false);
+        _grant.Dispose();
         await deliverer.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -92,9 +99,30 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
         run.Progress.NoteEffect(projected.Recorded.Position.Offset);
         WaitingEvents.Entry? ready;
         lock (_lock)
-            ready = _waiting.Add(projected);
+        {
+            ready = _waiting.Add(concurrency == 1 ? projected : Detached(projected));
+            CountMemory();
+        }
         if (ready is not null)
             run.Job.Attach(RunAsync(ready, hasWaited: false));
+    }
+
+    /// <summary>An event that outlasts its batch must not keep a whole entry of the journal in memory.</summary>
+    private static ProjectedEvent Detached(ProjectedEvent projected)
+    {
+        if (projected.Recorded.Data.IsEmpty)
+            return projected;
+        var copy = projected.Recorded with { Data = projected.Recorded.Data.ToArray() };
+        return projected with { Recorded = copy, Body = ReferenceEquals(projected.Body, projected.Recorded) ? copy : projected.Body };
+    }
+
+    /// <summary>All windows share a third of the working share. Each can fill its slots, whatever the others hold.</summary>
+    private void CountMemory()
+    {
+        var bytes = EventWeight.Of(_waiting.Count, _waiting.Bytes) / CountedBytes * CountedBytes;
+        if (bytes != _grant.Bytes)
+            _grant.Resize(bytes);
+        _isShort = bytes > ReadLimit.LeastBytes && _waiting.Count > concurrency && _grant.Holder.Bytes > _grant.Holder.Share.Size / 3;
     }
 
     private async Task RunAsync(WaitingEvents.Entry entry, bool hasWaited)
@@ -123,7 +151,10 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
         JournalOffset watermark;
         bool wasOldest;
         lock (_lock)
+        {
             (wasOldest, ready, watermark) = (entry.Node.Previous is null, _waiting.Finish(entry), _waiting.Watermark);
+            CountMemory();
+        }
         if (wasOldest)
             run.Job.Progress.Heartbeat(); // the checkpoint does not move within a record, which may have many events
         foreach (var next in ready)

@@ -28,6 +28,9 @@ internal sealed class RegisteredReaction : SideEffect, IRedelivering
     /// <summary>Few, because a batch stays in memory, decoded, until its last event is delivered.</summary>
     public override int BatchRecords => 128;
 
+    /// <summary>A reaction keeps its batch while it is slow or parked.</summary>
+    public override int BatchParts => 128;
+
     public bool Concerns(ProjectedEvent projected) => _caller.Concerns(projected);
 
     /// <summary>Until then the reaction waits.</summary>

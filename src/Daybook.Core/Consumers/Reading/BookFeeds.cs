@@ -30,6 +30,11 @@ internal sealed class BookFeeds(
 
     public BookClosing Closing => closing;
 
+    public required MemoryAccount Memory { get; init; }
+
+    /// <summary>The <see cref="JournalReader.CacheBytes"/> of each journal.</summary>
+    public required long CacheBytes { get; init; }
+
     public async ValueTask<Guid> BookAsync(CancellationToken cancellationToken) =>
         (await closing.EndsAsync((opening, token) => opening.OpenedAsync(token), storage, cancellationToken).ConfigureAwait(false)).Id;
 
@@ -56,7 +61,8 @@ internal sealed class BookFeeds(
                 .ConfigureAwait(false))
                 await scheduler.DelayAsync(s_pause, time, token).ConfigureAwait(false);
             return filter is null
-                ? new MeasuredFeed(asked, range.Start, EndOf(asked, range), feed.ReadAsync)
+                ? new MeasuredFeed(asked, range.Start, EndOf(asked, range),
+                    (from, limit, reading) => feed.ReadAsync(from, limit, withCopies: false, filter: null, reading))
                 : Filtered(feed, range.Start, EndOf(asked, range), filter);
         },
         partition, cancellationToken);
@@ -76,8 +82,10 @@ internal sealed class BookFeeds(
     public async ValueTask<LedgerFeed> OpenLedgersAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         var opened = await storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
-        return await LedgerFeed.OpenAsync(partition, opened.Ledgers, opened.Coordinator, scheduler, time,
+        var feed = await LedgerFeed.OpenAsync(partition, opened.Ledgers, opened.Coordinator, scheduler, time,
             cancellationToken).ConfigureAwait(false);
+        feed.Reader.CacheBytes = CacheBytes;
+        return feed;
     }
 
     private JournalOffset EndOf(PartitionId partition, FeedRange range) => owned(partition)?.Head is { } head && head > range.End ? head
@@ -90,7 +98,7 @@ internal sealed class BookFeeds(
         return new(feed.Partition, start, end, (from, most, token) =>
             RangeFilter.ReadAsync(filter, now => ReadAsync(from, most, now, token)));
 
-        async ValueTask<FeedBatch> ReadAsync(JournalOffset from, int most, RangeFilter? now, CancellationToken token)
+        async ValueTask<FeedBatch> ReadAsync(JournalOffset from, ReadLimit most, RangeFilter? now, CancellationToken token)
         {
             if (owned(feed.Partition) is { } owner && owner.Head.Value - from.Value > (from < end ? 0 : FarBehind))
             {

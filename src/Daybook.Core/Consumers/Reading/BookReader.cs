@@ -53,7 +53,7 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         var (position, opened) = await BeginAsync(from, selection, cancellationToken).ConfigureAwait(false);
         var fromCut = opened.Where(feed => feed.Start.Value > 0 && position.Places[feed.Partition.Value].Next == feed.Start)
             .Select(feed => feed.Partition).ToHashSet();
-        var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler);
+        var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler, feeds.Memory);
         await using var disposing = merged.ConfigureAwait(false);
         foreach (var feed in opened)
             merged.Add(feed, position.Places[feed.Partition.Value].Next, isEndless ? new JournalOffset(long.MaxValue) : feed.End);

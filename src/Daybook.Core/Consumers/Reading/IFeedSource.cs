@@ -14,6 +14,9 @@ internal interface IFeedSource
     /// <summary>Ends the waits of readers.</summary>
     BookClosing Closing { get; }
 
+    /// <summary>Counts the batches of readers.</summary>
+    MemoryAccount Memory { get; }
+
     /// <summary>The id of the book.</summary>
     ValueTask<Guid> BookAsync(CancellationToken cancellationToken);
 
@@ -38,4 +41,4 @@ internal interface IFeedSource
 /// <param name="ReadAsync">Reads on, see <see cref="IEventFeed.ReadAsync"/>.</param>
 internal sealed record MeasuredFeed(
     PartitionId Partition, JournalOffset Start, JournalOffset End,
-    Func<JournalOffset, int, CancellationToken, ValueTask<FeedBatch>> ReadAsync);
+    Func<JournalOffset, ReadLimit, CancellationToken, ValueTask<FeedBatch>> ReadAsync);

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -12,12 +13,17 @@ namespace Daybook.Core.Consumers;
 /// <param name="retries">Reads again after failures that pass.</param>
 /// <param name="closing">Ends the waits of the reader.</param>
 /// <param name="scheduler">Runs the reads.</param>
-internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing closing, Scheduler scheduler) : IAsyncDisposable
+/// <param name="memory">Counts the batches. They shrink when it is short, and never wait: the application decides when they end.</param>
+internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing closing, Scheduler scheduler, MemoryAccount memory)
+    : IAsyncDisposable
 {
+    private readonly MemoryGrant _grant = memory.Holder("readers").Take(0, 0);
+    private readonly long _batchBytes = Math.Min(memory.WorkingBytes / 128, JournalReader.MostCacheBytes);
     private readonly Lock _lock = new();
     private readonly Queue<Run> _ready = [];
     private readonly Signal _read = new(scheduler);
     private readonly CancellationTokenSource _stop = closing.Link(CancellationToken.None); // also for a reader that was left without an end
+    private long _takenBytes;
     private int _open;
 
     /// <summary>Begins to read a partition; does nothing when there is nothing to read.</summary>
@@ -40,6 +46,7 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
 
     public async ValueTask DisposeAsync()
     {
+        _grant.Dispose();
         await scheduler.CancelAsync(_stop).ConfigureAwait(false);
         _stop.Dispose();
     }
@@ -49,6 +56,8 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
         Run run = default;
         await _read.WaitForAsync(() => TryTake(out run), cancellationToken).ConfigureAwait(false);
         var batch = await run.Reading.ConfigureAwait(false);
+        Count(-_takenBytes); // the reader's loop has referred to its last batch until now
+        _takenBytes = EventWeight.Of(batch);
         _open--;
         Add(run.Feed, batch.Next, run.End);
         return new MergedBatch(run.Feed.Partition, batch);
@@ -64,11 +73,25 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
     {
         var stop = _stop.Token;
         await scheduler.YieldAsync().ConfigureAwait(false); // the reader has the last batch meanwhile
-        var reading = retries.RunAsync(_ => feed.ReadAsync(from, maxRecords, stop), isEndless: true, stop).AsTask();
+        var reading = retries.RunAsync(_ => ReadCountedAsync(feed, from, stop), isEndless: true, stop).AsTask();
         await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock)
             _ready.Enqueue(new Run(feed, reading, end));
         _read.Raise();
+    }
+
+    private async ValueTask<FeedBatch> ReadCountedAsync(MeasuredFeed feed, JournalOffset from, CancellationToken stop)
+    {
+        var limit = new ReadLimit(maxRecords, _grant.Holder.Share.Offer(ReadLimit.LeastBytes, _batchBytes));
+        var batch = await feed.ReadAsync(from, limit, stop).ConfigureAwait(false);
+        Count(EventWeight.Of(batch));
+        return batch;
+    }
+
+    private void Count(long bytes)
+    {
+        lock (_lock)
+            _grant.Resize(_grant.Bytes + bytes);
     }
 
     private readonly record struct Run(MeasuredFeed Feed, Task<FeedBatch> Reading, JournalOffset End);

@@ -14,6 +14,9 @@ internal sealed class OwnersFeeds(IPartitionClient owners, Guid book, BookClosin
 
     public BookClosing Closing => closing;
 
+    /// <summary>A client has no budget. The owners limit each response.</summary>
+    public MemoryAccount Memory { get; } = MemoryAccount.Unlimited();
+
     public ValueTask<Guid> BookAsync(CancellationToken cancellationToken) => new(book);
 
     public async ValueTask<MeasuredFeed> MeasureAsync(
@@ -21,8 +24,8 @@ internal sealed class OwnersFeeds(IPartitionClient owners, Guid book, BookClosin
     {
         var range = await owners.RangeAsync(partition, cancellationToken).ConfigureAwait(false);
         return new MeasuredFeed(partition, range.Start, range.End, (from, most, token) => filter is not null && range.TakesFilters
-            ? RangeFilter.ReadAsync(filter, now => ReadAsync(partition, from, most, now, token))
-            : ReadAsync(partition, from, most, null, token));
+            ? RangeFilter.ReadAsync(filter, now => ReadAsync(partition, from, most.Records, now, token))
+            : ReadAsync(partition, from, most.Records, null, token));
     }
 
     /// <summary>An owner that has nothing new answers so after a while; it is asked again without a pause.</summary>

@@ -28,6 +28,9 @@ internal abstract partial class SideEffect(ProjectionId id, ReactionStart start,
     /// <summary>How many records it reads at a time.</summary>
     public virtual int BatchRecords => 1024;
 
+    /// <summary>A batch takes at most one of this many parts of the working share of memory.</summary>
+    public virtual int BatchParts => 32;
+
     /// <summary>Which events it gets, unless its registration knows better.</summary>
     public virtual EventAudience Audience => EventAudience.Default;
 

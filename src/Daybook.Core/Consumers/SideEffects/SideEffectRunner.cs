@@ -162,15 +162,23 @@ internal sealed class SideEffectRunner : IProjectionRunner
         if (hasCaughtUp)
             _run.Obstacles.Clear(_run.Feed);
         _status.Phase = hasCaughtUp ? ProjectionState.Running : ProjectionState.CatchingUp;
-        while (await _reader.ReadAsync(_next, HasCaughtUp, _effect.Loss).ConfigureAwait(false) is { } read)
+        while (await FollowOnceAsync().ConfigureAwait(false) is { } head)
         {
-            _status.Publish();
-            if (await TakeAsync(read).ConfigureAwait(false) is { } poison)
-                throw poison;
             _run.Obstacles.Clear(_run.Feed);
-            if (!HasCaughtUp && _next >= read.Head)
+            if (!HasCaughtUp && _next >= head)
                 _status.Phase = ProjectionState.Running;
         }
+    }
+
+    /// <summary>A separate method, so that no variable keeps a batch during the wait for the next.</summary>
+    /// <returns>The head before the batch was read; null when effects were lost.</returns>
+    private async ValueTask<JournalOffset?> FollowOnceAsync()
+    {
+        using var lease = BatchLease.Begin();
+        if (await _reader.ReadAsync(_next, HasCaughtUp, lease, _effect.Loss).ConfigureAwait(false) is not { } read)
+            return null;
+        _status.Publish();
+        return await TakeAsync(read).ConfigureAwait(false) is { } poison ? throw poison : read.Head;
     }
 
     /// <summary>Hands over the records before the first event that cannot be decoded or taken.</summary>

@@ -1,10 +1,11 @@
 namespace Daybook.Core.Consumers;
 
 /// <summary>Reads a book by transaction: the driver of a <see cref="TransactionMerge"/>. One caller at a time.</summary>
-internal sealed class TransactionReader(TransactionMerge merge, StepFetcher fetcher, BookClosing closing, TimeProvider time)
-    : IAsyncDisposable
+internal sealed class TransactionReader(
+    TransactionMerge merge, StepFetcher fetcher, BookClosing closing, TimeProvider time, MemoryHolder holder) : IAsyncDisposable
 {
     private readonly StallWatch _watch = new(fetcher, merge.Lanes.Count, time);
+    private readonly MemoryGrant _lanes = holder.Take(0, 0);
 
     /// <summary>The position after the last run that was returned; at first, where the reader starts.</summary>
     public TransactionPosition Position => merge.Output.Taken;
@@ -35,7 +36,11 @@ internal sealed class TransactionReader(TransactionMerge merge, StepFetcher fetc
         }
     }
 
-    public ValueTask DisposeAsync() => fetcher.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        _lanes.Dispose();
+        return fetcher.DisposeAsync();
+    }
 
     private async ValueTask<MergedRun?> NextAsync(int maxUnits, CancellationToken cancellationToken)
     {
@@ -46,6 +51,7 @@ internal sealed class TransactionReader(TransactionMerge merge, StepFetcher fetc
             await fetcher.DeliverAsync(merge).ConfigureAwait(false);
             merge.Advance(maxUnits);
             fetcher.Request(merge);
+            _lanes.Resize(merge.Lanes.Sum(static lane => lane.Bytes));
             _watch.Note(merge);
             if (merge.Output.Take() is { } run)
                 return run;

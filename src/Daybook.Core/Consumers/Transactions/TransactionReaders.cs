@@ -38,7 +38,7 @@ internal sealed record TransactionReaders(
         }
         var fetcher = new StepFetcher(source, extents.Length, Retries, Feeds.Closing, Scheduler, Time) { Ranges = Ranges };
         var merge = new TransactionMerge(start, extents, isEndless) { LimitOf = source.LimitOf };
-        return new TransactionReader(merge, fetcher, Feeds.Closing, Time)
+        return new TransactionReader(merge, fetcher, Feeds.Closing, Time, Feeds.Memory.Holder("transaction-readers"))
         {
             BeganAfterTruncation = from is null && isTruncated,
         };

@@ -10,23 +10,29 @@ namespace Daybook.Core.Log;
 internal sealed class FeedCursor(PartitionId partition, JournalReader journal, JournalOffset from, JournalSummaries? summaries = null)
     : IAsyncDisposable
 {
-    // What one batch may hold in memory; at least one entry is returned however large it is.
-    private const long MaxBatchBytes = 32 << 20;
-
-    private const long MaxStepBytes = 1 << 20;
+    private const long MaxStepBytes = 4 << 20;
+    private const long LeastRunBytes = 256 << 10;
 
     /// <summary>Each skip may fetch a block of summaries, so a batch ends after this many and the reader sees progress.</summary>
     private const int MaxSkips = 32;
 
     private readonly JournalCursor _entries = new(journal, from);
-    private readonly RecordReader _records = new(journal);
+    private RecordReader _records = new(journal);
     private RangeSkipper? _skipper;
     private bool _lacksEvents;
     private bool _hasCutCommit;
     private bool _withCopies;
+    private Progress _read;
+    private (JournalEntry Entry, JournalOffset Next, JournalManifest Manifest)? _rest; // the last batch ended inside this entry
 
     /// <summary>The offset of the next record.</summary>
-    public JournalOffset Next => _entries.Next;
+    public JournalOffset Next => _rest?.Next ?? _entries.Next;
+
+    /// <summary>About how much it holds between two reads.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Whether the entry that it has read in part may have been rewritten or truncated since.</summary>
+    public bool IsOutdated => _rest is { } rest && !ReferenceEquals(rest.Manifest, journal.Manifest);
 
     /// <summary>Receives the shares of the entries whose events are read; null if nobody needs them.</summary>
     public List<RecordShare>? Shares { get; init; }
@@ -48,47 +54,35 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
 
     /// <summary>Reads the next records. <paramref name="withCopies"/> returns a tagged event in each of its streams.</summary>
     public async ValueTask<FeedBatch?> ReadAsync(
-        JournalOffset end, int maxRecords, bool withCopies, RangeFilter? filter, CancellationToken cancellationToken)
+        JournalOffset end, ReadLimit limit, bool withCopies, RangeFilter? filter, CancellationToken cancellationToken)
     {
-        var first = Next;
+        var (first, events) = (Next, new List<RecordedEvent>());
         (_lacksEvents, _hasCutCommit, _withCopies) = (false, false, withCopies);
-        var events = new List<RecordedEvent>();
-        maxRecords = Math.Max(maxRecords, 1); // reading nothing would look like the end of the journal
-        for (var read = default(Progress); read.Records < maxRecords && events.Count < maxRecords && read.IsBelow(MaxBatchBytes);)
-        {
-            var at = Next;
-            if (filter is not null && await TrySkipAsync(filter, end, cancellationToken).ConfigureAwait(false))
-            {
-                read.Skips++;
-                continue;
-            }
-            if (await _entries.ReadAsync(end, cancellationToken).ConfigureAwait(false) is not { } entry)
-                break;
-            await ReadEntryAsync(entry, first, events, cancellationToken).ConfigureAwait(false);
-            read.Add(entry, at);
-        }
-        var batch = Next <= first ? null : withCopies ? new FeedBatch(first, Next, events) : TagCopies.Batch(first, Next, events);
-        return batch is not null && _lacksEvents ? batch with { LacksEvents = true, HasCutCommit = _hasCutCommit } : batch;
+        Begin(limit.Records, limit.Bytes ?? journal.CacheBytes);
+        while (events.Count < _read.MostRecords
+            && await NextEntryAsync(end, filter, cancellationToken).ConfigureAwait(false) is { } next)
+            await ReadEntryAsync(next.Entry, next.From, mayCut: limit.Bytes is not null, events, cancellationToken).ConfigureAwait(false);
+        await EndAsync(end).ConfigureAwait(false);
+        if (Next <= first)
+            return null;
+        var batch = withCopies ? new FeedBatch(first, Next, events) : TagCopies.Batch(first, Next, events);
+        return batch with { LacksEvents = _lacksEvents, HasCutCommit = _hasCutCommit, StoredBytes = _read.Stored };
     }
 
-    /// <summary>Reads the next records for a reader by transaction.</summary>
+    /// <summary>Reads the next records for a reader by transaction, which holds three such batches of each partition.</summary>
     public async ValueTask<StepBatch?> ReadStepsAsync(
         JournalOffset end, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
     {
         var (first, steps) = (Next, new List<JournalStep>());
-        for (var read = default(Progress); read.Records < Math.Max(maxRecords, 1) && read.IsBelow(MaxStepBytes);)
+        Begin(maxRecords, Math.Clamp(journal.CacheBytes / 4, ReadLimit.LeastBytes, MaxStepBytes));
+        while (await NextEntryAsync(end, filter?.WithBranches, cancellationToken).ConfigureAwait(false) is { } next)
         {
-            var at = Next;
-            if (filter is not null && await TrySkipAsync(filter.WithBranches, end, cancellationToken).ConfigureAwait(false))
-            {
-                read.Skips++;
-                continue;
-            }
-            if (await _entries.ReadAsync(end, cancellationToken).ConfigureAwait(false) is not { } entry)
-                break;
-            JournalStep.Read(partition, entry, first, steps);
-            read.Add(entry, at);
+            var (reached, bytes) = JournalStep.Read(partition, next.Entry, next.From, steps, _read.Room);
+            (_read.Stored, _read.Decoded) = (_read.Stored + next.Entry.Data.Length, _read.Decoded + bytes);
+            if (reached < next.Entry.Frame.Next)
+                _rest = (next.Entry, reached, _read.Manifest);
         }
+        await EndAsync(end).ConfigureAwait(false);
         return Next > first ? new StepBatch(Next, steps) : null;
     }
 
@@ -100,30 +94,72 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     private ValueTask<bool> TrySkipAsync(RangeFilter filter, JournalOffset end, CancellationToken cancellationToken) =>
         summaries is null ? new(false) : (_skipper ??= new(summaries, _entries)).TrySkipAsync(filter, end, cancellationToken);
 
-    private async ValueTask ReadEntryAsync(JournalEntry entry, JournalOffset first, List<RecordedEvent> events,
-        CancellationToken cancellationToken)
+    /// <summary>At least one record is read, because reading nothing would look like the end of the journal.</summary>
+    private void Begin(int records, long bytes)
+    {
+        _read = new Progress(Math.Max(records, 1), Math.Max(bytes, 1), journal.Manifest);
+        // Stored bytes are about a quarter of a batch. What is read beyond that must fit into the cache of idle cursors.
+        _entries.RunBytes = Math.Max(LeastRunBytes, Math.Max(bytes, journal.CacheBytes) / 4);
+    }
+
+    private async ValueTask EndAsync(JournalOffset end)
+    {
+        if (Next >= end)
+            await _entries.DisposeAsync().ConfigureAwait(false); // only ends its run, which still has the last entries
+        if (_records.Bytes > journal.CacheBytes)
+            _records = new(journal);
+        Bytes = _entries.BytesAhead + _records.Bytes + (_rest?.Entry.Data.Length ?? 0);
+    }
+
+    /// <returns>The entry and its first unread record; null if the batch is full, or nothing more is confirmed.</returns>
+    private async ValueTask<(JournalEntry Entry, JournalOffset From)?> NextEntryAsync(
+        JournalOffset end, RangeFilter? filter, CancellationToken cancellationToken)
+    {
+        for (; !_read.IsFull; _read.Skips++)
+        {
+            if (_rest is null && filter is not null && await TrySkipAsync(filter, end, cancellationToken).ConfigureAwait(false))
+                continue;
+            var first = Next;
+            if ((_rest?.Entry ?? await _entries.ReadAsync(end, cancellationToken).ConfigureAwait(false)) is not { } entry)
+                break;
+            _rest = null;
+            _read.Records += entry.Frame.Next.Value - first.Value;
+            return (entry, first);
+        }
+        return null;
+    }
+
+    private async ValueTask ReadEntryAsync(
+        JournalEntry entry, JournalOffset first, bool mayCut, List<RecordedEvent> events, CancellationToken cancellationToken)
     {
         if (Shares is not null)
             RecordShare.Read(partition, entry, Shares);
         Entries?.Add(entry);
-        var offset = entry.Frame.First;
-        foreach (var place in entry.Places())
+        // A batch that may have room for only a part of the entry copies its events, so that it does not keep the whole in memory.
+        var copies = mayCut && entry.Data.Length + EventWeight.Of(entry.Frame.Count, entry.Data.Length) > _read.Room;
+        _read.Stored += copies ? 0 : entry.Data.Length;
+        var places = entry.Places();
+        for (var i = (int)(first.Value - entry.Frame.First.Value); i < places.Count && _rest is null; i++)
         {
-            if (offset >= first)
+            var (at, offset) = (new Location(entry.Ledger, entry.Entry, places[i]), entry.Frame.First.Plus(i));
+            try
             {
-                var at = new Location(entry.Ledger, entry.Entry, place);
-                try
-                {
-                    foreach (var slice in await _records.SlicesAsync(entry, at, offset, cancellationToken).ConfigureAwait(false))
-                        Add(slice, events);
-                }
-                catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-                {
-                    (_lacksEvents, _hasCutCommit) = (true, true);
-                }
+                foreach (var slice in await _records.SlicesAsync(entry, at, offset, cancellationToken).ConfigureAwait(false))
+                    Add(copies ? Copy(slice) : slice, events);
             }
-            offset = offset.Plus(1);
+            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+            {
+                (_lacksEvents, _hasCutCommit) = (true, true);
+            }
+            if (mayCut && _read.Room <= 0 && i + 1 < places.Count)
+                _rest = (entry, offset.Plus(1), _read.Manifest);
         }
+    }
+
+    private StreamSlice Copy(StreamSlice slice)
+    {
+        _read.Stored += slice.Encoded.Length;
+        return slice with { Encoded = slice.Encoded.ToArray() };
     }
 
     private void Add(StreamSlice slice, List<RecordedEvent> events)
@@ -133,17 +169,26 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
             Expired?.Add(slice);
         foreach (var recorded in slice.HasExpired ? [] : slice.Events(partition))
         {
-            if (_withCopies || TagCopies.IsFirstOfCategory(recorded))
-                events.Add(recorded);
+            if (!_withCopies && !TagCopies.IsFirstOfCategory(recorded))
+                continue;
+            events.Add(recorded);
+            _read.Decoded += EventWeight.Of(recorded);
         }
     }
 
-    /// <summary>The work that has gone into a batch.</summary>
-    private record struct Progress(long Records, long Bytes, int Skips)
+    /// <summary>The limits of a batch, the manifest at its start, and the work that has gone into it.</summary>
+    private record struct Progress(int MostRecords, long MostBytes, JournalManifest Manifest)
     {
-        public readonly bool IsBelow(long maxBytes) => Bytes < maxBytes && Skips < MaxSkips;
+        public long Records { get; set; }
 
-        public void Add(in JournalEntry entry, JournalOffset from) =>
-            (Records, Bytes) = (Records + entry.Frame.Next.Value - from.Value, Bytes + entry.Data.Length);
+        public long Stored { get; set; }
+
+        public long Decoded { get; set; }
+
+        public int Skips { get; set; }
+
+        public readonly long Room => MostBytes - Stored - Decoded;
+
+        public readonly bool IsFull => Records >= MostRecords || Room <= 0 || Skips >= MaxSkips;
     }
 }

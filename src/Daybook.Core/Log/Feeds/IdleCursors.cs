@@ -2,7 +2,8 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// The cursors of a feed between two reads. A reader that asks for what follows its last batch gets the cursor that read it, and nothing is
-/// searched for. There are at most <see cref="Most"/>. Safe for many threads.
+/// searched for. There are at most <see cref="Most"/>, and only one if more exceed <see cref="JournalReader.CacheBytes"/>.
+/// Safe for many threads.
 /// </summary>
 internal sealed class IdleCursors(PartitionId partition, JournalReader journal, JournalSummaries? summaries)
 {
@@ -10,17 +11,19 @@ internal sealed class IdleCursors(PartitionId partition, JournalReader journal, 
 
     private readonly Lock _lock = new();
     private readonly List<FeedCursor> _idle = []; // the one used last is the last
+    private long _bytes;
 
     /// <summary>A cursor at an offset, for one read.</summary>
     public FeedCursor Take(JournalOffset from)
     {
         lock (_lock)
         {
-            var at = _idle.FindLastIndex(cursor => cursor.Next == from);
+            var at = _idle.FindLastIndex(cursor => cursor.Next == from && !cursor.IsOutdated);
             if (at < 0)
                 return new FeedCursor(partition, journal, from, summaries);
             var found = _idle[at];
             _idle.RemoveAt(at);
+            journal.IdleBytes = _bytes -= found.Bytes;
             return found;
         }
     }
@@ -28,17 +31,25 @@ internal sealed class IdleCursors(PartitionId partition, JournalReader journal, 
     /// <summary>Keeps a cursor for the next read.</summary>
     public async ValueTask KeepAsync(FeedCursor cursor)
     {
-        FeedCursor? oldest = null;
         lock (_lock)
         {
             _idle.Add(cursor);
-            if (_idle.Count > Most)
-            {
-                oldest = _idle[0];
-                _idle.RemoveAt(0);
-            }
+            journal.IdleBytes = _bytes += cursor.Bytes;
         }
-        if (oldest is not null)
+        while (TakeExcess() is { } oldest)
             await oldest.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private FeedCursor? TakeExcess()
+    {
+        lock (_lock)
+        {
+            if (_idle.Count <= (_bytes > journal.CacheBytes ? 1 : Most))
+                return null;
+            var oldest = _idle[0];
+            _idle.RemoveAt(0);
+            journal.IdleBytes = _bytes -= oldest.Bytes;
+            return oldest;
+        }
     }
 }

@@ -64,10 +64,10 @@ internal sealed class LedgerFeed : IEventFeed
     /// <summary>Reads the next records that a filter may need. <paramref name="withCopies"/> returns a tagged event in each of its
     /// streams.</summary>
     public ValueTask<FeedBatch> ReadAsync(
-        JournalOffset from, int maxRecords, bool withCopies, RangeFilter? filter, CancellationToken cancellationToken) =>
+        JournalOffset from, ReadLimit limit, bool withCopies, RangeFilter? filter, CancellationToken cancellationToken) =>
         FollowAsync(
             () => TryReadAsync(
-                from, cursor => cursor.ReadAsync(s_noEnd, maxRecords, withCopies, filter, cancellationToken), cancellationToken),
+                from, cursor => cursor.ReadAsync(s_noEnd, limit, withCopies, filter, cancellationToken), cancellationToken),
             cancellationToken);
 
     /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>

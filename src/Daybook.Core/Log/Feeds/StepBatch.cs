@@ -26,21 +26,26 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
     /// <summary>Whether it is the part of a transaction in one journal.</summary>
     public bool IsBranch => Kind is TransactionStep.Prepared or TransactionStep.Decided;
 
-    /// <summary>Adds the steps of an entry from an offset on.</summary>
-    public static void Read(PartitionId partition, JournalEntry entry, JournalOffset first, List<JournalStep> steps)
+    /// <summary>Adds the steps of an entry from an offset on, until their events fill a number of bytes.</summary>
+    /// <returns>The first record that was not read, and the <see cref="EventWeight"/> of those that were.</returns>
+    public static (JournalOffset Next, long Bytes) Read(
+        PartitionId partition, JournalEntry entry, JournalOffset first, List<JournalStep> steps, long room)
     {
-        var offset = entry.Frame.First;
-        for (var cursor = entry.Records; cursor.MoveNext(); offset = offset.Plus(1))
+        var (offset, bytes) = (entry.Frame.First, 0L);
+        for (var cursor = entry.Records; bytes < room && cursor.MoveNext(); offset = offset.Plus(1))
         {
             if (offset < first)
                 continue;
             var record = cursor.Read();
             record.ThrowIfUnknown(entry.Ledger);
+            var before = steps.Count;
             if (record.Step is TransactionStep.Committed or TransactionStep.Aborted)
                 steps.Add(new JournalStep(new Position(partition, offset), record.Step, record.Transaction));
             else if (record.Step is TransactionStep.Prepared or TransactionStep.Decided || record.Groups.Left > 0)
                 steps.Add(Of(new Position(partition, offset), record, entry.Data[cursor.BodyStart..]));
+            bytes += steps.Count > before ? EventWeight.Of(steps[^1].Events) : 0;
         }
+        return (bytes < room ? entry.Frame.Next : offset, bytes);
     }
 
     private static JournalStep Of(Position position, in JournalRecord record, ReadOnlyMemory<byte> body)

@@ -14,6 +14,8 @@ internal sealed class EntryCache
     private volatile bool _isEmpty = true;
     private int _bytes;
 
+    public int Bytes => Volatile.Read(ref _bytes);
+
     /// <summary>Takes an entry in, and lets go of the oldest when there are too many.</summary>
     public void Add(JournalEntry entry)
     {

@@ -8,6 +8,9 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal sealed class JournalCursor(JournalReader journal, JournalOffset next) : IAsyncDisposable
 {
+    /// <summary>About the most that a store reads ahead by itself.</summary>
+    private const long StoreBytes = 2 << 20;
+
     private LedgerIndex? _index; // of the ledger that holds the next entry
     private LedgerId _ledger;
     private EntryId _entry;
@@ -16,10 +19,17 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
     private ILedgerReader? _reader;
     private IAsyncEnumerator<LedgerEntry>? _run;
     private CancellationToken _runToken;
+    private long _runBytes;
     private (LedgerId Ledger, EntryId Entry)? _lastWanted;
 
     /// <summary>The offset of the next record.</summary>
     public JournalOffset Next { get; private set; } = next;
+
+    /// <summary>About how much to request from the store at a time.</summary>
+    public long RunBytes { get; set; } = StoreBytes;
+
+    /// <summary>About how much the store has read ahead for it.</summary>
+    public long BytesAhead => _run is null ? 0 : _runBytes;
 
     /// <summary>The next entry with a record before an offset.</summary>
     /// <returns>Null when the next record is not before the offset, or is not known to be confirmed.</returns>
@@ -115,6 +125,9 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
                 ? throw Hole(link, await chain.WholeAsync(cancellationToken).ConfigureAwait(false)) : false;
         if (_lastWanted is { } wanted && wanted.Ledger == link.Id && wanted.Entry >= _entry && wanted.Entry < last)
             last = wanted.Entry;
+        _runBytes = Math.Min(RunBytes, StoreBytes);
+        if (RunBytes < StoreBytes && journal.TypicalEntryBytes is > 0 and var typical)
+            last = new EntryId(Math.Min(last.Value, _entry.Value + (RunBytes / typical)));
         (_run, _runToken) = (_reader.ReadAsync(_entry, last, cancellationToken).GetAsyncEnumerator(cancellationToken), cancellationToken);
         return true;
     }
@@ -141,6 +154,8 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
             Enter(entry.Ledger, default);
         (_last, _entry) = (frame, new EntryId(entry.Entry + 1L));
         _index!.Note(new EntryId(entry.Entry), frame.First);
+        var typical = journal.TypicalEntryBytes;
+        journal.TypicalEntryBytes = typical == 0 ? entry.Data.Length : typical + ((entry.Data.Length - typical) / 8);
         _ahead = frame.Next > Next ? entry : null;
         return _ahead is not null;
     }

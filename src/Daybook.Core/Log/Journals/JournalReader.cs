@@ -12,6 +12,8 @@ namespace Daybook.Core.Log;
 /// <param name="pages">The older links; null where every manifest that it gets is whole.</param>
 internal sealed class JournalReader(ILedgerStore store, string key, JournalManifest manifest, ChainPages? pages = null)
 {
+    public const long MostCacheBytes = 32 << 20;
+
     private const int MostIndexes = 4096;
 
     private readonly OpenLedgers _open = new(store);
@@ -31,6 +33,15 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     /// <summary>What an owner has replayed last, where the first command on an aggregate probably finds its latest events. It is cleared
     /// some seconds after the takeover, when the aggregates in use have been read.</summary>
     public EntryCache Replayed { get; } = new();
+
+    /// <summary>The limit for the idle cursors of its feed, and for a batch without a grant.</summary>
+    public long CacheBytes { get; set; } = MostCacheBytes;
+
+    /// <summary>What the idle cursors of its feed hold.</summary>
+    public long IdleBytes { get; set; }
+
+    /// <summary>A moving average over the entries that cursors have read; 0 before the first.</summary>
+    public int TypicalEntryBytes { get; set; }
 
     /// <summary>Called for each entry that a takeover replays or restores, to show its progress; null at other times.</summary>
     public Action? EntryRead { get; set; }

@@ -21,6 +21,9 @@ internal sealed class RecordReader(JournalReader journal)
     /// <summary>How many single entries and ranges were requested.</summary>
     public int Reads { get; private set; }
 
+    /// <summary>The size of the entries that it keeps.</summary>
+    public long Bytes => (_prepared?.Bytes ?? 0) + (Reads == 0 ? 0 : _recent.Concat(_run).Sum(static entry => (long)entry.Data.Length));
+
     /// <summary>How many records before the next one may be needed. A run is no longer than that suggests, because the entries before
     /// small ones may be large.</summary>
     public long MostBefore { get; set; } = MostInRun;

@@ -49,7 +49,7 @@ internal sealed class BookEvents(IReadOnlyList<MeasuredFeed> feeds)
     {
         var scheduler = Scheduler.ThreadPool;
         var merged = new MergedFeeds(BatchRecords, new Retries(TimeSpan.FromSeconds(30), scheduler, TimeProvider.System), new BookClosing(),
-            scheduler);
+            scheduler, MemoryAccount.Unlimited());
         await using var disposing = merged.ConfigureAwait(false);
         foreach (var feed in feeds)
             merged.Add(feed, feed.End, new JournalOffset(long.MaxValue));

@@ -113,7 +113,7 @@ internal sealed partial class NodeOperations(NodeClient node) : BookOperations
         {
             var range = await RunAsync(RecordPage.OfPartition, [("partition", Text(partition))], token).ConfigureAwait(false);
             return new MeasuredFeed(new PartitionId(partition), new JournalOffset(range.Start ?? 0), new JournalOffset(range.End ?? 0),
-                (from, count, reading) => PollAsync(partition, from, count, only, reading));
+                (from, limit, reading) => PollAsync(partition, from, limit.Records, only, reading));
         }, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Repeats the long poll until the partition has new records.</summary>

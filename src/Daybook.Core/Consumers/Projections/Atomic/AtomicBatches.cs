@@ -98,7 +98,13 @@ internal sealed class AtomicBatches : BatchSource
             next, await IsAtEndAsync(next, stop).ConfigureAwait(false), decoded.Poison, failed => (_batch = _batch?.Before(failed))?.Next);
     }
 
-    public override void PassOver() => _batch = new MergedBatch([], DecodedBatch.Nothing, _batch!.Next);
+    public override void PassOver()
+    {
+        _batch = new MergedBatch([], DecodedBatch.Nothing, _batch!.Next);
+        _reader!.Release();
+    }
+
+    public override ValueTask ReleaseAsync() => CloseReaderAsync();
 
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
@@ -110,6 +116,7 @@ internal sealed class AtomicBatches : BatchSource
         using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
         await ConsumerThreads.CallAsync(_context.Scheduler, () => _writer.ApplyAsync(batch, stop)).ConfigureAwait(false);
         (_status.Checkpoint, _batch) = (merged.Next, null);
+        _reader!.Release();
         return new RunnerInput.Applied();
     }
 

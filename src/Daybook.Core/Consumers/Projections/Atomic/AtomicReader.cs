@@ -1,4 +1,5 @@
 using Daybook.Core.Consumers;
+using Daybook.Core.Log;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
@@ -18,8 +19,11 @@ internal sealed class AtomicReader(
 
     private readonly EventAudience _audience = EventAudience.In(context, projection);
     private readonly CancellationTokenSource _end = new();
+    private readonly MemoryHolder _holder = context.HolderOf(projection);
     private AtomicCheckpoint _read = new(merge.Position);
     private Task<MergedBatch>? _reading;
+    private BatchLease? _ofReading;
+    private BatchLease? _ofLast;
 
     public MergeStall? Stall => merge.Stall;
 
@@ -28,34 +32,51 @@ internal sealed class AtomicReader(
     public async Task<MergedBatch> ReadAsync(CancellationToken cancellationToken)
     {
         var batch = await (_reading ??= FetchAsync(_end.Token)).WaitAsync(cancellationToken).ConfigureAwait(false);
-        _reading = batch.Decoded.Poison is null && IsFarBehind ? FetchAsync(_end.Token) : null;
+        Release();
+        (_ofLast, _ofReading) = (_ofReading, null);
+        var hasRoom = _holder.Share.Offer(0, MostBytes) == MostBytes;
+        _reading = batch.Decoded.Poison is null && IsFarBehind && hasRoom ? FetchAsync(_end.Token) : null;
         return batch;
     }
+
+    /// <summary>Returns the memory of the last batch, which the caller no longer has.</summary>
+    public void Release() => _ofLast?.Dispose();
 
     public async ValueTask DisposeAsync()
     {
         await context.Scheduler.CancelAsync(_end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await (_reading ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Release();
+        _ofReading?.Dispose();
         await merge.DisposeAsync().ConfigureAwait(false);
         _end.Dispose();
     }
+
+    private long MostBytes => _holder.Share.Size / 8;
 
     private bool IsFarBehind => heads.Behind(_read) >= context.Options.BatchRecords;
 
     /// <summary>A run has only what the merge holds in memory, so a batch joins runs until it has what the journals had.</summary>
     private async Task<MergedBatch> FetchAsync(CancellationToken end)
     {
+        var lease = _ofReading = BatchLease.Begin();
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
         var batch = new Gathering { Room = context.Options.RecordsOf(heads.Behind(_read)) };
         await AddAsync(batch, (await merge.ReadAsync(batch.Room, end).ConfigureAwait(false))!, end).ConfigureAwait(false);
         var ends = heads.Now();
         if (IsComplete())
+        {
+            lease.Hold(_holder.Take(batch.Bytes, batch.Bytes));
             return batch.Until(_read);
+        }
+        var grant = lease.Hold(_holder.Take(batch.Bytes, MostBytes)); // it holds the merge's memory, so it shrinks and does not wait
         using var late = new CancellationTokenSource(s_patience, context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, end);
-        while (!IsComplete() && await TryMergeAsync(batch.Room, either.Token).ConfigureAwait(false) is { } run)
+        while (!IsComplete() && batch.Bytes < grant.Bytes
+            && await TryMergeAsync(batch.Room, either.Token).ConfigureAwait(false) is { } run)
             await AddAsync(batch, run, end).ConfigureAwait(false);
+        grant.Resize(batch.Bytes);
         return batch.Until(_read);
 
         bool IsComplete() => batch.Room <= 0 || batch.Decoded.Poison is not null || _read.Reaches(ends);
@@ -81,6 +102,7 @@ internal sealed class AtomicReader(
         foreach (var unit in run.Units)
         {
             batch.LacksEvents |= unit.LacksEvents;
+            batch.Bytes += EventWeight.Of(unit.WithCopies ?? unit.Events);
             for (var i = 0; i < unit.Events.Count; i++)
             {
                 bytes += unit.Events[i].Data.Length;
@@ -91,6 +113,7 @@ internal sealed class AtomicReader(
         await context.Decoder.PrepareAsync(events, end).ConfigureAwait(false);
         var decoded = BatchDecoder.Decode(new(default, default, events), default, projection, context.Decoder, skips, static _ => false);
         batch.Add(run, _audience.Sift(decoded, projection, context.Logger));
+        batch.Bytes += bytes;
         batch.Room -= (int)Math.Clamp(Math.Max(Math.Max(run.Units.Count, events.Count), bytes >> 10), 1, int.MaxValue);
         _read = new AtomicCheckpoint(run.After);
     }
@@ -104,6 +127,8 @@ internal sealed class AtomicReader(
 
         /// <summary>How many more events it takes.</summary>
         public int Room { get; set; }
+
+        public long Bytes { get; set; }
 
         public bool LacksEvents { get; set; }
 

@@ -29,10 +29,14 @@ internal sealed class MergeLane(PartitionId partition, JournalExtent extent, Tra
     /// <summary>Whether it has room for another batch. It keeps two at most.</summary>
     public bool HasRoom => _batches.Count < 2;
 
+    /// <summary>The <see cref="EventWeight"/> of its batches.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>Adds the batch that starts at <see cref="Read"/>.</summary>
     public void Add(StepBatch batch)
     {
         _batches.Enqueue(batch);
+        Bytes += WeightOf(batch);
         Read = batch.Next;
         if (Head is null)
             Move();
@@ -51,7 +55,10 @@ internal sealed class MergeLane(PartitionId partition, JournalExtent extent, Tra
                     return;
                 }
             }
+            Bytes -= WeightOf(batch);
             output.Pass(new Position(partition, _batches.Dequeue().Next.Plus(-1)));
         }
     }
+
+    private static long WeightOf(StepBatch batch) => batch.Steps.Sum(static step => EventWeight.Of(step.Events));
 }
