@@ -4,6 +4,7 @@ import { text } from './dom.js';
 import { jobs } from './jobs.js';
 import { keys } from './keys.js';
 import { letters } from './letters.js';
+import { memory } from './memory.js';
 import { showNotice } from './notice.js';
 import { overview } from './overview.js';
 import { partition } from './partition.js';
@@ -16,7 +17,7 @@ import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
 export const pages = {
-  '': overview, partitions: partition, streams, 'as-of': asOf, commands, keys, rejections, timeline, timers, tenants, jobs, 'dead-letters': letters,
+  '': overview, partitions: partition, streams, 'as-of': asOf, commands, keys, rejections, timeline, timers, tenants, jobs, memory, 'dead-letters': letters,
 };
 let refresh = null, timer = 0, pageTenant = '';
 

@@ -25,6 +25,7 @@ internal sealed class OutboxRelay
     private readonly AsyncLock _stepping;
     private readonly Signal _runEnded;
     private readonly Job _job;
+    private readonly MemoryGrant _memory;
     private readonly CancellationToken _ownership;
     private readonly Dictionary<string, BatchRun> _runs = [];
     private readonly HashSet<string> _postponed = []; // until the next full pass
@@ -36,6 +37,8 @@ internal sealed class OutboxRelay
     {
         (_book, _table, _ownership, _clock) = (book, table, ownership, book.Scheduler.RunningClock(book.Time));
         (_scan, _stepping, _runEnded) = (new(_clock), new(book.Scheduler), new(book.Scheduler));
+        _memory = book.Engine.Plan.Account.Holder("outbox").Take(0, 0);
+        ownership.Register(_memory.Dispose);
         Waiters = new(table, book.Scheduler, _clock);
         var options = new JobOptions("outbox-relay")
         {
@@ -77,6 +80,7 @@ internal sealed class OutboxRelay
         if (hasRoom)
             await SendAsync(await ReadAsync(stop).ConfigureAwait(false), stop).ConfigureAwait(false);
         await DeleteFinishedAsync(stop).ConfigureAwait(false);
+        _memory.Resize(_runs.Values.Sum(run => run.Weight));
         var pause = hasRoom ? _scan.Pause : s_patience;
         return (_error ?? _earlierError ?? Slowness()) is { } reason ? NextRun.Blocked(reason, pause) : NextRun.After(pause);
     }
