@@ -51,8 +51,8 @@ public sealed class MergedFeedsTests
 
     private static FeedBatch Batch(JournalOffset from) => new(from, from.Plus(1), []);
 
-    private MergedFeeds Merge() =>
-        new(10, new Retries(TimeSpan.FromSeconds(10), _scheduler, _scheduler.Time), new BookClosing(), _scheduler, MemoryAccount.Unlimited());
+    private MergedFeeds Merge() => new(
+        10, new Retries(TimeSpan.FromSeconds(10), _scheduler, _scheduler.Time), new BookClosing(), _scheduler, MemoryAccount.Unlimited());
 
     private MeasuredFeed Feed(int partition, Func<JournalOffset, int, ValueTask<FeedBatch>> read) =>
         new(new PartitionId(partition), default, default, (from, _, _) => read(from, ++_reads[partition]));

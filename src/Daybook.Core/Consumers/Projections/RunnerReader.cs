@@ -70,7 +70,8 @@ internal sealed class RunnerReader(
         tail?.Dispose();
     }
 
-    private async Task<DecodedBatch> FetchAsync(JournalOffset from, BatchLease lease, Func<RecordedEvent, bool> skips, CancellationToken stop)
+    private async Task<DecodedBatch> FetchAsync(
+        JournalOffset from, BatchLease lease, Func<RecordedEvent, bool> skips, CancellationToken stop)
     {
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
