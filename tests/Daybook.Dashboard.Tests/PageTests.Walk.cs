@@ -34,7 +34,7 @@ public sealed partial class PageTests
             ($"commands/{accepted.InScopeOf("north")}", "main:has(.about a) .did"), ("keys/none", ".lead:has-text('No command')"),
             ($"commands/{rejected.InScopeOf("north")}", "main:has(.about a) .lead:has-text('rejected')"),
             ("rejections/stock%2F@tenant:north%2Fpen", "td"), ("timeline/c", ".timeline li"), ("timers", "td"),
-            ("tenants", ".tenants li"), ("jobs", "td"), ("dead-letters", ".troubles li"),
+            ("tenants", ".tenants li"), ("jobs", "td"), ("memory", "td"), ("dead-letters", ".troubles li"),
         ];
         var page = await browser.OpenAsync(new Uri(shop.Address, "?tenant=north"), zone: Zone);
         var names = await page.EvaluateAsync<string[]>(PageNames);
