@@ -8,9 +8,13 @@ internal sealed class DirectionFaults
     private long? _budget;
     private long _delayTicks;
     private long _bytes;
+    private int _held;
 
     /// <summary>How many bytes were passed on.</summary>
     internal long Bytes => Interlocked.Read(ref _bytes);
+
+    /// <summary>How many connections have bytes that wait for <see cref="Release"/>.</summary>
+    internal int Held => Volatile.Read(ref _held);
 
     /// <summary>How long each run of bytes is on its way, in addition.</summary>
     internal TimeSpan Delay
@@ -32,6 +36,22 @@ internal sealed class DirectionFaults
         {
             lock (_gate)
                 return _open.Task;
+        }
+    }
+
+    /// <summary>Waits for <see cref="Open"/>, and counts as <see cref="Held"/> meanwhile.</summary>
+    internal async Task WaitUntilOpenAsync(CancellationToken cancellationToken)
+    {
+        if (Open is not { IsCompleted: false } open)
+            return;
+        Interlocked.Increment(ref _held);
+        try
+        {
+            await open.WaitAsync(cancellationToken);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _held);
         }
     }
 

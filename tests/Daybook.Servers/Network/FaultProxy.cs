@@ -81,6 +81,9 @@ public sealed class FaultProxy : IAsyncDisposable
     /// <summary>How many bytes have been passed on, one way, over all connections.</summary>
     public long BytesPassed(ProxyDirection direction) => Faults(direction).Bytes;
 
+    /// <summary>How many connections have bytes that are held in one direction.</summary>
+    public int ConnectionsHeld(ProxyDirection direction) => Faults(direction).Held;
+
     /// <summary>RST to both sides of every open connection; what is on its way is lost. New connections are accepted.</summary>
     public void CutAll()
     {

@@ -117,7 +117,7 @@ internal sealed class ProxyConnection(Socket client, Socket server, DirectionFau
         {
             if (faults.Delay - Stopwatch.GetElapsedTime(since) is { Ticks: > 0 } rest)
                 await Task.Delay(rest, _cut.Token);
-            await faults.Open.WaitAsync(_cut.Token);
+            await faults.WaitUntilOpenAsync(_cut.Token);
             if (faults.Before is { } before)
                 await before(bytes);
             if (IsDeaf(to))

@@ -98,8 +98,9 @@ public sealed class FaultProxyTests : IAsyncLifetime
 
         await SendAsync(client, [1, 2, 3]);
         var reply = ReceiveAsync(client, 3);
-        await Wait.UntilAsync(() => _server.Received == before + 3, "the server had the bytes");
-        Assert.NotSame(reply, await Task.WhenAny(reply, Task.Delay(TimeSpan.FromMilliseconds(100))));
+        await Wait.UntilAsync(() => _server.Received == before + 3 && _proxy.ConnectionsHeld(ProxyDirection.ToClient) == 1,
+            "the server had the bytes, and its reply was held");
+        Assert.False(reply.IsCompleted);
 
         _proxy.Release(ProxyDirection.ToClient);
         Assert.Equal([1, 2, 3], await reply);
@@ -115,8 +116,8 @@ public sealed class FaultProxyTests : IAsyncLifetime
 
         await SendAsync(client, [1, 2, 3]);
         await SendAsync(late, [4]);
-        await Wait.UntilAsync(() => _proxy.Open == 2, "the proxy had taken both connections");
-        await Task.Delay(TimeSpan.FromMilliseconds(100));
+        await Wait.UntilAsync(() => _proxy.ConnectionsHeld(ProxyDirection.ToServer) == 2, "both requests were held");
+        Assert.Equal(2, _proxy.Open);
         Assert.Equal(before, _server.Received);
 
         _proxy.ReleaseAll();

@@ -16,7 +16,8 @@ public sealed class ServerProcessTests
         await cat.PauseAsync();
         await cat.WriteLineAsync("two");
         var line = cat.ReadLineAsync("t");
-        Assert.NotSame(line, await Task.WhenAny(line, Task.Delay(TimeSpan.FromMilliseconds(100))));
+        Assert.Contains("State:\tT (stopped)", await File.ReadAllLinesAsync($"/proc/{cat.Id}/status"));
+        Assert.False(line.IsCompleted);
         cat.Resume();
         Assert.Equal("two", await line);
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Projections;
@@ -21,7 +22,10 @@ public sealed class ExtentTests
 
         var extent = book.Client.Transactions.Source().MeasureAsync(default, default).AsTask();
         var range = source.MeasureAsync(default, default);
-        await Task.WhenAny(Task.WhenAll(extent, range), Task.Delay(100));
+        var afterBoth = new InspectRequest<bool>(_ => true);
+        book.OwnerOf(default).Post(afterBoth);
+        await afterBoth.Task;
+        Assert.False(extent.IsCompleted || range.IsCompleted);
         ledgers.Release();
 
         var end = Assert.IsType<Outcome.Accepted>(await change).Position.Offset.Plus(1);

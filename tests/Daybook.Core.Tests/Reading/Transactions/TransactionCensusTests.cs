@@ -1,6 +1,7 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Projections;
+using Daybook.Servers;
 
 namespace Daybook.Core.Tests.Reading;
 
@@ -15,14 +16,13 @@ public sealed class TransactionCensusTests
         var extents = journals.Extents;
         extents[1] = extents[1] with { Start = new(5), End = new(5) };
         await using var book = await new ReadingBed().OpenAsync();
-        await using var reader = await OpenAsync(book, new Steps(journals, extents, busy: new PartitionId(2)));
+        var source = new Steps(journals, extents, busy: new PartitionId(2));
+        var readers = book.Client.Transactions with { Source = () => source, Scheduler = new InlineScheduler() }; // batches arrive at once
+        await using var reader = await readers.OpenAsync(null, isEndless: true, default);
 
         var units = new List<MergedUnit>();
         for (var reads = 0; reads < 200 && units.Count == 0; reads++)
-        {
             units.AddRange((await reader.ReadAsync(100, default))!.Units);
-            await Task.Delay(20); // the next batch of the busy partition arrives
-        }
 
         Assert.True(Assert.Single(units).LacksEvents);
     }
