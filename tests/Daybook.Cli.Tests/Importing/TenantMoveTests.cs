@@ -6,6 +6,7 @@ using Daybook.Postgres;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Postgres;
+using Daybook.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using static Daybook.Cli.Tests.Importing.Club;
 using static Daybook.Cli.Tests.InProcessTool;
@@ -109,7 +110,8 @@ public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture
             "the start has claimed two values under the book's own key");
         await ExpectNorthAsync(book);
         await ExpectRungAsync(book.ForTenant("west"));
-        await Wait.UntilAsync(() => sent.Contains("north cy@example.org"), "the new member is welcomed");
+        await book.WaitUntilSettledAsync(Wait.Limit);
+        Assert.Contains("north cy@example.org", sent);
         Assert.Single(sent, mail => mail.StartsWith("north", StringComparison.Ordinal));
     }
 

@@ -6,6 +6,7 @@ using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Servers;
+using Daybook.Testing;
 using Daybook.Testing.Time;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -113,7 +114,7 @@ public sealed class TaggedExpiryTests : IAsyncLifetime
         Assert.Equal([1, 2], Items(await _book.Streams.SubscribeAsync(cancellationToken: limit.Token).Take(2).ToListAsync()));
         var named = await _book.Streams.SubscribeAsync("bar", cancellationToken: limit.Token).Take(2).ToListAsync();
         Assert.Equal([2, 4], named.Select(each => each.Recorded.Version.Value));
-        await Wait.UntilAsync(async () => seen.Contains(2) && await _book.ReadModel<Line>().GetAsync("2") is not null, "both are there");
+        await _book.WaitUntilSettledAsync(Wait.Limit);
         Assert.Equal([1, 2], seen);
         Assert.Equal(["1", "2"], await _book.ReadModel<Line>().QueryAsync().Select(pair => pair.Key).ToListAsync());
         await _book.DisposeAsync();

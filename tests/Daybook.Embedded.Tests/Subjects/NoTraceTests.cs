@@ -1,5 +1,6 @@
 using Daybook.Projections;
 using Daybook.Servers.Leaks;
+using Daybook.Testing;
 using Daybook.Testing.Scenarios;
 using Daybook.Testing.Time;
 
@@ -28,7 +29,8 @@ public sealed class NoTraceTests : IDisposable
         Assert.IsType<Outcome.Rejected>(await book.SendAsync(new Subscribe("ann", "new@example.org"), NewId()));
         await book.SendAsync(new Ask("ann"), NewId());
         await ParkAsync(book);
-        await Wait.UntilAsync(async () => await book.ReadModel<Contact>().GetAsync(s_ann.Value) is not null, "the projection has her");
+        await book.WaitUntilSettledAsync(Wait.Limit);
+        Assert.NotNull(await book.ReadModel<Contact>().GetAsync(s_ann.Value));
         Assert.NotEmpty(FilesWith(Email));
 
         foreach (var position in (await book.PersonalData.ForgetAsync(s_ann)).Positions)
@@ -43,7 +45,8 @@ public sealed class NoTraceTests : IDisposable
         await using var book = await OpenAsync();
         var north = book.ForTenant("north");
         await north.SendAsync(new Subscribe("ann", Email), s_joining);
-        await Wait.UntilAsync(async () => await north.ReadModel<Contact>().GetAsync(s_ann.Value) is not null, "the projection has her");
+        await book.WaitUntilSettledAsync(Wait.Limit);
+        Assert.NotNull(await north.ReadModel<Contact>().GetAsync(s_ann.Value));
         Assert.NotEmpty(FilesWith(Email));
 
         await book.Projections.WaitForAsync("contacts", (await north.PersonalData.ForgetAsync(s_ann)).Positions);

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Daybook.AspNetCore;
 using Daybook.Embedded;
 using Daybook.Projections;
+using Daybook.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -41,8 +42,8 @@ public sealed class SeveralBooksTests
         Assert.Equal("300", (await client.GetAsync("/cellar/aggregates/jar/b")).Text("amount"));
         Assert.Equal(["20", "300"], await AmountsAsync(client, "/cellar/events", 2));
         Assert.Equal(new Jar(20), (await app.Services.GetRequiredKeyedService<IDaybook>("cellar").ReadAsync<Jar>("a")).State);
-        await Wait.UntilAsync(async () => (await client.GetAsync("/rows/a")).Text("amount") == "20",
-            "the read model of the second book was filled");
+        await app.Services.GetRequiredKeyedService<IDaybook>("cellar").WaitUntilSettledAsync(Wait.Limit);
+        Assert.Equal("20", (await client.GetAsync("/rows/a")).Text("amount"));
 
         var health = await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(["daybook", "daybook-cellar", "daybook-cellar-live", "daybook-cellar-progress", "daybook-live", "daybook-progress"],

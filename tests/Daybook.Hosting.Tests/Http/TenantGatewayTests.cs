@@ -1,5 +1,6 @@
 using Daybook.AspNetCore;
 using Daybook.Projections;
+using Daybook.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -76,7 +77,8 @@ public sealed class TenantGatewayTests : IAsyncLifetime
         Assert.Equal(0, together.Body[0].GetProperty("version").GetInt32());
         Assert.Equal("""["jar/own"]""", (await _gateway.Client.GetAsync("/daybook/jars", s_south)).Body.GetRawText());
         var all = _gateway.Services.GetRequiredService<IReadModel<Contents>>();
-        await Wait.UntilAsync(async () => await all.Query().CountAsync() == 2, "both jars are on the shelf");
+        await _gateway.Services.GetRequiredService<IDaybook>().WaitUntilSettledAsync(Wait.Limit);
+        Assert.Equal(2, await all.Query().CountAsync());
         Assert.Equal("south 1 1", (await _gateway.Client.GetAsync("/daybook/shelf", s_south)).Text("seen"));
     }
 

@@ -1,5 +1,6 @@
 using Daybook.AspNetCore;
 using Daybook.Projections;
+using Daybook.Testing;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -115,7 +116,8 @@ public sealed class TenantRequestTests
         foreach (var (jar, user) in new[] { ("a", s_north), ("n", s_north), ("a", s_south), ("s", s_south) })
             Assert.Equal(200, (await gateway.PutAsync(jar, 1, null, user)).Status);
         var all = gateway.Services.GetRequiredService<IReadModel<Label>>();
-        await Wait.UntilAsync(async () => await all.Query().CountAsync() == 4, "all jars have a label");
+        await gateway.Services.GetRequiredService<IDaybook>().WaitUntilSettledAsync(Wait.Limit);
+        Assert.Equal(4, await all.Query().CountAsync());
         return gateway;
     }
 
