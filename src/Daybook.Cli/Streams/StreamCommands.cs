@@ -28,6 +28,7 @@ internal static class StreamCommands
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
+            book.OnlyTenant = tenant.Name(words);
             var (start, isOfTenant) = (tenant.Prefix(words, words.GetRequiredValue(prefix)), tenant.Filter(words));
             using var found = new SortedStreams(SortedStreams.WithinHeap);
             await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "streams", book.StreamsAsync(start, token), async streams =>

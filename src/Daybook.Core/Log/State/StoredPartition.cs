@@ -1,5 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.Common;
+using Daybook.Core.Model;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 
@@ -62,6 +63,11 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
     /// <summary>The streams that have events and whose names begin with a prefix, in the order of their names.</summary>
     public IAsyncEnumerable<NamedHead> StreamsAsync(string prefix, CancellationToken cancellationToken) =>
         _heads.ListAsync(_state.Streams, prefix, cancellationToken);
+
+    /// <summary>The same for one tenant. It skips the ranges of the others.</summary>
+    public IAsyncEnumerable<NamedHead> StreamsAsync(TenantScope scope, string prefix, CancellationToken cancellationToken) =>
+        _heads.ListAsync(_state.Streams, prefix, last => TenantRange.After(scope, last), cancellationToken)
+            .Where(stream => TenantScope.KeyOf(stream.Name).StartsWith(scope.Prefix, StringComparison.Ordinal));
 
     /// <summary>The tenants that have streams, each at least once.</summary>
     public IAsyncEnumerable<string> TenantsAsync(CancellationToken cancellationToken) =>

@@ -51,6 +51,9 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     /// <inheritdoc cref="BookKeys.ReplicaMail"/>
     public static string ReplicaMail => BookKeys.ReplicaMail;
 
+    /// <summary>Lets a test wrap the two stores that the tool opens from a command line.</summary>
+    internal static AsyncLocal<Func<object, object>?> Decorator { get; } = new();
+
     private bool CanBeMirrored { get; init; }
 
     private (IReadOnlyList<ReactionProgress> Reactions, DateTimeOffset Time)? SinkProgress { get; init; }
@@ -69,9 +72,9 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
         var parts = new OwnedParts();
         try
         {
-            var store = parts.Own(await ledgers(cancellationToken).ConfigureAwait(false));
+            var store = parts.Own(Decorated(await ledgers(cancellationToken).ConfigureAwait(false)));
             check?.Invoke(store);
-            var records = parts.Own(await coordinator(cancellationToken).ConfigureAwait(false));
+            var records = parts.Own(Decorated(await coordinator(cancellationToken).ConfigureAwait(false)));
             (records as ILevelAwareCoordinator)?.Follow(BookKeys.Naming, StoredLevel.OfRecord);
             var relocated = await RelocatedLedgers.OfBookAsync(store, records, cancellationToken).ConfigureAwait(false);
             return new StoredBook(relocated, records)
@@ -86,6 +89,9 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
             await parts.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+
+        static T Decorated<T>(T opened)
+            where T : class => Decorator.Value is { } decorate ? (T)decorate(opened) : opened;
     }
 
     /// <summary>Opens the book for writing, and creates it in empty stores. If that fails, nothing stays open.</summary>

@@ -37,7 +37,7 @@ internal sealed class PlacesRequest(string stream) : Request<List<(long Version,
 /// <param name="from">Where the page begins.</param>
 internal sealed class ListRequest(string prefix, ListCursor from) : Request<HeadPage>
 {
-    public NameRange Range { get; } = new(prefix, from.After);
+    public NameRange Range { get; init; } = new(prefix, from.After);
 
     public ListCursor From => from;
 }
