@@ -107,8 +107,8 @@ internal static class ImportCommand
         }).ConfigureAwait(false);
         var archived = await store.ArchivedAsync().ConfigureAwait(false);
         await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-            $"Marten has {import.Events:N0} events in {import.Streams:N0} streams, of which {archived:N0} are archived. {copied:N0} " +
-            $"events were copied; the book had the others."))
+            $"Marten has {Plural.Of(import.Events, "event")} in {Plural.Of(import.Streams, "stream")}, of which {archived:N0} are " +
+            $"archived. {copied:N0} events were copied; the book had the others."))
             .ConfigureAwait(false);
     }
 

@@ -115,7 +115,7 @@ internal sealed class JsonLinesCommand
         var (events, streams) = import.CopiesOwnStreams ? (contents.Events, contents.Streams)
             : (contents.Events - contents.Own.Events, contents.Streams - contents.Own.Streams);
         await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-            $"The file has {events:N0} events in {streams:N0} streams. Imported {appended:N0}; the book already " +
+            $"The file has {Plural.Of(events, "event")} in {Plural.Of(streams, "stream")}. Imported {appended:N0}; the book already " +
             $"had {events - appended:N0}. It has {layout}.")).ConfigureAwait(false);
         return appended;
     }
