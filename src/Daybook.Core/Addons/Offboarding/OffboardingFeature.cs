@@ -14,6 +14,7 @@ internal sealed class OffboardingFeature : BookFeature, IModelFeature, IHasQueri
         new(TenantOrderQuery.Number, TenantOrderQuery.Read),
         new(TenantStepQuery.Number, TenantStepQuery.Read),
         new(TenantNamesQuery.Number, TenantNamesQuery.Read),
+        new(TenantSearchQuery.Number, TenantSearchQuery.Read),
     ];
 
     public IEnumerable<Query> Queries => [TenantOperations.List];

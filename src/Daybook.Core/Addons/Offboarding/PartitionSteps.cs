@@ -9,6 +9,9 @@ namespace Daybook.Core.Features;
 /// <summary>What the owner of a partition does when a tenant is listed, suspended, resumed or deleted.</summary>
 internal sealed class PartitionSteps(OffboardingBook book)
 {
+    /// <summary>How many names a search for one tenant reads after a jump.</summary>
+    private const int ProbedNames = 8;
+
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(20);
 
     /// <summary>A step that takes longer fails, so that the tenant's status shows what it waits for.</summary>
@@ -17,7 +20,7 @@ internal sealed class PartitionSteps(OffboardingBook book)
     private readonly ConcurrentDictionary<PartitionId, EventlessTenants> _eventless = new();
 
     /// <inheritdoc cref="TenantManager.NamesAsync"/>
-    public async ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionOwner owner, bool readsAll, CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionOwner owner, CancellationToken cancellationToken)
     {
         var (tenants, next, reserved) = (new HashSet<string>(), default(ListCursor), book.Book.Models.Now.Codec.Reserved);
         do
@@ -28,10 +31,15 @@ internal sealed class PartitionSteps(OffboardingBook book)
                 next = new ListCursor(0, TenantScan.After(name));
         }
         while (next != default);
-        tenants.UnionWith(await _eventless.GetOrAdd(owner.Id, _ => new())
-            .FindAsync(owner.Journal.Reader, owner.Feed.Head, readsAll, cancellationToken).ConfigureAwait(false));
+        tenants.UnionWith(await EventlessAsync(owner, readsAll: false, cancellationToken).ConfigureAwait(false));
         return tenants;
     }
+
+    /// <inheritdoc cref="TenantManager.HasAsync"/>
+    public async ValueTask<bool> HasAsync(PartitionOwner owner, TenantSearch search, TenantScope scope, CancellationToken token) =>
+        search == TenantSearch.Streams
+            ? await HasStreamAsync(owner, scope, token).ConfigureAwait(false)
+            : (await EventlessAsync(owner, search == TenantSearch.AllRecords, token).ConfigureAwait(false)).Contains(scope.Tenant!);
 
     /// <inheritdoc cref="TenantManager.StepAsync"/>
     public async ValueTask<long> TakeAsync(PartitionOwner owner, TenantStep step, TenantScope scope, CancellationToken cancellationToken)
@@ -57,6 +65,26 @@ internal sealed class PartitionSteps(OffboardingBook book)
                 await book.PauseAsync(s_look, token).ConfigureAwait(false);
         }
     }
+
+    private static async ValueTask<bool> HasStreamAsync(PartitionOwner owner, TenantScope scope, CancellationToken cancellationToken)
+    {
+        for (var request = Probe(null); ;)
+        {
+            var (page, next) = await owner.Reads.Heads.ListAsync(request, cancellationToken).ConfigureAwait(false);
+            if (page.Exists(stream => TenantScope.Of(new StreamId(stream.Name)) == scope))
+                return true;
+            if (next == default)
+                return false;
+            request = next.After is { } last && TenantRange.After(scope, last) is var target && target != last
+                ? Probe(target)
+                : new ListRequest("", next);
+        }
+
+        static ListRequest Probe(string? after) => new("", new ListCursor(0, after)) { Range = new("", after, ProbedNames) };
+    }
+
+    private ValueTask<IReadOnlySet<string>> EventlessAsync(PartitionOwner owner, bool readsAll, CancellationToken cancellationToken) =>
+        _eventless.GetOrAdd(owner.Id, _ => new()).FindAsync(owner.Journal.Reader, owner.Feed.Head, readsAll, cancellationToken);
 
     private static ValueTask<bool> IsBusyAsync(PartitionOwner owner, TenantScope scope, CancellationToken cancellationToken)
     {

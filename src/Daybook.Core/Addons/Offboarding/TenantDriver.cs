@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Jobs;
 using Daybook.Scheduling;
@@ -24,9 +26,13 @@ internal sealed class TenantDriver(OffboardingBook book, JobSupervisor jobs)
     /// <summary>Continues what earlier owners have left unfinished.</summary>
     public void Continue(PartitionOwner lead)
     {
-        if (book.Closed.Names is { Count: > 0 } tenants)
-            jobs.StartOnce(new("offboarding") { Partition = lead.Id }, (job, token) => ContinueAsync(tenants, job, token), lead.Ended);
+        if (book.Closed.HasSuspended || book.Closed.IsAnyDeleted)
+            jobs.StartOnce(new("offboarding") { Partition = lead.Id }, ContinueAsync, lead.Ended);
     }
+
+    /// <summary>Makes the next owner read a tenant's record. Call it before an order changes that record.</summary>
+    public ValueTask NoteOrderAsync(string tenant, CancellationToken cancellationToken) => book.Level.Value < BookLevels.V04 ? default
+        : UnfinishedTenants.AddAsync(book.Storage.Value!.Coordinator, tenant, cancellationToken);
 
     /// <summary>Starts on a tenant's record, in place of any work on an earlier one.</summary>
     public void Start(string tenant)
@@ -65,20 +71,33 @@ internal sealed class TenantDriver(OffboardingBook book, JobSupervisor jobs)
             await book.PauseAsync(TenantJob.Backoff.After(attempt), cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task ContinueAsync(IReadOnlyList<string> tenants, Job job, CancellationToken cancellationToken)
+    private async Task ContinueAsync(Job job, CancellationToken cancellationToken)
     {
-        foreach (var tenant in tenants)
+        var mayWrite = book.Level.Value >= BookLevels.V04;
+        var candidates = await UnfinishedTenants.ReadAsync(book.Storage.Value!.Coordinator, cancellationToken).ConfigureAwait(false);
+        var unfinished = new List<string>();
+        foreach (var tenant in candidates.Names)
         {
             job.Progress.Heartbeat();
-            try
-            {
-                if (await book.Records.ReadAsync(tenant, cancellationToken).ConfigureAwait(false) is { Step: not null })
-                    Start(tenant);
-            }
-            catch (DaybookException) when (!cancellationToken.IsCancellationRequested)
-            {
-                Start(tenant); // its own job reports the error, and does not hold up the other tenants
-            }
+            if (await IsFinishedAsync(tenant, cancellationToken).ConfigureAwait(false))
+                continue;
+            unfinished.Add(tenant);
+            Start(tenant);
+        }
+        if (mayWrite && unfinished.Count < candidates.Names.Count) // if the write fails, the next owner reads these records again
+            await ((Task)candidates.TryReplaceAsync([.. unfinished], cancellationToken).AsTask())
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async ValueTask<bool> IsFinishedAsync(string tenant, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await book.Records.ReadAsync(tenant, cancellationToken).ConfigureAwait(false) is not { Step: not null };
+        }
+        catch (DaybookException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return false; // its own job reports the error, and does not hold up the other tenants
         }
     }
 

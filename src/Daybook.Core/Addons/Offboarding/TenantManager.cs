@@ -35,10 +35,13 @@ internal sealed class TenantManager
     public ValueTask<long> StepAsync(PartitionId partition, TenantStep step, string tenant, CancellationToken cancellationToken) =>
         _steps.TakeAsync(_book.Router.OwnerOf(partition), step, TenantScope.Named(tenant), cancellationToken);
 
-    /// <summary>The tenants that have streams or other records in a partition. Those without streams are sought at the end of its
-    /// journal, or in all of it.</summary>
-    public ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, bool readsAll, CancellationToken cancellationToken) =>
-        _steps.NamesAsync(_book.Router.OwnerOf(partition), readsAll, cancellationToken);
+    /// <summary>The tenants that have streams in a partition, or other records at the end of its journal.</summary>
+    public ValueTask<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        _steps.NamesAsync(_book.Router.OwnerOf(partition), cancellationToken);
+
+    /// <summary>Whether a search finds a tenant in a partition.</summary>
+    public ValueTask<bool> HasAsync(PartitionId partition, TenantSearch search, string tenant, CancellationToken cancellationToken) =>
+        _steps.HasAsync(_book.Router.OwnerOf(partition), search, TenantScope.Named(tenant), cancellationToken);
 
     /// <summary>Records an order, and starts on it. Without a tenant, it lists all.</summary>
     public async ValueTask<IReadOnlyList<TenantStatus>> OrderAsync(TenantOrder order, string? tenant, CancellationToken cancellationToken)
@@ -67,26 +70,13 @@ internal sealed class TenantManager
         }
     }
 
-    private async ValueTask<IReadOnlyList<TenantStatus>> LookAsync(string? tenant, CancellationToken cancellationToken) =>
-        [.. (await _book.Records
-            .DescribeAsync(tenant, readsAll => WithDataAsync(readsAll ? tenant : null, cancellationToken), cancellationToken)
-            .ConfigureAwait(false)).Select(_driver.WithError)];
-
-    /// <param name="sought">A tenant for which all records and keys are searched; null for none.</param>
-    /// <param name="cancellationToken">Stops reading.</param>
-    private async Task<IEnumerable<string>> WithDataAsync(string? sought, CancellationToken cancellationToken)
+    private async ValueTask<IReadOnlyList<TenantStatus>> LookAsync(string? tenant, CancellationToken cancellationToken)
     {
-        if (sought is not null
-            && await TenantKeys.ExistAsync(_book.Book, TenantScope.Named(sought), cancellationToken).ConfigureAwait(false))
-            return [sought];
-        var readsAll = sought is not null
-            && (await _book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false)).Level >= BookLevels.V04;
-        var inJournals = await Task.WhenAll(_book.Book.All.Select(async partition => await _book.Book.Partitions
-            .QueryAsync(new TenantNamesQuery(partition, readsAll || (sought is not null && _book.Router.Owns(partition))),
-                cancellationToken)
-            .ConfigureAwait(false))).ConfigureAwait(false);
-        return inJournals.SelectMany(names => names)
-            .Concat(await _book.Storage.Value!.ListSubscribedTenantsAsync(cancellationToken).ConfigureAwait(false));
+        var finder = new TenantFinder(_book);
+        if (tenant is not null)
+            return [_driver.WithError(await _book.Records.DescribeAsync(tenant, finder.HasAsync, cancellationToken).ConfigureAwait(false))];
+        var all = await _book.Records.DescribeAllAsync(finder.ListAsync, cancellationToken).ConfigureAwait(false);
+        return [.. all.Select(_driver.WithError)];
     }
 
     private async ValueTask<TenantStatus> ChangeAsync(TenantOrder order, string tenant, CancellationToken cancellationToken)
@@ -110,10 +100,13 @@ internal sealed class TenantManager
         var record = found is not null && found.Deletes == deletes
             ? found
             : new TenantRecord(TenantRecord.NewestFormat, _book.Book.Time.GetUtcNow()) { Tenant = tenant, Deletes = deletes };
+        await _driver.NoteOrderAsync(tenant, cancellationToken).ConfigureAwait(false);
         try
         {
             record = record with { Step = record.Step ?? TenantRecord.FirstStep, Error = null };
             record = await _book.Records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
+            if (found is { Step: null } && found.Deletes == deletes) // a takeover may just have read it as finished
+                await _driver.NoteOrderAsync(tenant, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -124,6 +117,7 @@ internal sealed class TenantManager
 
     private async ValueTask<TenantStatus> ResumeAsync(string tenant, CancellationToken cancellationToken)
     {
+        await _driver.NoteOrderAsync(tenant, cancellationToken).ConfigureAwait(false);
         await _book.Records.EndSuspensionAsync(tenant, cancellationToken).ConfigureAwait(false);
         _driver.Stop(tenant);
         await _book.EverywhereAsync(TenantStep.Refresh, tenant, cancellationToken).ConfigureAwait(false);

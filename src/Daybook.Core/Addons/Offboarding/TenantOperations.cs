@@ -1,7 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Operations;
 
@@ -13,24 +12,13 @@ internal static class TenantOperations
         "api/tenants?[tenant]", TenantStatusJson.Default.IReadOnlyListTenantStatus,
         (book, arguments, cancellationToken) => ListAsync(book, arguments.Text("tenant"), cancellationToken).AsTask());
 
-    private static ValueTask<IReadOnlyList<TenantStatus>> ListAsync(IBookSource book, string? tenant, CancellationToken token) =>
-        book is RunningBook running
-            ? running.Admin.OrderAsync(TenantOrder.Look, tenant, token)
-            : new TenantRecords(book.Stored!.Coordinator).DescribeAsync(tenant, all => NamesAsync(book.Stored, all, token), token);
-
-    private static async Task<IEnumerable<string>> NamesAsync(StoredBook book, bool readsAll, CancellationToken cancellationToken)
+    private static async ValueTask<IReadOnlyList<TenantStatus>> ListAsync(IBookSource book, string? tenant, CancellationToken token)
     {
-        var names = (await book.ListSubscribedTenantsAsync(cancellationToken).ConfigureAwait(false)).ToHashSet();
-        await foreach (var partition in new StoredSource(book).ReplayAllAsync(cancellationToken).ConfigureAwait(false))
-            names.UnionWith(await partition.TenantsAsync(cancellationToken).ToHashSetAsync(null, cancellationToken).ConfigureAwait(false));
-        await foreach (var journal in book.ReadJournalsAsync(cancellationToken).Where(each => each.HasLedgers).ConfigureAwait(false))
-        {
-            var feed = await LedgerFeed.OpenAsync(journal.Partition, book.Ledgers, book.Coordinator, Scheduler.ThreadPool,
-                TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            var end = (await feed.RangeAsync(cancellationToken).ConfigureAwait(false)).End;
-            names.UnionWith(await new EventlessTenants().FindAsync(feed.Reader, end, readsAll, cancellationToken).ConfigureAwait(false));
-        }
-        return names;
+        if (book is RunningBook running)
+            return await running.Admin.OrderAsync(TenantOrder.Look, tenant, token).ConfigureAwait(false);
+        var (records, stored) = (new TenantRecords(book.Stored!.Coordinator), new StoredTenants(book.Stored));
+        return tenant is null ? await records.DescribeAllAsync(stored.ListAsync, token).ConfigureAwait(false)
+            : [await records.DescribeAsync(tenant, stored.HasAsync, token).ConfigureAwait(false)];
     }
 }
 

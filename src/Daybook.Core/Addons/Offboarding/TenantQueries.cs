@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Daybook.Core.Common;
 using Daybook.Core.Features;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Rpc;
 
@@ -65,7 +66,7 @@ internal sealed class TenantStepQuery(PartitionId partition, TenantStep step, st
 }
 
 /// <inheritdoc cref="TenantManager.NamesAsync"/>
-internal sealed class TenantNamesQuery(PartitionId partition, bool readsAll) : RpcRequest<IReadOnlyCollection<string>>(Number, partition)
+internal sealed class TenantNamesQuery(PartitionId partition) : RpcRequest<IReadOnlyCollection<string>>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)112;
 
@@ -73,24 +74,43 @@ internal sealed class TenantNamesQuery(PartitionId partition, bool readsAll) : R
 
     public override bool MayBeSlow => true;
 
-    public static TenantNamesQuery Read(ref RecordDecoder decoder) =>
-        new(new PartitionId(decoder.ReadCount()), !decoder.AtEnd && decoder.ReadByte() == 1);
-
-    /// <summary>The flag needs level 0.4.0.</summary>
-    public override void Write(RecordEncoder encoder)
-    {
-        base.Write(encoder);
-        if (readsAll)
-            encoder.WriteByte(1);
-    }
+    public static TenantNamesQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
     public override ValueTask<IReadOnlyCollection<string>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.Router.Closing.EndsAsync(
-            (id, token) => owner.Features.Get<TenantManager>().NamesAsync(id, readsAll, token), Partition, cancellationToken);
+            (id, token) => owner.Features.Get<TenantManager>().NamesAsync(id, token), Partition, cancellationToken);
 
     public override IReadOnlyCollection<string> ReadResponse(ref RecordDecoder decoder) =>
         decoder.ReadText().Split('/', StringSplitOptions.RemoveEmptyEntries);
 
     protected override void WriteResponse(RecordEncoder encoder, IReadOnlyCollection<string> response) =>
         encoder.WriteText(string.Join('/', response));
+}
+
+/// <summary>Asks the owner of a partition whether it has anything of one tenant. Needs level 0.4.0.</summary>
+internal sealed class TenantSearchQuery(PartitionId partition, TenantSearch search, string tenant) : RpcRequest<bool>(Number, partition)
+{
+    public const RpcKind Number = (RpcKind)127;
+
+    public override bool Writes => false;
+
+    public override bool MayBeSlow => true;
+
+    public static TenantSearchQuery Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), (TenantSearch)decoder.ReadByte(), decoder.ReadText());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        encoder.WriteByte((byte)search);
+        encoder.WriteText(tenant);
+    }
+
+    public override ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.Router.Closing.EndsAsync(
+            (name, token) => owner.Features.Get<TenantManager>().HasAsync(Partition, search, name, token), tenant, cancellationToken);
+
+    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() == 1;
+
+    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(response ? (byte)1 : (byte)0);
 }

@@ -5,6 +5,13 @@ namespace Daybook.Core.Log;
 /// <summary>Finds the tenants that have named subscriptions.</summary>
 internal static class SubscribedTenants
 {
+    public static async Task<bool> HasSubscriptionsAsync(this StoredBook book, TenantScope scope, CancellationToken cancellationToken)
+    {
+        var prefix = scope.SubscriptionPrefix;
+        return (await book.ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false))
+            .Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
     /// <summary>The stored name of a subscription has only a hash of its tenant, which confirms the name in its filter.</summary>
     public static async Task<List<string>> ListSubscribedTenantsAsync(this StoredBook book, CancellationToken cancellationToken)
     {

@@ -68,22 +68,30 @@ internal sealed class TenantRecords(ICoordinator coordinator)
         }
     }
 
-    /// <summary>The status of one tenant, or of all in the order of their names.</summary>
-    /// <param name="tenant">Null for all.</param>
-    /// <param name="withData">Lists the tenants that have data. With true it may read all records, which is needed only for a tenant
-    /// that is not found otherwise. It is not called for a closed tenant.</param>
+    /// <summary>The status of one tenant.</summary>
+    /// <param name="tenant">Its name.</param>
+    /// <param name="hasData">Searches one kind of place for it. It is not called for a closed tenant.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no such tenant.</exception>
-    public async ValueTask<IReadOnlyList<TenantStatus>> DescribeAsync(
-        string? tenant, Func<bool, Task<IEnumerable<string>>> withData, CancellationToken cancellationToken)
+    public async ValueTask<TenantStatus> DescribeAsync(
+        string tenant, Func<TenantScope, TenantSearch, CancellationToken, Task<bool>> hasData, CancellationToken cancellationToken)
     {
-        if (tenant is not null && await ReadAsync(TenantScope.Named(tenant).Tenant!, cancellationToken).ConfigureAwait(false) is { } one)
-            return [one.ToStatus()];
-        var names = new SortedSet<string>(await withData(false).ConfigureAwait(false), StringComparer.Ordinal);
-        if (tenant is not null)
-            return names.Contains(tenant) || (await withData(true).ConfigureAwait(false)).Contains(tenant)
-                ? [new TenantStatus { Name = tenant }]
-                : throw Unknown(tenant);
+        var scope = TenantScope.Named(tenant);
+        if (await ReadAsync(tenant, cancellationToken).ConfigureAwait(false) is { } record)
+            return record.ToStatus();
+        for (var search = TenantSearch.Streams; search <= TenantSearch.AllRecords; search++)
+        {
+            if (await hasData(scope, search, cancellationToken).ConfigureAwait(false))
+                return new TenantStatus { Name = tenant };
+        }
+        throw Unknown(tenant);
+    }
+
+    /// <summary>The status of the closed tenants and of those with data, in the order of their names.</summary>
+    public async ValueTask<IReadOnlyList<TenantStatus>> DescribeAllAsync(
+        Func<CancellationToken, Task<IEnumerable<string>>> withData, CancellationToken cancellationToken)
+    {
+        var names = new SortedSet<string>(await withData(cancellationToken).ConfigureAwait(false), StringComparer.Ordinal);
         var (closed, all) = (await ListAsync(cancellationToken).ConfigureAwait(false), new List<TenantStatus>());
         names.UnionWith(closed.Keys);
         foreach (var name in names)

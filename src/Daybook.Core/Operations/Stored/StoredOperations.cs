@@ -37,7 +37,8 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
         new LevelRaise(book, Scheduler.ThreadPool, TimeProvider.System).RunAsync(cancellationToken).AsTask();
 
     public override IAsyncEnumerable<StreamReport> StreamsAsync(string prefix, CancellationToken cancellationToken) =>
-        _source.ReplayAllAsync(cancellationToken).SelectMany(partition => partition.StreamsAsync(prefix, cancellationToken)
+        _source.ReplayAllAsync(cancellationToken).SelectMany(partition => partition
+            .StreamsAsync(OnlyTenant is { } tenant ? TenantScope.Named(tenant) : default, prefix, cancellationToken)
             .Select(stream => new StreamReport(stream.Name, stream.Head.Version, partition.Id.Value)));
 
     public override async IAsyncEnumerable<RecordedEvent> EventsAsync(

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -42,6 +43,8 @@ internal sealed class StreamFinder(BookClient book, TimeProvider time, string? t
                 .Where(stream => _names.Includes(stream.Stream) && !found.Exists(other => other.Stream == stream.Stream))
                 .OrderBy(stream => stream.Stream, StringComparer.Ordinal));
             (partition, place) = page.Next == default ? (partition + 1, default) : (partition, page.Next);
+            if (tenant is not null && place.After is { } last)
+                place = new ListCursor(0, TenantRange.After(TenantScope.Named(tenant), last));
         }
         return new FoundStreams(found, null);
     }

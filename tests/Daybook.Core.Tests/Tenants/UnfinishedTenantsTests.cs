@@ -1,0 +1,82 @@
+using System.Text;
+using Daybook.Core.Log;
+using Daybook.Memory;
+
+namespace Daybook.Core.Tests.Tenants;
+
+public sealed class UnfinishedTenantsTests
+{
+    private readonly MemoryCoordinator _coordinator = new();
+
+    [Fact]
+    public async Task Record_names_the_ordered_tenant_and_has_a_hash_of_the_others()
+    {
+        await FinishAsync("old");
+
+        await UnfinishedTenants.AddAsync(_coordinator, "north", default);
+        await CloseAsync("north");
+
+        Assert.Equal(["north"], (await ReadAsync()).Names);
+        Assert.Equal("""{"format":1,"names":["north"],"others":"50619893b414098d4604402123ea958edcca8b1f82d4fd39625a8c8db4149642"}""",
+            Encoding.UTF8.GetString((await _coordinator.ReadAsync("feature-caches/offboarding"))!.Value.Span));
+    }
+
+    [Fact]
+    public async Task Order_that_was_not_noted_makes_all_tenants_unfinished()
+    {
+        await FinishAsync("old");
+
+        await CloseAsync("north");
+
+        Assert.Equal(["north", "old"], (await ReadAsync()).Names);
+    }
+
+    [Theory]
+    [InlineData("damaged")]
+    [InlineData("""{"format":1}""")]
+    [InlineData("""{"format":1,"names":[null],"others":"50619893b414098d4604402123ea958edcca8b1f82d4fd39625a8c8db4149642"}""")]
+    [InlineData("""{"format":2,"names":[],"others":"50619893b414098d4604402123ea958edcca8b1f82d4fd39625a8c8db4149642"}""")]
+    public async Task Unusable_record_makes_all_tenants_unfinished(string content)
+    {
+        await CloseAsync("old");
+        await _coordinator.CreateAsync(UnfinishedTenants.Key, Encoding.UTF8.GetBytes(content));
+
+        Assert.Equal(["old"], (await ReadAsync()).Names);
+    }
+
+    [Fact]
+    public async Task Order_that_is_repeated_during_a_takeover_stays_unfinished()
+    {
+        await UnfinishedTenants.AddAsync(_coordinator, "north", default);
+        await CloseAsync("north");
+        var takeover = await ReadAsync();
+
+        await UnfinishedTenants.AddAsync(_coordinator, "north", default);
+
+        Assert.False(await takeover.TryReplaceAsync([], default));
+        Assert.Equal(["north"], (await ReadAsync()).Names);
+    }
+
+    [Fact]
+    public async Task More_names_than_fit_into_the_record_are_not_lost()
+    {
+        for (var i = 0; i < 1000; i++)
+            await CloseAsync($"{i:D64}");
+
+        await UnfinishedTenants.AddAsync(_coordinator, "north", default);
+        await CloseAsync("north");
+
+        Assert.Equal(1001, (await ReadAsync()).Names.Count);
+    }
+
+    private ValueTask<UnfinishedTenants> ReadAsync() => UnfinishedTenants.ReadAsync(_coordinator, default);
+
+    private async Task CloseAsync(string tenant) => await new TenantRecords(_coordinator)
+        .WriteAsync(new(TenantRecord.NewestFormat, DateTimeOffset.UnixEpoch) { Tenant = tenant, Deletes = true }, default);
+
+    private async Task FinishAsync(string tenant)
+    {
+        await CloseAsync(tenant);
+        Assert.True(await (await ReadAsync()).TryReplaceAsync([], default));
+    }
+}
