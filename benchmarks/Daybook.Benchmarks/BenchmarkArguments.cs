@@ -50,8 +50,14 @@ internal sealed record BenchmarkArguments
     /// <summary>The sizes of the books that <c>payments</c> fills, one after the other.</summary>
     public IReadOnlyList<long> Counts { get; init; } = [1_000_000];
 
-    /// <summary>The heap limit of the processes of <c>payments</c>, in MiB; null for none.</summary>
+    /// <summary>The heap limit of the processes of <c>payments</c> and <c>application</c>, in MiB; null for their default.</summary>
     public int? HeapLimit { get; init; }
+
+    /// <summary>The memory budget of the book of <c>application</c>, in MiB; null for the default.</summary>
+    public int? Budget { get; init; }
+
+    /// <summary>Where <c>application</c> keeps its book: <c>folder</c> or <c>postgres</c>; null if the option was not given.</summary>
+    public string? Store { get; init; }
 
     /// <summary>Whether the keys and command ids of <c>payments</c> are version 7 GUIDs instead of random ones.</summary>
     public bool TimeOrdered { get; init; }

@@ -41,7 +41,9 @@ internal sealed class BenchmarkOptions
     private readonly Option<long[]> _counts = new("--count") { HelpName = "N", AllowMultipleArgumentsPerToken = true,
         Description = "How many payments a book gets. Several numbers compare books of those sizes.",
         DefaultValueFactory = _ => [.. s_default.Counts] };
-    private readonly Option<int> _heapLimit = Positive("--heap-limit", "The heap limit of the processes of payments, in MiB.", 0);
+    private readonly Option<int> _heapLimit = Positive("--heap-limit", "The heap limit of payments and application, in MiB.", 0);
+    private readonly Option<int> _budget = Positive("--budget", "The memory budget of application, in MiB.", 0);
+    private readonly Option<string?> _store = new("--store") { Description = "Where application keeps its book; a folder by default." };
     private readonly Option<bool> _timeOrdered = new("--time-ordered") { Description = "Payments have version 7 keys and ids." };
     private readonly Option<int> _history = Positive("--history", "Each account has this many events, and is loaded after a restart.", 0);
     private readonly Option<int> _delay = Positive("--delay", "Milliseconds that are added to each way to and from the database.", 0);
@@ -69,6 +71,7 @@ internal sealed class BenchmarkOptions
         _listen.AcceptOnlyFromAmong(TelemetryListener.Kinds);
         _protocol.AcceptOnlyFromAmong("2", "3");
         _under.AcceptOnlyFromAmong(PlaceOfHistory.Names);
+        _store.AcceptOnlyFromAmong("folder", "postgres");
         _inFlight.Aliases.Add("--in-flight");
     }
 
@@ -80,7 +83,7 @@ internal sealed class BenchmarkOptions
         {
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
-            _counts, _heapLimit, _timeOrdered, _history, _delay, _groups, _crossing,
+            _counts, _heapLimit, _budget, _store, _timeOrdered, _history, _delay, _groups, _crossing,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
@@ -99,7 +102,9 @@ internal sealed class BenchmarkOptions
             "--history applies only to cold-load, and to command-uniform and transfer in Daybook.Peers.",
         { History: not null } and ({ Zipf: > 0 } or { Fee: true }) => "--history uses each account once: leave out --fee and --zipf.",
         { Accounts: < 2 } when arguments.Scenario == "cold-load" => "cold-load needs at least 2 --accounts.",
-        { HeapLimit: not null, Scenario: not "payments" } => "--heap-limit applies only to payments.",
+        { HeapLimit: not null, Scenario: not ("payments" or "application") } => "--heap-limit applies only to payments and application.",
+        { Scenario: not "application" } and ({ Budget: not null } or { Store: not null }) =>
+            "--budget and --store apply only to application.",
         { TimeOrdered: true, Scenario: not "payments" } => "--time-ordered applies only to payments.",
         _ when arguments.Counts.Any(count => count <= 0) => "--count needs numbers greater than 0.",
         { IsTransfer: true } when arguments.Accounts < (arguments.Fee ? 3 : 2) => "Transfers need at least 2 --accounts, or 3 with --fee.",
@@ -127,6 +132,8 @@ internal sealed class BenchmarkOptions
         Events = words.GetValue(_events) is var events and > 0 ? events : null,
         Counts = words.GetRequiredValue(_counts),
         HeapLimit = words.GetValue(_heapLimit) is var limit and > 0 ? limit : null,
+        Budget = words.GetValue(_budget) is var budget and > 0 ? budget : null,
+        Store = words.GetValue(_store),
         TimeOrdered = words.GetValue(_timeOrdered),
         History = words.GetValue(_history) is var history and > 0 ? history : null,
         Delay = TimeSpan.FromMilliseconds(words.GetValue(_delay)),

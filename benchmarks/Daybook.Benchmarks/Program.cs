@@ -12,6 +12,10 @@ if (args is [NodeProgram.Verb, .. var book])
     return await NodeProgram.RunAsync(book);
 if (args is [PaymentsProgram.Verb, .. var phase])
     return await PaymentsProgram.RunAsync(phase);
+#if !WITHOUT_APPLICATION
+if (args is [Daybook.Benchmarks.Application.ApplicationProgram.Verb, var setup])
+    return await Daybook.Benchmarks.Application.ApplicationProgram.RunAsync(setup);
+#endif
 return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
 {
     ["append"] = new AppendScenario(),
@@ -25,6 +29,9 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["takeover"] = new ReplayScenario("takeover", withRecoveryPoints: true),
     ["memory"] = new MemoryScenario(),
     ["payments"] = new PaymentsScenario(),
+#if !WITHOUT_APPLICATION
+    ["application"] = new Daybook.Benchmarks.Application.ApplicationScenario(),
+#endif
     ["cold-load"] = new ColdLoadScenario(),
     ["rare-category"] = new RareCategoryScenario(),
     ["partitions"] = new PartitionsScenario(),
