@@ -15,6 +15,7 @@ internal static class AdminCases
         new("FinalizeUpgradeAsync", async book => await book.Admin.FinalizeUpgradeAsync()),
         new("AreSideEffectsOffAsync", async book => await book.Admin.AreSideEffectsOffAsync()),
         new("TurnOnSideEffectsAsync", async book => await book.Admin.TurnOnSideEffectsAsync()),
+        new("RetireOutboxAsync", async book => await book.Admin.RetireOutboxAsync("postgres")),
         new("BackfillUniqueValuesAsync", async book => await book.Admin.BackfillUniqueValuesAsync()),
         new("FindMissingSubjectKeysAsync", async book => await book.Admin.FindMissingSubjectKeysAsync()),
         new("FindUnprotectedEventsAsync", async book => await book.Admin.FindUnprotectedEventsAsync()),

@@ -46,8 +46,8 @@ internal sealed partial class NodeOperations(NodeClient node) : BookOperations
         do
         {
             var isFirst = page is null; // it begins with the streams that have the text as their whole key, which may come again
-            page = await RunAsync(StreamFinder.Search, [("search", prefix), ("from", page?.Next), ("tenant", OnlyTenant)], cancellationToken)
-                .ConfigureAwait(false);
+            page = await RunAsync(StreamFinder.Search, [("search", prefix), ("from", page?.Next), ("tenant", OnlyTenant)],
+                cancellationToken).ConfigureAwait(false);
             foreach (var row in page.Streams)
             {
                 if (row.Stream.StartsWith(prefix, StringComparison.Ordinal)
