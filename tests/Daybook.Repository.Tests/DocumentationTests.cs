@@ -12,14 +12,43 @@ public sealed partial class DocumentationTests
     public void Links_lead_somewhere()
     {
         Repository.ExpectNone(
-            from page in Pages
+            from page in Repository.Files("", ".md")
             from Match link in Link().Matches(WithoutCode(Repository.Read(page)))
             let target = link.Groups[1].Value
             where !target.Contains("://", StringComparison.Ordinal) && !target.StartsWith("mailto:", StringComparison.Ordinal)
             where !Resolves(page, target)
             select $"{page}: {target}",
-            "These links lead nowhere: name an existing file, relative to the page, and an existing heading.");
+            "These links lead nowhere: name an existing file (not a folder), relative to the page, and an existing heading.");
     }
+
+    [Theory]
+    [InlineData("docs/missing.md")]
+    [InlineData("docs/index.md#missing")]
+    [InlineData("#missing")]
+    [InlineData("docs/start")]
+    public void Broken_link_is_found(string target) => Assert.False(Resolves("README.md", target));
+
+    [Fact]
+    public void Pages_that_the_sources_name_exist() => Repository.ExpectNone(
+        from file in Repository.Files("src", ".cs")
+        from Match address in Address().Matches(Repository.Read(file))
+        where !Resolves("README.md", address.Value)
+        select $"{file}: {address.Value}",
+        "These messages or comments name a page or heading that does not exist.");
+
+    [Fact]
+    public void Links_of_package_readmes_can_be_rewritten_for_a_feed() => Repository.ExpectNone(
+        from page in Repository.Files("src", "README.md")
+        from Match link in Link().Matches(Repository.Read(page))
+        where !Regex.IsMatch(link.Groups[1].Value, @"^(#|[a-z]+:|\.\./\.\./)")
+        select $"{page}: {link.Groups[1].Value}",
+        "Start these links with ../../, because packing takes the rest as a path from the root of the repository.");
+
+    [Fact]
+    public void Package_readmes_have_no_backslash() => Repository.ExpectNone(
+        Repository.Files("src", "README.md").Append("README.md")
+            .Where(page => Repository.Read(page).Contains('\\', StringComparison.Ordinal)),
+        "Write these pages without backslashes. MSBuild turns them into slashes when it packs a README.");
 
     /// <summary><c>HelpLinkTests</c> checks the anchor of each analyzer rule.</summary>
     [Theory]
@@ -58,11 +87,11 @@ public sealed partial class DocumentationTests
         var folder = Path.GetDirectoryName(Path.Combine(Repository.Root, page))!;
         var path = parts[0].Length == 0 ? Path.Combine(Repository.Root, page)
             : Path.GetFullPath(Path.Combine(folder, Uri.UnescapeDataString(parts[0])));
-        return Path.Exists(path)
+        return File.Exists(path)
             && (parts.Length == 1 || !path.EndsWith(".md", StringComparison.Ordinal) || Headings(path).Contains(parts[1]));
     }
 
-    private static IEnumerable<string> Headings(string page) => File.ReadLines(page)
+    private static IEnumerable<string> Headings(string page) => WithoutCode(File.ReadAllText(page)).Split('\n')
         .Where(line => line.StartsWith('#'))
         .Select(line => NotInAnchor().Replace(line.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-'));
 
@@ -90,6 +119,9 @@ public sealed partial class DocumentationTests
 
     [GeneratedRegex(@"\]\(([^)\s]+)\)")]
     private static partial Regex Link();
+
+    [GeneratedRegex(@"(?<![\w/])docs/[\w/-]+\.md(#[\w-]+)?")]
+    private static partial Regex Address();
 
     [GeneratedRegex(@"`(Daybook\.[A-Za-z0-9_.]*[A-Za-z0-9_])(?:<[^`]*>)?(?:\([^`]*\))?`")]
     private static partial Regex QualifiedName();

@@ -1,0 +1,90 @@
+- name: Overview
+  href: README.md
+- name: Lists
+- name: Errors
+  href: ../errors.md
+  items:
+  - name: AlreadyInUse
+    href: ../errors/AlreadyInUse.md
+  - name: Closed
+    href: ../errors/Closed.md
+  - name: CommandIdReused
+    href: ../errors/CommandIdReused.md
+  - name: Corrupted
+    href: ../errors/Corrupted.md
+  - name: HandlerFailed
+    href: ../errors/HandlerFailed.md
+  - name: InvalidArgument
+    href: ../errors/InvalidArgument.md
+  - name: LedgerClosed
+    href: ../errors/LedgerClosed.md
+  - name: LedgerFenced
+    href: ../errors/LedgerFenced.md
+  - name: NewerFormat
+    href: ../errors/NewerFormat.md
+  - name: NoSuchEntry
+    href: ../errors/NoSuchEntry.md
+  - name: NoSuchLedger
+    href: ../errors/NoSuchLedger.md
+  - name: NoSuchObject
+    href: ../errors/NoSuchObject.md
+  - name: NotOwner
+    href: ../errors/NotOwner.md
+  - name: OtherBook
+    href: ../errors/OtherBook.md
+  - name: Overloaded
+    href: ../errors/Overloaded.md
+  - name: PoisonEvent
+    href: ../errors/PoisonEvent.md
+  - name: StaleEpoch
+    href: ../errors/StaleEpoch.md
+  - name: StoreFailed
+    href: ../errors/StoreFailed.md
+  - name: TenantDeleted
+    href: ../errors/TenantDeleted.md
+  - name: TenantSuspended
+    href: ../errors/TenantSuspended.md
+  - name: TooLarge
+    href: ../errors/TooLarge.md
+  - name: Truncated
+    href: ../errors/Truncated.md
+  - name: Unavailable
+    href: ../errors/Unavailable.md
+  - name: UnknownType
+    href: ../errors/UnknownType.md
+  - name: VersionMismatch
+    href: ../errors/VersionMismatch.md
+- name: Options
+  href: options.md
+- name: Log events
+  href: log-events.md
+- name: Jobs
+  href: jobs.md
+- name: Glossary
+  href: glossary.md
+- name: The Bank's HTTP API
+  href: bank-api.md
+- name: Rules
+- name: Model
+  href: model.md
+- name: Read models
+  href: projections.md
+- name: Reactions
+  href: reactions.md
+- name: Personal data
+  href: personal-data.md
+- name: Hosting
+  href: hosting.md
+- name: Storage
+  href: storage.md
+- name: Limits and releases
+- name: Known limitations
+  href: known-limitations.md
+- name: Benchmarks
+  href: benchmarks.md
+- name: Platforms
+  href: platforms.md
+- name: Changelog
+  href: ../CHANGELOG.md
+- name: Migration
+  href: migration.md

@@ -1,0 +1,6 @@
+apiRules:
+- exclude:
+    uidRegex: ^OrleansCodeGen
+- exclude:
+    uidRegex: ^System\.(Object|ValueType|Attribute|Exception)\.
+    type: Member

@@ -1,0 +1,6 @@
+- name: Overview
+  href: README.md
+- name: Testing
+  href: testing.md
+- name: Analyzers
+  href: ../analyzers.md
