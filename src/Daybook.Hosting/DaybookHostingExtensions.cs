@@ -38,7 +38,7 @@ public static class DaybookHostingExtensions
     /// <param name="builder">The host's builder.</param>
     /// <param name="key">Names the book in this host.</param>
     /// <param name="configure">Chooses the parts of the book, each in a place of its own.</param>
-    /// <inheritdoc cref="AddDaybook(IHostApplicationBuilder, Action{DaybookBuilder})"/>
+    /// <inheritdoc cref="AddDaybook(IHostApplicationBuilder, Action{DaybookBuilder})" path="/*[self::remarks or self::exception]"/>
     public static IHostApplicationBuilder AddDaybook(this IHostApplicationBuilder builder, string key, Action<DaybookBuilder> configure)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);

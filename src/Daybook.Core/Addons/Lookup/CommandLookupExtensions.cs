@@ -49,7 +49,7 @@ public static class CommandLookupExtensions
             .ConfigureAwait(false);
     }
 
-    /// <inheritdoc cref="RejectionsOfAsync(IDaybook, StreamId, int, DateTimeOffset?, CancellationToken)"/>
+    /// <inheritdoc cref="RejectionsOfAsync(IDaybook, StreamId, int, DateTimeOffset?, CancellationToken)" path="/*[not(self::param)]"/>
     /// <typeparam name="TState">The aggregate's state.</typeparam>
     /// <param name="book">The opened or injected book, or a tenant's.</param>
     /// <param name="key">The aggregate's key, as for <c>ReadAsync</c>.</param>
