@@ -3,6 +3,8 @@
 - name: Going to production
 - name: Docker and Kubernetes
   href: deploying.md
+- name: Aspire
+  href: aspire.md
 - name: PostgreSQL
   href: postgres.md
 - name: Replicas

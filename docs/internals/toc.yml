@@ -25,6 +25,8 @@
 - name: Working on Daybook
 - name: Contributing
   href: contributing.md
+- name: Running benchmarks
+  href: benchmarking.md
 - name: Books of earlier releases
   href: ../../tests/Releases/README.md
 - name: APIs of earlier releases
@@ -64,6 +66,8 @@
     href: ../design/time.md
   - name: Journals
     href: ../design/journals.md
+  - name: Memory
+    href: ../design/memory.md
   - name: Indexes of a journal
     href: ../design/indexes.md
   - name: The embedded store

@@ -28,6 +28,8 @@
 - name: Runbooks
   href: ../runbooks/README.md
   items:
+  - name: Disaster recovery
+    href: ../runbooks/disaster-recovery.md
   - name: Releasing a changed event
     href: ../runbooks/changing-an-event.md
   - name: Correcting a wrong event

@@ -88,3 +88,5 @@
   href: ../CHANGELOG.md
 - name: Migration
   href: migration.md
+- name: Security policy
+  href: ../../SECURITY.md

@@ -44,7 +44,7 @@ public sealed class SiteTests
             {
                 await page.GotoAsync(new Uri(site, path).AbsoluteUri);
                 await ExpectAsync(page, part);
-                await page.WaitForLoadStateAsync(LoadState.NetworkIdle); // leaving earlier would fail its requests
+                await ExpectAsync(page, "#search-query:enabled"); // leaving earlier would fail its requests
             }
 
             Assert.Empty(browser.Complaints);
