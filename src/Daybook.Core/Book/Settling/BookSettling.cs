@@ -10,7 +10,7 @@ internal sealed class BookSettling(ITenantHost host)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
 
-    private string _pending = "A partition has not responded: it has an open transaction, or its read models are not open.";
+    private string _pending = "A partition has not responded: it has an open transaction, or its read models are not open or hang.";
 
     /// <exception cref="DaybookException">A projection or reaction is parked, or the book is closed.</exception>
     /// <exception cref="TimeoutException">The message says what has not finished.</exception>

@@ -24,6 +24,9 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
 {
     public const RpcKind Number = (RpcKind)91;
 
+    /// <summary>An atomic projection may run in another process. It cannot be observed here, so it gets more time.</summary>
+    private const int LooksWithoutStatus = 25;
+
     /// <summary>In real time, because a test may have stopped the book's clock.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(200);
 
@@ -77,11 +80,17 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
     /// <returns>Null if the projection or reaction has handled the record.</returns>
     private async Task<string?> WaitAsync(BookProjections projections, ProjectionId id, Position last, CancellationToken cancellationToken)
     {
-        using var late = new CancellationTokenSource(s_patience, TimeProvider.System);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var wait = projections.WaitForAsync(id.Name, last, ending.Token).AsTask();
+        for (var looks = 1; !wait.IsCompleted && !ending.IsCancellationRequested; looks++)
+        {
+            await wait.WaitAsync(s_patience, TimeProvider.System, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!wait.IsCompleted && !(HasPassed(projections, id, last) ?? looks < LooksWithoutStatus))
+                ending.Cancel();
+        }
         try
         {
-            await projections.WaitForAsync(id.Name, last, ending.Token).ConfigureAwait(false);
+            await wait.ConfigureAwait(false);
             return null;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -92,6 +101,16 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
         {
             return e.Message;
         }
+    }
+
+    /// <summary>If so, the wait only needs the sink's confirmation. A cancelled one would start from scratch in the next round.</summary>
+    /// <returns>Null if the consumer does not run in this process.</returns>
+    private static bool? HasPassed(BookProjections projections, ProjectionId id, Position last)
+    {
+        var builds = projections.Status
+            .Where(each => each.Projection == id && each.Partition == last.Partition && each.State != ProjectionState.Stopped).ToList();
+        return builds.Count == 0 ? null : builds.Exists(each =>
+            each is { State: ProjectionState.Running or ProjectionState.CatchingUp, IsOverdue: false } && each.Checkpoint > last.Offset);
     }
 
     private async Task WaitAsync(TimerWriter timers, CancellationToken cancellationToken)
