@@ -1,3 +1,4 @@
+using Daybook.Core.Operations;
 using Daybook.Servers;
 
 namespace Daybook.Postgres.Tests.Outbox;
@@ -25,6 +26,44 @@ public sealed class OutboxRestoreTests
         Assert.Equal("a", await club.TextAsync("ann"));
         Assert.True((await club.ReplayAsync(await club.LetterAsync())).Succeeded);
         Assert.Equal("a7", await club.TextAsync("ann"));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Replay_under_a_given_id_counts_only_for_the_command_that_was_replayed(bool isSame)
+    {
+        await using var club = new ClubHost();
+        await club.StartAsync();
+        var (id, failing) = (ClubHost.NewId(), new Sign("ann", "Annabel"));
+        var first = await club.QueueAsync(failing, id);
+        await club.EmptiedAsync();
+        Assert.True(await first.DismissAsync());
+        await club.RelayAsync(new Jot("ann", "a"));
+        await club.QueueAsync(isSame ? failing : (object)new Jot("ann", "b"), id);
+        await club.EmptiedAsync();
+
+        Assert.True((await club.ReplayAsync(await club.LetterAsync())).Succeeded);
+
+        Assert.Equal(isSame, await first.OutcomeAsync() is Outcome.Accepted);
+        Assert.Equal(isSame, await club.RelayAsync(failing, id) is Outcome.Accepted); // as from a restored database
+        Assert.Equal(isSame ? 0 : 1, (await club.Book.DeadLetters.ListAsync()).Count);
+        Assert.Equal(isSame ? "a7" : "ab", await club.TextAsync("ann"));
+    }
+
+    [Fact]
+    public async Task Failure_is_found_among_the_rejections_of_its_user()
+    {
+        await using var club = new ClubHost();
+        await club.StartAsync();
+        await club.QueueAsync(new Sign("ann", "Annabel"), options: new() { User = "u1" });
+        await club.EmptiedAsync();
+
+        var partitions = club.Book.Client.Partitions;
+        var query = new RejectedQuery(partitions.Map.Of(new StreamId("diary/ann")), 100)
+        {
+            Filter = RejectedFilter.All with { User = "u1" },
+        };
+
+        Assert.Equal("dead-lettered", Assert.Single((await partitions.QueryAsync(query, default)).Commands).Reason);
     }
 
     [Fact]

@@ -29,7 +29,11 @@ internal sealed class CloseIdQuery(PartitionId partition, OutboxEntry entry) : R
 
     public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
-        var options = entry.Scope().Qualify(new CommandOptions { Tenant = entry.Tenant, CausedAt = entry.Cause().ToUnixTimeSeconds() });
+        var options = entry.Scope().Qualify(new CommandOptions // without headers, which may be personal
+        {
+            Tenant = entry.Tenant, User = entry.User, CorrelationId = entry.CorrelationId, CausationId = entry.CausationId,
+            CausedAt = entry.Cause().ToUnixTimeSeconds(),
+        });
         try
         {
             var outcome = await owner.SendAsync(new RejectingRequest(entry, options), cancellationToken).ConfigureAwait(false);

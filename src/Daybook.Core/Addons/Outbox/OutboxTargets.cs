@@ -30,6 +30,27 @@ internal static class OutboxTargets
         return await client.OutcomeOfAsync(id, new StreamId(streams?[0] ?? entry.Stream), cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>The outcome of this very command. Another may have a given id, so its fingerprint is compared too.</summary>
+    public static async ValueTask<Outcome?> RecordedAsync(BookClient client, OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        if (!entry.IsIdGiven)
+            return await OutcomeOfAsync(client, entry, cancellationToken).ConfigureAwait(false);
+        var command = await OutboxBodies.ReadAsync(client.Models.Now, entry, cancellationToken).ConfigureAwait(false);
+        var outcome = await client.Recorded.OfAsync(command, new(entry.Id), entry.Options(), checksSender: false, cancellationToken)
+            .ConfigureAwait(false);
+        return outcome is Outcome.InDoubt doubt ? throw new DaybookException(ErrorCode.Unavailable, doubt.Cause) : outcome;
+    }
+
+    /// <summary>The outcome of this command's accepted replay, if any. Commands with the same given id share the ids of replays.</summary>
+    public static async ValueTask<Outcome?> ReplayedAsync(BookClient client, OutboxEntry entry, CancellationToken cancellationToken)
+    {
+        var (id, accepted) = await LastAttemptAsync(client, entry, cancellationToken).ConfigureAwait(false);
+        if (accepted is null || !entry.IsIdGiven)
+            return accepted;
+        return await OfAsync(client, entry, cancellationToken).ConfigureAwait(false) is null ? null
+            : await RecordedAsync(client, entry with { Id = id.Value }, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>A recorded rejection is final for its id, so a replay takes the next of a fixed sequence. An id is used only after the one
     /// before it was rejected, so at most one has an effect.</summary>
     /// <returns>The first id that was not rejected, and its outcome if it was accepted.</returns>

@@ -79,7 +79,7 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
             var query = new RelayQuery(Site.Name, key, awaitsRow: true);
             if (await client.Partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false))
                 return await ResultAsync(client, cancellationToken).ConfigureAwait(false);
-            _recorded ??= await RecordedAsync(client, cancellationToken).ConfigureAwait(false);
+            _recorded ??= await OutboxTargets.RecordedAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false);
             return null;
         }
         catch (Exception e) when (TransientErrors.Is(e) && e is not DaybookException { Code: ErrorCode.Closed })
@@ -90,27 +90,16 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
         }
     }
 
-    /// <summary>Another command may have a given id, so its content is compared too.</summary>
-    private async ValueTask<Outcome?> RecordedAsync(BookClient client, CancellationToken cancellationToken)
-    {
-        var entry = draft.Entry;
-        if (!entry.IsIdGiven)
-            return await OutboxTargets.OutcomeOfAsync(client, entry, cancellationToken).ConfigureAwait(false);
-        var command = await OutboxBodies.ReadAsync(client.Models.Now, entry, cancellationToken).ConfigureAwait(false);
-        var outcome = await client.Recorded.OfAsync(command, new(entry.Id), entry.Options(), checksSender: false, cancellationToken)
-            .ConfigureAwait(false);
-        return outcome is Outcome.InDoubt doubt ? throw new DaybookException(ErrorCode.Unavailable, doubt.Cause) : outcome;
-    }
-
     private async ValueTask<Outcome?> ResultAsync(BookClient client, CancellationToken cancellationToken)
     {
-        var outcome = await RecordedAsync(client, cancellationToken).ConfigureAwait(false);
+        var outcome = await OutboxTargets.RecordedAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false);
         var hadLetter = outcome is Outcome.Rejected { Reason: CloseIdQuery.Reason };
-        if (hadLetter)
-            outcome = (await OutboxTargets.LastAttemptAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false)).Accepted;
-        if (outcome is not null)
+        if (outcome is not null && !hadLetter)
             return outcome;
+        // The letter is read first, because a replay removes it after its command was accepted.
         var letter = await LetterAsync(client.Partitions, cancellationToken).ConfigureAwait(false);
+        if (hadLetter && await OutboxTargets.ReplayedAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false) is { } replayed)
+            return replayed;
         if (letter?.Entry.Failure is { } code)
             throw new DaybookException(code, $"{letter.Error} It is kept as a dead letter of '{OutboxLetters.Reaction}'.");
         if (letter?.Entry.Rejection is { } reason)

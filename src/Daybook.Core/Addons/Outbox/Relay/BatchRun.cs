@@ -82,7 +82,7 @@ internal sealed class BatchRun(Book book, string outbox, List<OutboxRow> rows, H
 
     private async ValueTask<bool> WasReplayedAsync(OutboxEntry entry, CancellationToken cancellationToken) =>
         entry.Rejection == CloseIdQuery.Reason
-        && (await OutboxTargets.LastAttemptAsync(book.Client, entry, cancellationToken).ConfigureAwait(false)).Accepted is not null;
+        && await OutboxTargets.ReplayedAsync(book.Client, entry, cancellationToken).ConfigureAwait(false) is not null;
 
     private async ValueTask AddLetterAsync(
         OutboxEntry entry, LetterAddress address, OutboxLetter letter, CancellationToken cancellationToken)
