@@ -41,11 +41,11 @@ public sealed class LargeStateTests
         Assert.InRange(await CachedAsync(again), 50, Count / 2);
     }
 
-    [Theory, InlineData(0), InlineData(2)]
-    public async Task Large_states_of_small_events_count(int earlierEvents)
+    [Theory, InlineData(0, 1), InlineData(2, 1), InlineData(2, 100)]
+    public async Task Large_states_of_small_events_count(int earlierEvents, int earlierSeats)
     {
         await using var book = await OpenAsync();
-        await SendAsync(earlierEvents, key => book.Send(new Furnish(key, 1)));
+        await SendAsync(earlierEvents, key => book.Send(new Furnish(key, earlierSeats)));
 
         await SendAsync(events: 1, key => book.Send(new Furnish(key, 2500)));
 

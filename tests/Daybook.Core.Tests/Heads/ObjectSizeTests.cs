@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Tests.Heads;
@@ -17,6 +19,28 @@ public sealed class ObjectSizeTests
         Assert.Equal(10_000, ObjectSize.Of(state, 10_000));
     }
 
-    [Theory, InlineData(typeof(Tuple<decimal?, (Guid, string)>), true), InlineData(typeof(Tuple<int[]>), false)]
-    public void Flat_types_have_only_values_and_strings(Type type, bool isFlat) => Assert.Equal(isFlat, ObjectLayout.Of(type).IsFlat);
+    [Fact]
+    public void Extent_sees_collections_behind_structs_interfaces_and_objects()
+    {
+        Func<int[], object>[] shapes =
+        [
+            items => Tuple.Create(items.ToImmutableArray()),
+            items => Tuple.Create<ImmutableArray<int>?>(items.ToImmutableArray()),
+            items => Tuple.Create(items.ToImmutableDictionary(item => item)),
+            items => Tuple.Create<IReadOnlyList<int>>(items),
+            items => Tuple.Create(Tuple.Create(items.ToHashSet())),
+            items => (1, items.ToImmutableList()),
+        ];
+
+        Assert.All(shapes, shape => Assert.Equal(1600, ObjectExtent.Of(shape([.. Enumerable.Range(0, 100)]), ObjectExtent.Depth)));
+    }
+
+    [Fact]
+    public void Extent_ends_at_cycles_and_missing_values()
+    {
+        var cycle = new StrongBox<(object? Self, string? Text, ImmutableArray<int> Items, (string, int)? Pair)>();
+        cycle.Value.Self = cycle;
+
+        Assert.Equal(0, ObjectExtent.Of(cycle, ObjectExtent.Depth));
+    }
 }

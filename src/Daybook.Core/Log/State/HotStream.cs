@@ -36,6 +36,9 @@ internal sealed class HotStream
     /// <summary>The memory of its state when that was last measured. Only the <see cref="StateCache"/> sets it.</summary>
     public int Bytes { get; set; }
 
+    /// <summary>Its state's <see cref="ObjectExtent"/> at that time.</summary>
+    public int Extent { get; set; }
+
     /// <summary>The size of the events that were written since then.</summary>
     public int Unmeasured { get; set; }
 

@@ -11,8 +11,11 @@ internal sealed class ObjectLayout
 {
     private static readonly ConditionalWeakTable<Type, ObjectLayout> s_known = []; // weak, so that plugins can be unloaded
 
+    private readonly Type _type;
+
     private ObjectLayout(Type type)
     {
+        _type = type;
         if (type.IsArray && type.GetElementType() is { } element)
         {
             (Bytes, IsLeaf) = (RuntimeHelpers.SizeOf(element.TypeHandle), !HasReferences(element));
@@ -23,7 +26,6 @@ internal sealed class ObjectLayout
         Bytes = fields.Sum(each => RuntimeHelpers.SizeOf(each.FieldType.TypeHandle));
         References = [.. fields.Where(each => HasReferences(each.FieldType)).Select(each => (each, each.FieldType.IsValueType))];
         IsLeaf = References.Length == 0;
-        IsFlat = References.All(each => each.IsInline ? Of(each.Field.FieldType).IsFlat : each.Field.FieldType == typeof(string));
     }
 
     /// <summary>The size of its fields, or of one element of an array.</summary>
@@ -37,8 +39,8 @@ internal sealed class ObjectLayout
     /// <summary>Whether it refers to no other object.</summary>
     public bool IsLeaf { get; }
 
-    /// <summary>Whether it refers to nothing but a fixed number of strings.</summary>
-    public bool IsFlat { get; }
+    /// <inheritdoc cref="ObjectExtent"/>
+    public Func<object, int, long> Extent => field ??= ObjectExtent.Compile(_type);
 
     public static ObjectLayout Of(Type type) => s_known.GetValue(type, static each => new ObjectLayout(each));
 

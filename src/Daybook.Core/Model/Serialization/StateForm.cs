@@ -13,9 +13,7 @@ namespace Daybook.Core.Model;
 /// <param name="isIdentity">True when states are kept as objects because their stored form is proved to equal them.</param>
 internal sealed class StateForm(Type type, IEventSerializer? serializer, bool isIdentity)
 {
-    private Flatness _flatness;
-
-    private enum Flatness { Unknown, Flat, Nested }
+    private Func<object, int, long>? _extent;
 
     /// <summary>States that nobody stores.</summary>
     public static StateForm AsObjects { get; } = new(typeof(object), null, true);
@@ -75,14 +73,15 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             destination.Write(Store(kept).Bytes.Span);
     }
 
-    /// <summary>Whether a kept state is known to hold collections or other objects, which any event may make much larger.</summary>
-    public bool IsNested(object kept)
+    /// <summary>The <see cref="ObjectExtent"/> of a state that is kept as an object; 0 if it is not known.</summary>
+    public int ExtentOf(object? kept)
     {
         if (!TypeReflection.IsSupported)
-            return false;
-        if (_flatness == Flatness.Unknown)
-            _flatness = ObjectLayout.Of(type).IsFlat ? Flatness.Flat : Flatness.Nested;
-        return kept.GetType() == type ? _flatness == Flatness.Nested : !ObjectLayout.Of(kept.GetType()).IsFlat;
+            return 0;
+        if (kept is null or StoredState)
+            return 0;
+        var extent = kept.GetType() == type ? _extent ??= ObjectLayout.Of(type).Extent : ObjectLayout.Of(kept.GetType()).Extent;
+        return int.CreateSaturating(extent(kept, ObjectExtent.Depth));
     }
 
     /// <summary>The size of a state that is kept in its stored form; null for any other.</summary>

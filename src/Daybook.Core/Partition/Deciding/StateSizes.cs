@@ -3,17 +3,16 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>Tells the <see cref="StateCache"/> how large its states are. A new state is always measured, and a small nested one after
-/// each change. Others are measured again after events in proportion to their size, so the cost for each command stays small.</summary>
+/// <summary>Tells the <see cref="StateCache"/> how large its states are. A state is measured when it is new, and when its extent has
+/// grown by half. Growth that the extent does not show is found after events in proportion to the state's size.</summary>
 internal static class StateSizes
 {
     /// <summary>How many bytes of objects there are for each byte of a stored form.</summary>
     private const int Expansion = 3;
 
-    /// <summary>A nested state is measured when this multiple of the new events' size reaches its own.</summary>
-    private const int BytesPerEventByte = 4;
+    /// <summary>Short strings may change without a new measurement.</summary>
+    private const int LeastGrowth = 8;
 
-    private const int SmallNested = 512;
     private const int LeastStep = 256;
 
     /// <summary>A long stream with a small state will probably stay small, so its step grows with each version, up to a limit.</summary>
@@ -24,6 +23,7 @@ internal static class StateSizes
     /// <summary>Call it when a locked stream has got its state from a load.</summary>
     public static void Loaded(PartitionContext context, HotStream hot, StateLoaded loaded)
     {
+        hot.Extent = ExtentOf(hot);
         if (loaded.Found.State is { } inline && inline.Version == loaded.Head.Version)
             context.Cache.Resize(hot, inline.Bytes.Length * Expansion);
         else
@@ -35,21 +35,24 @@ internal static class StateSizes
     {
         if (StateForm.KnownSizeOf(hot.State) is { } bytes)
             context.Cache.Resize(hot, bytes * Expansion);
-        else if (IsDue(hot, version))
+        else if (context.Cache.MostBytes != long.MaxValue && IsDue(hot, version))
             Measure(context, hot);
     }
 
     private static bool IsDue(HotStream hot, long version)
     {
-        if (hot.Bytes == 0 || long.IsPow2(version) || hot is not { State: { } state, Model: { } model })
+        if (hot.Bytes == 0 || ExtentOf(hot) - hot.Extent >= (hot.Extent / 2) + LeastGrowth)
             return true;
-        return model.Form.IsNested(state)
-            ? hot.Bytes <= SmallNested || hot.Unmeasured >= hot.Bytes / BytesPerEventByte
-            : hot.Unmeasured >= Math.Max(Math.Clamp(version * StepPerVersion, LeastStep, MostStep), hot.Bytes / Expansion / 2);
+        var step = Math.Clamp(version * StepPerVersion, LeastStep, MostStep);
+        return hot.Unmeasured >= step
+            && (hot.Unmeasured >= hot.Bytes / (TypeReflection.IsSupported ? 2 : 2 * Expansion) || long.IsPow2(version));
     }
+
+    private static int ExtentOf(HotStream hot) => hot.Model?.Form.ExtentOf(hot.State) ?? 0;
 
     private static void Measure(PartitionContext context, HotStream hot)
     {
+        hot.Extent = ExtentOf(hot);
         if (hot.State is null || context.Cache.MostBytes == long.MaxValue)
             context.Cache.Resize(hot, 0);
         else if (TypeReflection.IsSupported && StateForm.KnownSizeOf(hot.State) is null)
