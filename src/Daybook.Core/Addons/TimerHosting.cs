@@ -25,7 +25,7 @@ internal sealed class TimerHosting : BookFeature
             parts.Owned.Add(recovery.Attach);
             return;
         }
-        var unsent = new UnsentTimers(engine.Storage, engine.Services, engine.Plan.Logger);
+        var unsent = new UnsentTimers(engine.Storage, engine.Services, engine.Plan.Account, engine.Plan.Logger);
         parts.Owned.Add(unsent.Watch);
         parts.Status.Add(() => unsent.Status);
     }

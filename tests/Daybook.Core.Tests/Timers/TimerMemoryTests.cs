@@ -1,5 +1,6 @@
 using Daybook.Core.Features;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Daybook.Core.Tests.Timers;
 
@@ -39,6 +40,40 @@ public sealed class TimerMemoryTests
         Assert.Equal(Backlog, FailRound(due, _now.AddDays(1)));
     }
 
+    [Fact]
+    public void Slow_failures_do_not_starve_later_timers_of_the_same_time()
+    {
+        var time = new FakeTimeProvider(_now);
+        var sends = new TimerSends(new TimerLimits(Share), time, Scheduler.ThreadPool, () => { });
+        var (due, attempts) = (Due("a"), 0);
+
+        for (var round = 0; round < 600 && attempts < 2; round++)
+        {
+            var started = sends.Take(due, _ => true, time.GetUtcNow()).Started;
+            sends.EndRound();
+            time.Advance(TimeSpan.FromSeconds(1));
+            started.ForEach(send => sends.Postpone(send, new DaybookException(ErrorCode.Unavailable, "The service is down.")));
+            attempts += started.Count(send => send.Timer == due[^1].Ended);
+        }
+
+        Assert.Equal(2, attempts);
+    }
+
+    [Fact]
+    public void Pending_timers_without_details_are_still_replaced_and_ended()
+    {
+        var pending = new PendingTimers(mostDetails: 1);
+        var first = new RecordedEvent(new StreamId("seat/a"), new StreamVersion(1), default, "set", default, default!);
+        foreach (var name in "abc")
+            pending.Apply(first, new CommandScheduled($"{name}", _now, "Expire", []));
+        pending.Apply(first with { Version = new StreamVersion(2) }, new CommandScheduled("c", _now, "Expire", []));
+        Assert.Equal((3, 1), (pending.Count, pending.All.Count));
+
+        pending.Apply(first, new TimersEnded([.. "abc".Select(name => new EndedTimer(TimerTable.TimerOf(first, $"{name}"), _now, 1))]));
+
+        Assert.Equal((1, 0), (pending.Count, pending.All.Count));
+    }
+
     private int FailRound(List<TimerRow> due, DateTimeOffset now)
     {
         var (attempts, error) = (0, new DaybookException(ErrorCode.Unavailable, "The service is down."));
@@ -54,6 +89,7 @@ public sealed class TimerMemoryTests
     private List<TimerRow> Due(string type, int bodyBytes = 10)
     {
         var command = new StoredCommand(Guid.NewGuid(), type, new byte[bodyBytes], "", null, null, null);
-        return [.. Enumerable.Range(0, Backlog).Select(_ => new TimerRow(Guid.NewGuid(), _now, 1, command))];
+        return [.. Enumerable.Range(0, Backlog).Select(_ => new TimerRow(Guid.NewGuid(), _now, 1, command))
+            .OrderBy(row => TimerTable.PlaceOf(default, row.Ended), StringComparer.Ordinal)];
     }
 }

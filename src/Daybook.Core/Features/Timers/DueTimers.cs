@@ -52,7 +52,7 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
     private async ValueTask<(List<TimerRow> Due, string Last, DateTimeOffset Next)> ReadAsync(string from, DateTimeOffset now,
         CancellationToken cancellationToken)
     {
-        var due = new List<TimerRow>();
+        var (due, bytes) = (new List<TimerRow>(), 0L);
         await foreach (var (key, row) in context.Table.QueryAsync(from, limit: _page, cancellationToken: cancellationToken)
             .ConfigureAwait(false))
         {
@@ -62,6 +62,10 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
                 return (due, from, row.At);
             due.Add(row);
             from = key;
+            if ((bytes += TimerLimits.BytesOf(row)) < sends.Limits.PageBytes)
+                continue;
+            _page = due.Count; // the page is full
+            break;
         }
         return (due, from, DateTimeOffset.MaxValue);
     }

@@ -13,6 +13,9 @@ internal sealed class TimerLimits(int bytes)
     /// <summary>For the commands of one type in flight. A service that hangs holds up only the type that needs it.</summary>
     public int BytesOfType => bytes / 2;
 
+    /// <summary>A page ends with the timer that fills this, so that there is room to send all of it in order.</summary>
+    public int PageBytes => BytesOfType / 2;
+
     /// <summary>How many timers may wait for a retry, and how many for their ends to be recorded.</summary>
     public int MostWaiting => bytes / 4 / BytesPerTimer;
 
@@ -20,5 +23,5 @@ internal sealed class TimerLimits(int bytes)
     public static int BytesOf(TimerRow row) => BytesPerCommand + (3 * row.Command!.Body.Length);
 
     /// <summary>How many timers of an average size are read at a time.</summary>
-    public int PageOf(double bytesEach) => (int)Math.Clamp(BytesOfType / 2 / bytesEach, 1, TimerSends.Page);
+    public int PageOf(double bytesEach) => (int)Math.Clamp(PageBytes / bytesEach, 1, TimerSends.Page);
 }

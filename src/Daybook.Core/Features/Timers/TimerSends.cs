@@ -198,9 +198,11 @@ internal sealed class TimerSends(TimerLimits limits, TimeProvider time, Schedule
             return null;
         if (isCurrent && send.RetryAt > now)
             return send.RetryAt;
-        if (isCurrent && !isKnown && _forgotten.RetryAt(send, now) is { } retryAt)
+        var hasRoom = _finished.Count < limits.MostWaiting
+            && (!isCurrent || _bytesByType.GetValueOrDefault(send.Type) < limits.BytesOfType);
+        if (isCurrent && !isKnown && _forgotten.RetryAt(send, hasRoom, now) is { } retryAt)
             return retryAt;
-        if (_finished.Count >= limits.MostWaiting || (isCurrent && _bytesByType.GetValueOrDefault(send.Type) >= limits.BytesOfType))
+        if (!hasRoom)
             return now + TimeSpan.FromSeconds(1);
         (_known[send.Timer], send.RetryAt) = (send, null);
         if (!isCurrent)

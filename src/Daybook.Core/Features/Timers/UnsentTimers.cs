@@ -12,7 +12,7 @@ namespace Daybook.Core.Features;
 /// Finds pending timers in a book that is opened without <c>AddTimers</c>. It reads a journal in the background, and only if that
 /// may have the <see cref="TimerMark"/>. A long search is recorded, so that the next owner reads only what is new.
 /// </summary>
-internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionServices services, ILogger logger)
+internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionServices services, MemoryAccount memory, ILogger logger)
 {
     private const int Records = 4096;
 
@@ -82,9 +82,10 @@ internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionService
     /// <summary>Reads the journal, and follows it until no timer is pending: handlers may still cancel them.</summary>
     private async Task FollowAsync(PartitionOwner owner, TimerSearchRecord searched, JobProgress progress, CancellationToken closing)
     {
-        var (pending, end) = (new PendingTimers(), owner.Feed.TakenOverAt);
+        var (pending, end) = (new PendingTimers(mostDetails: 200), owner.Feed.TakenOverAt);
         var next = await ResumeAsync(owner, new JournalOffset(searched.NonePending), pending, progress, closing).ConfigureAwait(false);
-        for (var hasChanged = true; next < end || pending.All.Count > 0;)
+        using var grant = pending.Count == 0 ? null : memory.Holder("unsent-timers").Take(pending.Bytes, pending.Bytes);
+        for (var hasChanged = true; next < end || pending.Count > 0;)
         {
             if (hasChanged && next >= end)
                 progress.Block(Report(owner, pending, next));
@@ -125,9 +126,11 @@ internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionService
     /// <returns>Why the timers are not sent.</returns>
     private string Report(PartitionOwner owner, PendingTimers pending, JournalOffset next)
     {
-        var (setBy, first) = pending.All.MinBy(each => each.Timer.At);
-        var reason = $"AddTimers() was not called on the builder of the book. Pending timers: {pending.All.Count}; the first is " +
-            $"'{first.Name}' of '{setBy.Stream}', due at {first.At:u}. Call AddTimers(), or cancel them.";
+        var (setBy, first) = pending.All.OrderBy(each => each.Timer.At).FirstOrDefault();
+        var which = pending.Count == pending.All.Count ? "the first" : "one";
+        var reason = $"AddTimers() was not called on the builder of the book. Pending timers: {pending.Count}" +
+            (first is null ? "" : $"; {which} is '{first.Name}' of '{setBy.Stream}', due at {first.At:u}") +
+            ". Call AddTimers(), or cancel them.";
         if (!_found.ContainsKey(owner))
             logger.TimersUnsent(owner.Id, reason);
         _found[owner] = new ProjectionStatus
