@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Daybook.Diagnostics;
 using Daybook.Tiering.Backups;
+using Daybook.Tiering.Copies;
 using Daybook.Tiering.Progress;
 
 namespace Daybook.Tiering;
@@ -25,6 +26,7 @@ public static class BackupExtensions
         ArgumentNullException.ThrowIfNull(under);
         var hosted = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);
         await hosted.RecordProgressAsync(cancellationToken).ConfigureAwait(false);
+        using var memory = hosted.TakeBackupMemory(2L * PageIndex.ObjectBytes); // one object is packed, and one is encrypted or read back
         var ledgers = new MeteredLedgers(hosted.Storage.Ledgers, hosted.NewMeter("The backup"));
         var backup = new BookBackup(ledgers, hosted.Storage.Coordinator, hosted.HeadOf, hosted.Scheduler, hosted.Time)
         {

@@ -24,6 +24,8 @@ internal sealed class PartitionRedaction : Removal
 
     public override IEnumerable<PartitionId> Sources => _plan.Streams.Select(PartitionOf);
 
+    public override long Bytes => _scope.Commands.Bytes;
+
     /// <summary>The timers come first, so that none fires or fails with an old value after its partition was rewritten.</summary>
     public override ValueTask BeginAsync(CancellationToken cancellationToken) => new TimerRedaction(_scope).RunAsync(cancellationToken);
 

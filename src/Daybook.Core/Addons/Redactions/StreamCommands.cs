@@ -10,10 +10,14 @@ namespace Daybook.Core.Features;
 /// </summary>
 internal sealed class StreamCommands(RedactionPlan plan, IPartitionClient partitions)
 {
+    private const int BytesPerCommand = 32;
+
     private readonly Dictionary<CommandId, bool> _keepsValue = []; // of all commands that were read
     private readonly Dictionary<string, long> _read = new(StringComparer.Ordinal);
     private readonly HashSet<CommandId> _sought = [], _wanted = [];
     private readonly Dictionary<(StreamId Stream, long Version, CommandId Command), bool?> _lacking = [];
+
+    public long Bytes => (long)_keepsValue.Capacity * BytesPerCommand;
 
     /// <summary>Forgets the answers that a later command may change.</summary>
     public void Clear()

@@ -8,6 +8,9 @@ namespace Daybook.Core.Features;
 /// repeated, by this instance or by that of a later owner.</summary>
 internal abstract class Removal : IRecordEditor, IStaleStates, IDataEditor
 {
+    /// <summary>The memory of what it keeps from one entry to the next.</summary>
+    public virtual long Bytes => 0;
+
     /// <summary>The partitions with states from which commands can still copy the data. The others are edited after those states are
     /// replaced, or a transaction could store the data again in a partition that has finished.</summary>
     public virtual IEnumerable<PartitionId> Sources => [];

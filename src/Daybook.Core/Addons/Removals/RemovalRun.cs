@@ -46,6 +46,8 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     /// <summary>Whether it waits for the states of another partition.</summary>
     public bool IsWaiting { get; private set; }
 
+    private long Bytes => LedgerRewrite.StretchBytes + removal.Bytes;
+
     private ReportingEditor Editor => new(removal, Job.Progress);
 
     /// <param name="all">The stored progress of all partitions.</param>
@@ -139,6 +141,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     {
         var ledgers = (await owner.Journal.Reader.WholeAsync(cancellationToken).ConfigureAwait(false)).Ledgers;
         var edit = new LedgerEdit(owner.Journal, removal, PaceAsync);
+        using var grant = context.Host.Book.MemoryAccount.Holder("removals").Take(Bytes, Bytes);
         Job.Pace.Begin();
         _rested = context.Host.Time.GetTimestamp();
         foreach (var (link, end) in ledgers.Zip(ledgers.Skip(1).Select(next => next.First)))
@@ -146,6 +149,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
             if (end.Value <= Progress.Next || end == link.First)
                 continue;
             await edit.RunAsync(link, end, cancellationToken).ConfigureAwait(false);
+            grant.Resize(Bytes);
             await SaveAsync(Progress with { Next = end.Value, End = ledgers[^1].First.Value }, cancellationToken).ConfigureAwait(false);
             await PaceAsync(cancellationToken).ConfigureAwait(false);
         }

@@ -46,6 +46,9 @@ internal sealed partial class HostedStorage : IAsyncDisposable
     /// <summary>Logs how many entries an operation has read.</summary>
     public ProgressMeter NewMeter(string operation) => _book.Checked.NewMeter(operation, "entries");
 
+    /// <summary>Takes a backup's buffers from the memory budget, until the result is disposed.</summary>
+    public IDisposable TakeBackupMemory(long bytes) => _book.Engine.Plan.Account.Holder("backups").Take(bytes, bytes);
+
     /// <summary>Logs damage that a backup has met.</summary>
     public void WarnOfDamage(string finding) => LogLeftOut(_book.Checked.Logger, finding);
 

@@ -9,6 +9,9 @@ internal static class EngineMemory
     /// <summary>A dirty head without its state, and its copy in a flush.</summary>
     private const int BytesPerDirtyHead = 300;
 
+    /// <summary>A request with its tasks, without the caller's command.</summary>
+    private const long BytesPerRequest = 500;
+
     public static void Attach(BookEngine engine)
     {
         var (account, shares, services) = (engine.Plan.Account, engine.Plan.Memory, engine.Services);
@@ -21,6 +24,8 @@ internal static class EngineMemory
             keys.MostBytes = shares.KeyBytes;
             account.AddCache("subject-keys", shares.KeyBytes, () => keys.Bytes);
         }
+        account.AddCache(
+            "requests", engine.Plan.Options.MaxRequestsInFlight * BytesPerRequest, () => engine.Local.RequestsInFlight * BytesPerRequest);
         AddPartitions(engine, shares);
     }
 

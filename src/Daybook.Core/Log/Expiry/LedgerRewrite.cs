@@ -9,7 +9,8 @@ namespace Daybook.Core.Log;
 /// <param name="pace">Leaves time to others.</param>
 internal sealed class LedgerRewrite(Journal journal, ExpiringGroups? expired, Func<CancellationToken, ValueTask> pace)
 {
-    private const int StretchBytes = 4 << 20;
+    /// <summary>How much is in flight at most.</summary>
+    public const int StretchBytes = 4 << 20;
 
     /// <summary>Returns what replaces an entry; null to edit none.</summary>
     public Func<JournalEntry, ValueTask<JournalEntry>>? Edit { get; init; }

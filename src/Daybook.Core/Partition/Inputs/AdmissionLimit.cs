@@ -11,6 +11,8 @@ internal sealed class AdmissionLimit(int limit, Scheduler scheduler, TimeProvide
     private Counter _inside;
     private volatile bool _closed;
 
+    public int Count => Volatile.Read(ref _inside.Value);
+
     /// <summary>Whether no request is in flight.</summary>
     public bool IsEmpty => Volatile.Read(ref _inside.Value) == 0;
 

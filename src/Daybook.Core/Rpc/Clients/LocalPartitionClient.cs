@@ -41,6 +41,8 @@ internal sealed class LocalPartitionClient(
     /// <inheritdoc cref="AdmissionLimit.IsEmpty"/>
     public bool IsIdle => admission.IsEmpty;
 
+    public int RequestsInFlight => admission.Count;
+
     public JournalTruncation Truncation => truncation;
 
     public BookAgreement Agreement => agreement;
