@@ -44,6 +44,7 @@ public sealed class CopiedValueTests
 
         var report = await cards.Book.Admin.RedactAsync(s_request);
 
+        Assert.Contains(cards.Book.Engine.Plan.Account.Snapshot(), use => use is { Holder: "removals", Bytes: 0 });
         var timer = await cards.Book.StoredEventsAsync().SingleAsync(e => e.Type == "daybook.command-scheduled.v1");
         var body = JsonNode.Parse(timer.Data.Span)!["body"]!;
         Assert.Equal("till-number-1 [redacted] CreditCard", $"{body["till"]} {body["note"]} {body["tender"]}");

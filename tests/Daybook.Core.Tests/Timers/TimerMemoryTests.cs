@@ -1,6 +1,6 @@
 using Daybook.Core.Features;
 using Daybook.Scheduling;
-using Microsoft.Extensions.Time.Testing;
+using Daybook.Testing.Time;
 
 namespace Daybook.Core.Tests.Timers;
 
@@ -43,7 +43,7 @@ public sealed class TimerMemoryTests
     [Fact]
     public void Slow_failures_do_not_starve_later_timers_of_the_same_time()
     {
-        var time = new FakeTimeProvider(_now);
+        var time = new ManualTime();
         var sends = new TimerSends(new TimerLimits(Share), time, Scheduler.ThreadPool, () => { });
         var (due, attempts) = (Due("a"), 0);
 

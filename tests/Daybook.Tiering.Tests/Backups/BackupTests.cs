@@ -111,6 +111,7 @@ public sealed class BackupTests : IDisposable
         await using var book = await _books.Book().OpenAsync();
         await JarBooks.FillAsync(book);
         await book.BackUpAsync(_books.Under);
+        Assert.Contains(book.Engine.Plan.Account.Snapshot(), use => use is { Holder: "backups", Bytes: 0 });
         await _books.Book("restored").RestoreAsync(_books.Under);
         await using var restored = await _books.Book("restored").OpenAsync();
         foreach (var partition in book.Partitions.Select(status => status.Partition))
