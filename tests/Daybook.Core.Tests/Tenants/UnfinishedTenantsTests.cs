@@ -58,6 +58,33 @@ public sealed class UnfinishedTenantsTests
     }
 
     [Fact]
+    public async Task Order_that_was_noted_before_a_takeover_cannot_be_recorded_after_it()
+    {
+        await FinishAsync("north");
+        var records = new TenantRecords(_coordinator);
+        var repeated = (await records.ReadAsync("north", default))! with { Step = TenantRecord.FirstStep };
+        await UnfinishedTenants.AddAsync(_coordinator, "north", default);
+
+        Assert.True(await (await ReadAsync()).ConfirmFinishedAsync("north", default));
+
+        var error = await Assert.ThrowsAsync<DaybookException>(() => records.WriteAsync(repeated, default).AsTask());
+        Assert.Equal(ErrorCode.VersionMismatch, error.Code);
+    }
+
+    [Fact]
+    public void Order_that_the_previous_owner_recorded_late_is_finished_for_its_caller() => ClubBook.Run(async club =>
+    {
+        var late = new TenantRecord(TenantRecord.NewestFormat, club.Now) { Tenant = "north", Step = TenantRecord.FirstStep };
+        await new TenantRecords(club.Records).WriteAsync(late, default);
+
+        var waiting = club.Book.Admin.OrderAsync(Rpc.TenantOrder.Wait, "north", default).AsTask();
+        await club.PassAsync(60);
+
+        Assert.Equal(TenantState.Suspended, (await club.Book.Admin.GetTenantAsync("north")).State);
+        await waiting;
+    });
+
+    [Fact]
     public async Task More_names_than_fit_into_the_record_are_not_lost()
     {
         for (var i = 0; i < 1000; i++)

@@ -47,6 +47,16 @@ internal sealed class TenantDriver(OffboardingBook book, JobSupervisor jobs)
         }
     }
 
+    /// <summary>Starts on an unfinished order that has no job, because the previous owner recorded it after the takeover.</summary>
+    public void StartIfMissed(string tenant)
+    {
+        lock (_lock)
+        {
+            if (_running.GetValueOrDefault(tenant) is not { } job || !jobs.All.Contains(job))
+                Start(tenant);
+        }
+    }
+
     public void Stop(string tenant)
     {
         if (_running.TryRemove(tenant, out var job))
@@ -79,7 +89,7 @@ internal sealed class TenantDriver(OffboardingBook book, JobSupervisor jobs)
         foreach (var tenant in candidates.Names)
         {
             job.Progress.Heartbeat();
-            if (await IsFinishedAsync(tenant, cancellationToken).ConfigureAwait(false))
+            if (await IsFinishedAsync(candidates, tenant, cancellationToken).ConfigureAwait(false))
                 continue;
             unfinished.Add(tenant);
             Start(tenant);
@@ -89,11 +99,11 @@ internal sealed class TenantDriver(OffboardingBook book, JobSupervisor jobs)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async ValueTask<bool> IsFinishedAsync(string tenant, CancellationToken cancellationToken)
+    private static async ValueTask<bool> IsFinishedAsync(UnfinishedTenants candidates, string tenant, CancellationToken cancellationToken)
     {
         try
         {
-            return await book.Records.ReadAsync(tenant, cancellationToken).ConfigureAwait(false) is not { Step: not null };
+            return await candidates.ConfirmFinishedAsync(tenant, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException) when (!cancellationToken.IsCancellationRequested)
         {

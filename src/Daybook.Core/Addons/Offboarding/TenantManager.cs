@@ -54,6 +54,7 @@ internal sealed class TenantManager
             return found;
         if (order == TenantOrder.Wait)
         {
+            _driver.StartIfMissed(tenant);
             await _driver.WaitForChangeAsync(lead, seen, cancellationToken).ConfigureAwait(false);
             return await LookAsync(tenant, cancellationToken).ConfigureAwait(false);
         }
@@ -105,8 +106,6 @@ internal sealed class TenantManager
         {
             record = record with { Step = record.Step ?? TenantRecord.FirstStep, Error = null };
             record = await _book.Records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
-            if (found is { Step: null } && found.Deletes == deletes) // a takeover may just have read it as finished
-                await _driver.NoteOrderAsync(tenant, cancellationToken).ConfigureAwait(false);
         }
         finally
         {

@@ -49,6 +49,10 @@ internal sealed class TenantRecords(ICoordinator coordinator)
             coordinator, KeyOf(record.Tenant, record.Deletes), record.ToBytes(), record.Version, cancellationToken).ConfigureAwait(false),
     };
 
+    /// <summary>Gives a stored record a new version, so that those who have read it before cannot replace it.</summary>
+    public async ValueTask FenceAsync(TenantRecord record, CancellationToken cancellationToken) => await coordinator
+        .PutAsync(KeyOf(record.Tenant, record.Deletes), record.ToBytes(), record.Version, cancellationToken).ConfigureAwait(false);
+
     public async ValueTask EndSuspensionAsync(string tenant, CancellationToken cancellationToken)
     {
         if (await coordinator.ReadAsync(KeyOf(tenant, deletes: false), cancellationToken).ConfigureAwait(false) is { } record)

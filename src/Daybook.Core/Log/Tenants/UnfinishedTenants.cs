@@ -48,8 +48,21 @@ internal sealed class UnfinishedTenants
         while (!await found.TryReplaceAsync([.. found.Names.Union([tenant])], cancellationToken).ConfigureAwait(false));
     }
 
+    /// <summary>Whether a tenant may be left out. An order that has added it may still be about to write its record. So a finished record
+    /// is written again, which makes that order fail and start over.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: the order was faster.</exception>
+    public async ValueTask<bool> ConfirmFinishedAsync(string tenant, CancellationToken cancellationToken)
+    {
+        var records = new TenantRecords(_coordinator);
+        var record = await records.ReadAsync(tenant, cancellationToken).ConfigureAwait(false);
+        if (record is { Step: null } && _version is not null) // without the cache, no order has added a tenant
+            await records.FenceAsync(record, cancellationToken).ConfigureAwait(false);
+        return record?.Step is null;
+    }
+
     /// <summary>Records that only these tenants may be unfinished.</summary>
-    /// <returns>False if the record has changed since it was read.</returns>
+    /// <returns>False if the record has changed since it was read, or the write is in doubt. Its content cannot settle that, because it may
+    /// be the same as before.</returns>
     public async ValueTask<bool> TryReplaceAsync(string[] names, CancellationToken cancellationToken)
     {
         var record = names.Length <= MostNames ? new UnfinishedRecord(CheckRecords.Format, names, HashWithout(names))
@@ -57,10 +70,10 @@ internal sealed class UnfinishedTenants
         var bytes = JsonSerializer.SerializeToUtf8Bytes(record, UnfinishedJson.Default.UnfinishedRecord);
         try
         {
-            await SettledWrite.WriteAsync(_coordinator, Key, bytes, _version, cancellationToken).ConfigureAwait(false);
+            await _coordinator.PutAsync(Key, bytes, _version, cancellationToken).ConfigureAwait(false);
             return true;
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+        catch (DaybookException e) when (e is InDoubtException || e.Code == ErrorCode.VersionMismatch)
         {
             return false;
         }
