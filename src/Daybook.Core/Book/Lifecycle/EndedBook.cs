@@ -13,7 +13,8 @@ namespace Daybook;
 /// <param name="ownership">A replica that forwards to the owner has nothing to end, and does not poll.</param>
 internal sealed class EndedBook(Opening<StoredBook> storage, PartitionRouter router, IBookOwnership ownership)
 {
-    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+    /// <summary>Together with <see cref="DerivedHealer"/>, this stays below one request a second.</summary>
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(1040);
 
     public void Start(JobSupervisor jobs) => jobs.Start(new("book-end-watch") { Backoff = new(s_interval, s_interval) }, StepAsync);
 
