@@ -74,6 +74,21 @@ public sealed class OnlyCopyTests
         Assert.NotNull((await _sales.ManifestAsync()).FindDerived(run));
     }
 
+    [Fact]
+    public async Task Owner_keeps_a_run_that_it_cannot_read_if_the_journal_is_damaged_too()
+    {
+        await using var book = await OpenAsync(truncates: false);
+        var (owner, run) = (book.OwnerOf(default), await _sales.DamageAsync(LedgerPurpose.Heads));
+        var link = owner.Journal.Manifest.Ledgers[0].Stored;
+        _sales.Ledgers.IsDamaged = (ledger, entry) => ledger == run || (ledger == link && entry == 1);
+
+        var error = await Assert.ThrowsAsync<DaybookException>(() => owner.Heads.FindAsync(["sale/1"], default).AsTask());
+
+        Assert.Contains($"ledger {link} is damaged or lost too", error.Message, StringComparison.Ordinal);
+        Assert.NotNull((await _sales.ManifestAsync()).FindDerived(run));
+        Assert.Same(owner, book.OwnerOf(default));
+    }
+
     private async Task<Book> OpenAsync(bool truncates)
     {
         var book = await _sales.Builder().OpenAsync();

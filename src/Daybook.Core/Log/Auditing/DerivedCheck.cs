@@ -3,6 +3,9 @@ namespace Daybook.Core.Log;
 /// <summary>Reads the runs, summaries and recovery points of a book, which may be running, and reports damage to their owners.</summary>
 internal sealed class DerivedCheck(StoredBook book)
 {
+    /// <inheritdoc cref="JournalReader.EntryRead"/>
+    public Action? EntryRead { get; init; }
+
     /// <summary>Checks every derived ledger that a manifest names.</summary>
     public async ValueTask<List<DerivedDamage>> RunAsync(CancellationToken cancellationToken)
     {
@@ -29,10 +32,23 @@ internal sealed class DerivedCheck(StoredBook book)
             || manifest.FindDerived(ledger) is not { } purpose)
             return null;
         await DamageReports.AddAsync(book.Coordinator, BookKeys.Manifest(partition), ledger, cancellationToken).ConfigureAwait(false);
-        var whyNeeded = manifest.Without(ledger) is { } rest
-            ? await FindDamagedSourceAsync(partition, SourcesOf(purpose, rest), cancellationToken).ConfigureAwait(false)
-            : "the records that it was made from were truncated";
+        var whyNeeded = await WhyNeededAsync(partition, ledger, cancellationToken).ConfigureAwait(false);
         return new DerivedDamage(partition, ledger, purpose, failure, whyNeeded);
+    }
+
+    /// <summary>Reads what a ledger would be rebuilt from.</summary>
+    /// <returns>Why the journal cannot replace it; null if it can, or if the ledger was replaced meanwhile.</returns>
+    public async ValueTask<string?> WhyNeededAsync(PartitionId partition, LedgerId ledger, CancellationToken cancellationToken)
+    {
+        if (await ReadManifestAsync(partition, cancellationToken).ConfigureAwait(false) is not { } manifest
+            || manifest.FindDerived(ledger) is not { } purpose)
+            return null;
+        if (manifest.Without(ledger) is not { } rest)
+            return "the records that it was made from were truncated";
+        if (purpose == LedgerPurpose.Heads && rest is { Start.Value: 0, RecoveryPoint: { } point }
+            && await FindFailureAsync(point.Ledger, cancellationToken).ConfigureAwait(false) is not null)
+            rest = rest with { RecoveryPoint = null }; // the takeover would replay the whole journal
+        return await FindDamagedSourceAsync(partition, SourcesOf(purpose, rest), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The ledgers that a takeover must read after a drop. Nothing waits for summaries.</summary>
@@ -88,7 +104,10 @@ internal sealed class DerivedCheck(StoredBook book)
             var reader = await book.Ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
             var (isClosed, last) = (reader.IsClosed, default(JournalEntry?));
             await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
+            {
                 last = JournalReader.Verified(ledger, entry);
+                EntryRead?.Invoke();
+            }
             return !isClosed || IsComplete(LedgerOrigin.TryRead(reader.Metadata.Span)?.Purpose, last) ? null
                 : new DaybookException(ErrorCode.Corrupted, $"Ledger {ledger} is incomplete.");
         }

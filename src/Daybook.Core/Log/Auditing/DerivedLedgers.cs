@@ -34,6 +34,13 @@ internal static class DerivedLedgers
     public static JournalManifest? Without(this JournalManifest manifest, HeadRun run) =>
         manifest.WithOnly(manifest.Heads?.Take(manifest.Heads.Runs.Count(other => other.Last < run.First))?.Before(manifest.HeadsEnd));
 
+    /// <summary>Marks those of some derived ledgers as loose that the manifest does not name. They hold states and the names of streams,
+    /// and a removal ends only once the loose ledgers are deleted.</summary>
+    public static JournalManifest Discarding(this JournalManifest manifest, IEnumerable<LedgerId> derived) =>
+        derived.Where(ledger => manifest.FindDerived(ledger) is null).Union(manifest.Loose ?? []).ToArray() is [_, ..] loose
+            ? manifest with { Loose = loose }
+            : manifest;
+
     private static JournalManifest? WithoutCommands(JournalManifest manifest, CommandIndex index, LedgerId ledger)
     {
         var run = index.Runs.First(each => each.Layout.Ledger == ledger);

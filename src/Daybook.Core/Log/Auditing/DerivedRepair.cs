@@ -23,8 +23,10 @@ internal sealed class DerivedRepair(StoredBook book, Action<string> report)
     private async ValueTask<bool> TryDropAsync(DerivedDamage damage, CancellationToken cancellationToken)
     {
         var key = BookKeys.Manifest(damage.Partition);
-        if (await book.Coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is not { } record
-            || JournalManifest.Parse(key, record.Value.Span).Without(damage.Ledger) is not { } rest)
+        if (await book.Coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is not { } record)
+            return false;
+        var manifest = JournalManifest.Parse(key, record.Value.Span);
+        if (manifest.Without(damage.Ledger)?.Discarding(manifest.Derived().Select(side => side.Ledger)) is not { } rest)
             return false;
         await book.Coordinator.UpdateAsync(key, rest.ToBytes(), record.Version, cancellationToken).ConfigureAwait(false);
         await DamageReports.RemoveAsync(book.Coordinator, damage.Partition, damage.Ledger, cancellationToken).ConfigureAwait(false);

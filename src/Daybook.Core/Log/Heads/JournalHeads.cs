@@ -16,8 +16,17 @@ internal sealed class JournalHeads(Journal journal) : IHeadStore
     public ValueTask CommitAsync(LedgerId written, Func<HeadIndex?, HeadIndex> change, Action changed) => journal.Side.CommitAsync(
         written, (manifest, _) => new(manifest with { Heads = change(manifest.Heads), Level = manifest.Level ?? BookLevels.V03 }), changed);
 
-    /// <summary>Whether a replay can make up for a run and all later ones. It cannot if their records were truncated.</summary>
-    public bool CanDrop(HeadRun run) => Manifest.Without(run) is not null;
+    /// <inheritdoc cref="DerivedCheck.WhyNeededAsync"/>
+    public async ValueTask<string?> WhyNeededAsync(PartitionId partition, LedgerId ledger, CancellationToken cancellationToken)
+    {
+        while (true) // a recovery point that is written meanwhile needs the run, so the replay would begin earlier
+        {
+            var start = Manifest.Without(ledger)?.ReplayStart;
+            var why = await journal.NewCheck().WhyNeededAsync(partition, ledger, cancellationToken).ConfigureAwait(false);
+            if (why is not null || Manifest.Without(ledger)?.ReplayStart == start)
+                return why;
+        }
+    }
 
     /// <summary>Takes a run and all later ones out of the manifest. No flush may follow in this ownership.</summary>
     public ValueTask DropAsync(HeadRun run) => journal.Side.CommitAsync(null, (manifest, _) => new(manifest.Without(run) ?? manifest));
@@ -28,7 +37,7 @@ internal sealed class JournalHeads(Journal journal) : IHeadStore
     {
         if (Manifest.Heads?.Runs.FirstOrDefault(run => run.End > journal.RecoveredNext) is not { } ahead)
             return;
-        if (!CanDrop(ahead))
+        if (Manifest.Without(ahead) is null)
             throw new DaybookException(ErrorCode.Corrupted, $"The journal of partition {partition} ends at offset " +
                 $"{journal.RecoveredNext}, but its stream index shows later records. Restore the book from a backup.");
         await DropAsync(ahead).ConfigureAwait(false);

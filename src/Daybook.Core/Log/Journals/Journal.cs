@@ -80,9 +80,7 @@ internal sealed class Journal(
         RecoveryPoint point = null!;
         return Side.ReplaceAsync(
             Side.Origin(LedgerPurpose.RecoveryPoint), async writer => point = await fill(writer).ConfigureAwait(false),
-            (r, _) => r.Start.Value > 0 && point.Heads > r.HeadsEnd // only the old point can still restore the streams
-                ? throw new DaybookException(ErrorCode.Unavailable, "A damaged run that the new recovery point needs was dropped.")
-                : r with { RecoveryPoint = point, Level = r.Level ?? (point.Heads is null ? null : BookLevels.V03) },
+            (r, _) => r with { RecoveryPoint = point, Level = r.Level ?? (point.Heads is null ? null : BookLevels.V03) },
             cancellationToken);
     }
 
@@ -125,6 +123,9 @@ internal sealed class Journal(
 
     /// <summary>Writes the runs of the command index.</summary>
     public CommandRunStore NewRunStore() => new(Side.Origin(LedgerPurpose.Commands), Side.WriteAsync, scheduler);
+
+    /// <summary>Reads from the stores, so that no cache hides damage.</summary>
+    public DerivedCheck NewCheck() => new(new StoredBook(ledgers, record.Pages.Coordinator)) { EntryRead = Reader.EntryRead };
 
     /// <summary>Raises <see cref="JournalManifest.Level"/>.</summary>
     public ValueTask RaiseAsync(Version level, CancellationToken cancellationToken) =>

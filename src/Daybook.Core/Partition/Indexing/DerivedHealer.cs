@@ -79,18 +79,18 @@ internal sealed partial class DerivedHealer(Opening<StoredBook> storage, Partiti
         // A recovery point is written from memory, so it needs no records.
         var problem = damage.CanBeDropped || damage.Purpose == LedgerPurpose.RecoveryPoint ? null : damage.Message;
         if (problem is null)
-            await RebuildAsync(owner, damage).ConfigureAwait(false);
+            await RebuildAsync(owner, damage, stopping).ConfigureAwait(false);
         else
             LogNotRebuilt(problem);
         _examined[ledger] = (owner.Journal.Epoch, services.Time.GetTimestamp(), problem);
         return problem;
     }
 
-    private ValueTask RebuildAsync(PartitionOwner owner, DerivedDamage damage)
+    private ValueTask RebuildAsync(PartitionOwner owner, DerivedDamage damage, CancellationToken stopping)
     {
         LogRebuilding(damage.Ledger, damage.Purpose, damage.Partition, damage.Failure);
         if (damage.Purpose == LedgerPurpose.Heads)
-            return owner.Heads.RebuildAsync(damage.Ledger);
+            return owner.Heads.RebuildAsync(damage.Ledger, stopping);
         if (damage.Purpose == LedgerPurpose.Commands)
             owner.Index.Rebuild(damage.Ledger);
         else if (damage.Purpose == LedgerPurpose.Summaries)

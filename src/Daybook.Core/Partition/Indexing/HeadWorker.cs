@@ -16,16 +16,19 @@ internal sealed partial class HeadWorker : IDisposable
     private readonly JournalHeads _store;
     private readonly PartitionServices _services;
     private readonly AsyncLock _flushing;
+    private readonly AsyncLock _dropping;
     private readonly Job _flushes;
     private readonly Job _merges;
     private readonly Job _filters;
     private readonly ConditionLog _fails;
     private PartitionOwner? _owner;
+    private (LedgerId Ledger, string Reason)? _kept; // so that not every failed lookup reads the journal
 
     public HeadWorker(PartitionId partition, Journal journal, PartitionServices services)
     {
         (_partition, _store, _services, _fails) = (partition, new JournalHeads(journal), services, new ConditionLog(services.Time));
         (Indexer, States, _flushing) = (new(_store, services.HeadMemory), new(services), new(services.Scheduler));
+        _dropping = new(services.Scheduler);
         var jobs = new IndexJobs(services.Jobs, partition, FailedAsync, _ended.Token);
         _flushes = new IndexJobs(services.Jobs, partition, FlushFailedAsync, _ended.Token).Start("stream-index", FlushIfDueAsync);
         _merges = jobs.Start("stream-index-merge", token => MergeAsync(long.MaxValue, token));
@@ -49,7 +52,7 @@ internal sealed partial class HeadWorker : IDisposable
         }
         catch (DaybookException e) when (Indexer.Open.Current.All.Any(open => open.IsDamaged))
         {
-            throw await ExplainAsync(e).ConfigureAwait(false);
+            throw await ExplainAsync(e, stopping).ConfigureAwait(false);
         }
         var prepared = state.Prepared.Values.SelectMany(transaction => transaction.Writes).Select(write => write.Stream);
         foreach (var stream in state.Streams.IsPartial ? prepared.Append(_services.Map.OwnStreamOf(_partition)) : [])
@@ -98,7 +101,7 @@ internal sealed partial class HeadWorker : IDisposable
         catch (Exception e) when (e is not OperationCanceledException)
         {
             Log(e);
-            throw await ExplainAsync(e).ConfigureAwait(false);
+            throw await ExplainAsync(e, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -135,10 +138,10 @@ internal sealed partial class HeadWorker : IDisposable
     }
 
     /// <summary>Drops a damaged run and ends the ownership, so that the next one rebuilds the run.</summary>
-    public async ValueTask RebuildAsync(LedgerId damaged)
+    public async ValueTask RebuildAsync(LedgerId damaged, CancellationToken cancellationToken)
     {
         Indexer.Open.Current.All.FirstOrDefault(open => open.Run.Layout.Ledger == damaged)?.MarkDamaged();
-        await DropDamagedAsync().ConfigureAwait(false);
+        await DropDamagedAsync(checksAgain: true, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Completes when no background work is left, or what was cancelled has ended.</summary>
@@ -204,22 +207,44 @@ internal sealed partial class HeadWorker : IDisposable
     }
 
     /// <summary>The error for a read that has failed. A takeover that can never succeed fails for good.</summary>
-    private async ValueTask<DaybookException> ExplainAsync(Exception failure)
+    private async ValueTask<DaybookException> ExplainAsync(Exception failure, CancellationToken cancellationToken)
     {
-        if (await DropDamagedAsync().ConfigureAwait(false) is not { } lost)
+        if (await DropDamagedAsync(checksAgain: false, cancellationToken).ConfigureAwait(false) is not { } kept)
             return PartitionErrors.HeadsUnreadable(_partition, failure);
-        return PartitionErrors.HeadsLost(_partition, lost, _owner is null ? ErrorCode.Corrupted : ErrorCode.Unavailable, failure);
+        var code = _owner is null ? ErrorCode.Corrupted : ErrorCode.Unavailable;
+        return PartitionErrors.HeadsLost(_partition, kept.Ledger, kept.Reason, code, failure);
     }
 
-    /// <summary>Takes a damaged run and all later ones out of the manifest, and ends the ownership: the next one replays their records.
-    /// If those were truncated, lookups in the run keep failing. Never throws.</summary>
-    /// <returns>The ledger of a run that cannot be rebuilt; null if there is none.</returns>
-    private async ValueTask<LedgerId?> DropDamagedAsync()
+    /// <summary>Drops the oldest damaged run, once the records that replace it have been read. If those were truncated or are damaged too,
+    /// the run stays, and lookups in its damaged part keep failing. Never throws.</summary>
+    /// <returns>A run that cannot be rebuilt; null if there is none, or if the check has failed.</returns>
+    private async ValueTask<(LedgerId Ledger, string Reason)?> DropDamagedAsync(bool checksAgain, CancellationToken cancellationToken)
     {
         if (_ended.IsCancellationRequested || Indexer.Open.Current.All.LastOrDefault(open => open.IsDamaged) is not { Run: var damaged })
             return null;
-        if (!_store.CanDrop(damaged))
-            return damaged.Layout.Ledger;
+        var ledger = damaged.Layout.Ledger;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(_ended.Token, cancellationToken);
+        try
+        {
+            using var turn = await _dropping.EnterAsync(stop.Token).ConfigureAwait(false);
+            if (!checksAgain && _kept?.Ledger == ledger)
+                return _kept;
+            if (await _store.WhyNeededAsync(_partition, ledger, stop.Token).ConfigureAwait(false) is { } reason)
+                return _kept = (ledger, reason);
+            if (!_ended.IsCancellationRequested && _store.Manifest.FindDerived(ledger) is not null)
+                await DropAsync(damaged).ConfigureAwait(false);
+        }
+        catch (Exception e) // the next failed lookup or the repair job tries again
+        {
+            if (!stop.IsCancellationRequested)
+                Log(e);
+        }
+        return null;
+    }
+
+    /// <summary>Takes a run and all later ones out of the manifest, and ends the ownership: the next one replays their records.</summary>
+    private async ValueTask DropAsync(HeadRun damaged)
+    {
         await _services.Scheduler.CancelAsync(_ended).ConfigureAwait(false); // no flush may continue the shorter index
         try
         {
@@ -230,7 +255,6 @@ internal sealed partial class HeadWorker : IDisposable
             Log(e);
         }
         _owner?.Stop(PartitionErrors.HeadsDamaged(_partition, damaged.Layout.Ledger));
-        return null;
     }
 
     private ValueTask FlushFailedAsync(Exception failure)
@@ -247,7 +271,7 @@ internal sealed partial class HeadWorker : IDisposable
             return;
         }
         Log(failure);
-        await DropDamagedAsync().ConfigureAwait(false);
+        await DropDamagedAsync(checksAgain: false, _ended.Token).ConfigureAwait(false);
     }
 
     private void Log(Exception failure)

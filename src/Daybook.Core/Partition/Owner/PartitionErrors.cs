@@ -79,9 +79,9 @@ internal static class PartitionErrors
     public static DaybookException HeadsDamaged(PartitionId partition, LedgerId ledger) => new(ErrorCode.Unavailable,
         $"Ledger {ledger} of the stream index of partition {partition} is damaged or lost. The next owner rebuilds it from the journal.");
 
-    public static DaybookException HeadsLost(PartitionId partition, LedgerId ledger, ErrorCode code, Exception why) => new(code,
-        $"Ledger {ledger} of the stream index of partition {partition} is damaged or lost, and cannot be rebuilt because the journal " +
-        $"was truncated. Restore the book from a backup. The read failed with: {ExceptionText.Of(why)}", why);
+    public static DaybookException HeadsLost(PartitionId partition, LedgerId ledger, string reason, ErrorCode code, Exception why) => new(
+        code, $"Ledger {ledger} of the stream index of partition {partition} is damaged or lost, and cannot be rebuilt because " +
+        $"{reason}. Restore the book from a backup. The read failed with: {ExceptionText.Of(why)}", why);
 
     public static DaybookException ListedDuringUpgrade(PartitionId partition) => new(ErrorCode.NotOwner,
         $"The level of partition {partition} was raised while its streams were being listed; list them again.");
