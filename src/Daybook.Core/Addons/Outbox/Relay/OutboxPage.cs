@@ -9,15 +9,16 @@ internal sealed record OutboxPage(List<OutboxRow> Rows, bool IsCut)
 {
     public const int MostRows = 1000;
 
-    private const int MostChars = 8 << 20;
+    private const int ScannedChars = 1 << 20;
 
-    public static async ValueTask<OutboxPage> ReadAsync(IOutboxTable table, string first, CancellationToken cancellationToken)
+    public static async ValueTask<OutboxPage> ReadAsync(
+        IOutboxTable table, string first, long mostChars, CancellationToken cancellationToken)
     {
         var (rows, chars) = (new List<OutboxRow>(), 0L);
         await foreach (var row in table.ReadAsync(first, MostRows, cancellationToken).ConfigureAwait(false))
         {
             rows.Add(row);
-            if ((chars += row.Content.Length) >= MostChars)
+            if ((chars += row.Content.Length) >= mostChars)
                 return new(rows, IsCut: true);
         }
         return new(rows, rows.Count == MostRows);
@@ -29,7 +30,7 @@ internal sealed record OutboxPage(List<OutboxRow> Rows, bool IsCut)
     {
         for (var first = ""; first is not null;)
         {
-            var page = await ReadAsync(table, first, cancellationToken).ConfigureAwait(false);
+            var page = await ReadAsync(table, first, ScannedChars, cancellationToken).ConfigureAwait(false);
             yield return page.Rows;
             first = page.IsCut ? OutboxKey.Next(page.Rows[^1].Key) : null;
         }

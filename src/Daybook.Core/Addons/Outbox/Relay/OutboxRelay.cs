@@ -12,7 +12,8 @@ namespace Daybook.Outboxes;
 /// </summary>
 internal sealed class OutboxRelay
 {
-    private const long MostWeight = 16 << 20;
+    /// <summary>A row is in memory as text and as a command.</summary>
+    private const int BytesPerChar = 4;
 
     /// <summary>How long a step waits for its batches. Slower ones continue next to the following steps.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(100);
@@ -29,7 +30,8 @@ internal sealed class OutboxRelay
     private readonly CancellationToken _ownership;
     private readonly Dictionary<string, BatchRun> _runs = [];
     private readonly HashSet<string> _postponed = []; // until the next full pass
-    private readonly TenantShares _shares = new(MostWeight);
+    private readonly TenantShares _shares;
+    private readonly long _room;
     private HashSet<LetterKey>? _letters; // listed again in each full pass, since only that retries a row
     private string? _error, _earlierError;
 
@@ -38,6 +40,8 @@ internal sealed class OutboxRelay
         (_book, _table, _ownership, _clock) = (book, table, ownership, book.Scheduler.RunningClock(book.Time));
         (_scan, _stepping, _runEnded) = (new(_clock), new(book.Scheduler), new(book.Scheduler));
         _memory = book.Engine.Plan.Account.Holder("outbox").Take(0, 0);
+        _room = Math.Clamp(_memory.Holder.Share.Size / 8 / BytesPerChar, 1 << 20, 16 << 20);
+        _shares = new(_room);
         ownership.Register(_memory.Dispose);
         Waiters = new(table, book.Scheduler, _clock);
         var options = new JobOptions("outbox-relay")
@@ -80,7 +84,7 @@ internal sealed class OutboxRelay
         if (hasRoom)
             await SendAsync(await ReadAsync(stop).ConfigureAwait(false), stop).ConfigureAwait(false);
         await DeleteFinishedAsync(stop).ConfigureAwait(false);
-        _memory.Resize(_runs.Values.Sum(run => run.Weight));
+        CountMemory();
         var pause = hasRoom ? _scan.Pause : s_patience;
         return (_error ?? _earlierError ?? Slowness()) is { } reason ? NextRun.Blocked(reason, pause) : NextRun.After(pause);
     }
@@ -93,7 +97,7 @@ internal sealed class OutboxRelay
     {
         if (_scan.Next(out var beginsFullPass) is not { } first)
             return [];
-        var page = await OutboxPage.ReadAsync(_table, first, stop).ConfigureAwait(false);
+        var page = await OutboxPage.ReadAsync(_table, first, _room / 2, stop).ConfigureAwait(false);
         if (beginsFullPass)
         {
             (_earlierError, _error) = (page.Rows.Count == 0 ? null : _error, null);
@@ -112,8 +116,11 @@ internal sealed class OutboxRelay
             if (_shares.TryTake(run.Tenant, run.Weight))
                 runs.Add(_runs[batch.Key] = run);
         }
+        CountMemory();
         return runs;
     }
+
+    private void CountMemory() => _memory.Resize(BytesPerChar * _runs.Values.Sum(run => run.Weight));
 
     private async ValueTask<HashSet<LetterKey>> ListLettersAsync(CancellationToken stop)
     {
