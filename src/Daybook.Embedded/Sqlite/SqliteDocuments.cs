@@ -25,6 +25,7 @@ internal sealed class SqliteDocuments<TDocument>
     private readonly string _upsert;
     private readonly string _delete;
     private ArrayBufferWriter<byte> _buffer = new();
+    private int _events;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: JSON loses a member of the documents.</exception>
     internal SqliteDocuments(ProjectionId projection, IDocumentProjection<TDocument> code, SqliteProjectionOptions options)
@@ -48,12 +49,15 @@ internal sealed class SqliteDocuments<TDocument>
 
     internal SqliteShapes Shapes { get; }
 
+    internal DocumentWeight Weight { get; } = new();
+
     internal bool Concerns(ProjectedEvent projected) => _fold.Concerns(projected);
 
     /// <summary>Finds the documents that events change.</summary>
     internal void Plan(ProjectionBatch batch)
     {
         Clear();
+        _events = batch.Events.Count;
         _fold.Plan(batch, checkpoint: default);
     }
 
@@ -83,6 +87,7 @@ internal sealed class SqliteDocuments<TDocument>
         _folded.EnsureCapacity(_fold.Slots.Count);
         foreach (var slot in _fold.Slots.OrderBy(s => s.Key, StringComparer.Ordinal)) // neighbours in the tree follow each other
             _folded.Add((slot.Key, slot.Document is null ? null : Json(slot).ToArray()));
+        Weight.Note(_events, _folded.Select(each => (each.Json ?? _stored.GetValueOrDefault(each.Key).Json)?.Length ?? 0));
     }
 
     internal void Write(SqliteSession session)

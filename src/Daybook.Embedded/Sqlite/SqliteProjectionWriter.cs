@@ -42,6 +42,8 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
         return next;
     }
 
+    public override DocumentWeight? Weight => Documents.Weight;
+
     public override bool Ignores(ProjectedEvent projected) => !Documents.Concerns(projected);
 
     protected override async ValueTask WriteAsync(

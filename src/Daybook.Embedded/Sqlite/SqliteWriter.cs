@@ -31,6 +31,8 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
         return WriteAsync(batch.Whole, batch, Task.CompletedTask, cancellationToken);
     }
 
+    public virtual DocumentWeight? Weight => null;
+
     public virtual bool Ignores(ProjectedEvent projected) => false;
 
     public ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)

@@ -20,10 +20,13 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
 
     private readonly Dictionary<string, DocumentSlot<TDocument>> _loading = new(StringComparer.Ordinal);
     private ArrayBufferWriter<byte>? _buffer;
+    private int _events;
+    private int _largestLoaded;
 
     public void Plan(ProjectionBatch batch, JournalOffset from)
     {
         _loading.Clear();
+        (_events, _largestLoaded) = (batch.Events.Count, 0);
         var slots = fold.Plan(batch, from);
         _loading.EnsureCapacity(slots.Count);
         foreach (var slot in slots)
@@ -37,7 +40,9 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
         while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
         {
             var key = rows.GetString(0);
-            _loading[key].Load(target.Parse(rows.GetFieldValue<byte[]>(1), key));
+            var json = rows.GetFieldValue<byte[]>(1);
+            _loading[key].Load(target.Parse(json, key));
+            _largestLoaded = Math.Max(_largestLoaded, json.Length);
         }
     }
 
@@ -62,6 +67,7 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
                 gone.Add(slot.Key);
             }
         }
+        target.Weight.Note(_events, documents.Select(static json => json.Length).Concat(Enumerable.Repeat(_largestLoaded, gone.Count)));
         if (keys.Count > 0)
         {
             yield return Upsert(keys, documents);

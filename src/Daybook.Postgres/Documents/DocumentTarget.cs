@@ -72,6 +72,8 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
 
     public bool IsPure => true;
 
+    public DocumentWeight Weight { get; } = new();
+
     private DocumentFold<TDocument> Keys => field ??= Fold();
 
     public bool Ignores(ProjectedEvent projected) => !Keys.Concerns(projected);

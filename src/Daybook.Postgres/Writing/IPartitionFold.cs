@@ -76,6 +76,9 @@ internal interface IProjectionTarget
     /// <summary>Whether its code only computes rows, and never uses the connection. Only then can its events share a transaction.</summary>
     bool IsPure => false;
 
+    /// <inheritdoc cref="IGroupedWriter.Weight"/>
+    DocumentWeight? Weight => null;
+
     /// <inheritdoc cref="IGroupedWriter.Ignores"/>
     bool Ignores(ProjectedEvent projected) => false;
 

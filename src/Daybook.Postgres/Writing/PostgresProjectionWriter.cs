@@ -39,6 +39,8 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, 
 
     public bool IsAtomic { get; }
 
+    public DocumentWeight? Weight => _target.Weight;
+
     internal IProjectionTarget Target => _target;
 
     public void CheckCode() => _target.CheckCode();

@@ -59,6 +59,21 @@ public sealed class BatchMemoryTests
     }
 
     [Fact]
+    public async Task Read_without_a_grant_shrinks_when_memory_is_short()
+    {
+        await using var book = await Builder().OpenAsync();
+        for (var i = 0; i < 10; i++)
+            await book.Insist(new Write($"{i}", new string('x', 20_000)));
+        var (feed, account) = (await book.OpenFeedAsync(default, Runs.Limit), book.Engine.Plan.Account);
+        var usual = await feed.ReadAsync(default, Events, Runs.Limit);
+
+        using (account.Holder("hung").Take(account.Budget, account.Budget))
+            Assert.InRange((await feed.ReadAsync(default, Events, Runs.Limit)).Events.Count, 1, usual.Events.Count - 1);
+
+        Assert.Equal(0, account.Holder("other-reads").Bytes);
+    }
+
+    [Fact]
     public async Task Parked_projection_holds_nothing()
     {
         await FillAsync();

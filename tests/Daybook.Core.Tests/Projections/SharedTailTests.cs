@@ -79,6 +79,20 @@ public sealed class SharedTailTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Nothing_is_kept_for_the_last_reader()
+    {
+        _feed.Append("a", new Added(1));
+        _feed.Append("a", new Added(2));
+        using var last = _tail.Join();
+        using (_tail.Join())
+            Assert.NotNull(await last.ReadAsync(default, 1, _lease, Runs.Limit));
+
+        _lease.Dispose();
+
+        Assert.Equal(0, _account.Holder("shared-batches").Bytes);
+    }
+
+    [Fact]
     public async Task Single_reader_shares_nothing()
     {
         _feed.Append("a", new Added(1));

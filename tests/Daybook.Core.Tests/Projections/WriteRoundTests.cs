@@ -20,7 +20,10 @@ public sealed class WriteRoundTests : IAsyncLifetime
     private readonly ProjectionHost _host;
 
     public WriteRoundTests() =>
-        _host = new ProjectionHost([_writer], MemoryEventFeed.Decoder, null, _time, new Random(1), null, new OwnScheduler());
+        _host = new ProjectionHost([_writer], MemoryEventFeed.Decoder, null, _time, new Random(1), null, new OwnScheduler())
+        {
+            Memory = new MemoryAccount(16 << 20, 4 << 20, Scheduler.ThreadPool, TimeProvider.System),
+        };
 
     public async Task InitializeAsync()
     {
@@ -145,6 +148,36 @@ public sealed class WriteRoundTests : IAsyncLifetime
         Assert.Equal((broken, broken.Offset), (_host.Status[0].ParkedAt?.Position, _host.Status[0].Checkpoint));
     }
 
+    [Fact]
+    public async Task Rest_of_a_batch_that_filled_its_memory_does_not_wait_for_a_tick()
+    {
+        await MakeBusyAsync();
+        var full = new ProjectionOptions().BatchRecords;
+        for (var i = 0; i < full + 5; i++)
+            _feeds[0].Append("s", new Added(1, "a"));
+
+        _time.Advance(s_tick);
+
+        await WrittenAsync($"0:{9 + full}-{14 + full}", $"0:9-{9 + full}");
+    }
+
+    [Theory, InlineData(6, "0:12-15 0:9-12"), InlineData(7, "0:12-15 0:15-16 0:9-12")]
+    public async Task J8_large_documents_are_written_in_parts_of_whole_records_up_to_a_failing_event(int records, string writes)
+    {
+        await MakeBusyAsync();
+        _writer.Weight = new DocumentWeight();
+        for (var i = 0; i < records; i++)
+            _feeds[0].Append("s", new Added(1, "b"), new Added(1, "b"), new Added(1, "b"));
+        var broken = _feeds[0].Append("s", new Broken());
+
+        _time.Advance(s_tick);
+
+        await Wait.UntilAsync(() => _host.Status[0].State == ProjectionState.Parked, "it parks");
+        await WrittenAsync(writes.Split(' '));
+        Assert.Equal(broken.Offset, _host.Status[0].Checkpoint);
+        Assert.Equal(3 * records, (await _writer.Model.GetAsync("b"))!.Count);
+    }
+
     /// <summary>Leaves the runner of partition 0 waiting for a tick, at offset 9.</summary>
     private async Task MakeBusyAsync()
     {
@@ -178,6 +211,8 @@ public sealed class WriteRoundTests : IAsyncLifetime
         internal ConcurrentQueue<string> Written { get; } = [];
 
         public ProjectionId Projection => Model.Projection;
+
+        public DocumentWeight? Weight { get; set; }
 
         public bool Ignores(ProjectedEvent projected) => !new CountingProjection().KeysOf(projected).Any();
 

@@ -43,8 +43,39 @@ public sealed class StarvationTests
             await script.PassAsync(1);
 
             Assert.Contains($"read while {Fitting} are waiting", book.Book.Projections.Status.Single().Error, StringComparison.Ordinal);
-        });
+        }, WithBudget(2L << 30));
     }
+
+    [Fact]
+    public void Reaction_with_a_parked_stream_continues_when_other_queues_release_their_memory()
+    {
+        var script = new Script { Concurrency = 2 };
+        script.Asked = projected =>
+        {
+            if (projected.Recorded.Type == "scan")
+                throw new InvalidOperationException("It parks.");
+        };
+        ScriptedBook.Run(script, async book =>
+        {
+            var account = book.Book.Engine.Plan.Account;
+            using (account.Holder("reaction-queues").Take(account.WorkingBytes / 2, 0))
+            {
+                EventData[] large = [new("scan", new byte[50_000])];
+                for (var i = 0; i < 4; i++)
+                    await book.Book.Streams.AppendAsync(new("s/1"), ExpectedVersion.Any, large, new CommandId(script.Scheduler.NewId()));
+                await book.OpenWalletAsync("a");
+                await script.PassAsync(1);
+                Assert.Empty(script.Handled);
+            }
+
+            await script.PassAsync(1);
+
+            Assert.Single(script.Handled);
+        }, WithBudget(64 << 20));
+    }
+
+    private static Action<DaybookBuilder> WithBudget(long bytes) =>
+        builder => builder.AddReaction<Scripted>().Configure(options => options.MemoryBudget = bytes);
 
     [Reaction("blocking")]
     private sealed class Blocking(ManualResetEventSlim release) : IReaction

@@ -6,6 +6,9 @@ namespace Daybook;
 /// </summary>
 internal sealed class MemoryHolder(string name, WorkingShare share)
 {
+    /// <summary>Raised after one of its grants was resized or disposed. The caller may hold locks, so only wake a waiter.</summary>
+    public event Action? Changed;
+
     public string Name => name;
 
     public WorkingShare Share => share;
@@ -30,6 +33,12 @@ internal sealed class MemoryHolder(string name, WorkingShare share)
     /// <summary>The same, but if the queue does not move, the grant may be as small as <paramref name="overdue"/>.</summary>
     public ValueTask<MemoryGrant> TakeAsync(long least, long wanted, long overdue, CancellationToken cancellationToken) =>
         share.TakeAsync(this, least, wanted, overdue, cancellationToken);
+
+    internal void Resize(MemoryGrant grant, long bytes, bool dispose)
+    {
+        share.Resize(grant, bytes, dispose);
+        Changed?.Invoke();
+    }
 }
 
 /// <summary>Bytes of the working share, held until it is disposed. Safe for many threads, and may be disposed more than once.</summary>
@@ -44,10 +53,10 @@ internal sealed class MemoryGrant(MemoryHolder holder) : IDisposable
     public bool IsDisposed { get; set; }
 
     /// <summary>Records what is really held, whether less or more. It never waits, and does nothing after disposal.</summary>
-    public void Resize(long bytes) => holder.Share.Resize(this, bytes, dispose: false);
+    public void Resize(long bytes) => holder.Resize(this, bytes, dispose: false);
 
     /// <summary>Like <see cref="Resize"/>, but grows only if <see cref="MemoryHolder.TryTake"/> would grant the difference.</summary>
     public bool TryResize(long bytes) => holder.Share.TryResize(this, bytes);
 
-    public void Dispose() => holder.Share.Resize(this, 0, dispose: true);
+    public void Dispose() => holder.Resize(this, 0, dispose: true);
 }

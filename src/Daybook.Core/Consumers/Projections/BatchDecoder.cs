@@ -40,10 +40,20 @@ internal static class BatchDecoder
     /// <summary>The part of decoded events that lies before an offset; records are never split.</summary>
     internal static IReadOnlyList<ProjectedEvent> Before(List<ProjectedEvent> events, JournalOffset limit)
     {
-        var count = events.Count;
-        while (count > 0 && events[count - 1].Recorded.Position.Offset >= limit)
-            count--;
+        var count = CountBefore(events, limit);
         return count == events.Count ? events : events.GetRange(0, count);
+    }
+
+    /// <summary>How many of a partition's events lie before an offset.</summary>
+    internal static int CountBefore(List<ProjectedEvent> events, JournalOffset offset)
+    {
+        var (low, high) = (0, events.Count);
+        while (low < high)
+        {
+            var middle = (low + high) >>> 1;
+            (low, high) = events[middle].Recorded.Position.Offset < offset ? (middle + 1, high) : (low, middle);
+        }
+        return low;
     }
 
     private static DaybookException Unknown(RecordedEvent recorded) => new(ErrorCode.UnknownType,

@@ -19,6 +19,9 @@ internal sealed class BatchMemory(MemoryHolder holder, IEventFeed feed, int part
 
     public long MostBytes { get; } = Math.Clamp(holder.Share.Size / parts, ReadLimit.LeastBytes, LargestBytes);
 
+    /// <summary>Whether the last read filled its grant before the end of the feed.</summary>
+    public bool WasCut { get; private set; }
+
     /// <summary>Lets a reader of a book wait without a grant. Any other feed waits in its read, and is counted afterwards.</summary>
     public ValueTask WaitForRecordAsync(JournalOffset from, CancellationToken cancellationToken) =>
         feed.Head <= from && (feed as PartitionFeed ?? (feed as KeptFeed)?.Owned) is { } owned
@@ -58,7 +61,9 @@ internal sealed class BatchMemory(MemoryHolder holder, IEventFeed feed, int part
     {
         var bytes = EventWeight.Of(batch);
         _bytesPerRecord = Math.Max(1, bytes / Math.Max(1, Math.Min(batch.Next.Value - batch.First.Value, batch.Events.Count)));
-        lease.Grant!.Resize(bytes);
+        var grant = lease.Grant!;
+        WasCut = grant.Bytes > 0 && bytes >= grant.Bytes && batch.Next < feed.Head;
+        grant.Resize(bytes);
         return batch;
     }
 

@@ -25,6 +25,9 @@ internal abstract class BatchSource(RunnerSetup setup)
     /// <summary>Whether the next read is certain not to wait for more records.</summary>
     public virtual bool HasBatch => false;
 
+    /// <summary>Whether the last read left records behind because its batch was full.</summary>
+    public abstract bool WasCut { get; }
+
     /// <summary>The events of the last read; null if that batch must be stored even without any.</summary>
     public abstract IReadOnlyList<ProjectedEvent>? Passable { get; }
 

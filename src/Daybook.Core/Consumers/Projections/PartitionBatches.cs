@@ -10,6 +10,7 @@ internal sealed class PartitionBatches : BatchSource
     private readonly IEventFeed _feed;
     private readonly CheckpointBounds? _bounds;
     private readonly RunnerReader _reader;
+    private readonly DocumentMemory _documents;
     private DecodedBatch _last = DecodedBatch.Nothing;
     private JournalOffset _applied;
     private long _next;
@@ -25,6 +26,7 @@ internal sealed class PartitionBatches : BatchSource
         (_writer, _bounds) = (setup.Writer, CheckpointBounds.On(feed));
         _feed = setup.Build.Feed?.Invoke(isMirror && feed is PartitionFeed owned ? new KeptFeed(owned) : feed) ?? feed;
         _reader = new RunnerReader(_writer, _feed, tail, context, machine, () => setup.Pace) { Guard = guard, Completeness = completeness };
+        _documents = new DocumentMemory(_writer, context.HolderOf(_writer.Projection.Name));
         Status = new RunnerStatus(_writer, _feed, context, machine) { Guard = guard, Completeness = completeness };
     }
 
@@ -37,6 +39,8 @@ internal sealed class PartitionBatches : BatchSource
     public override long Behind => _feed.Head.Value - Next.Value;
 
     public override bool HasBatch => Behind > 0;
+
+    public override bool WasCut => _reader.WasCut;
 
     public override IReadOnlyList<ProjectedEvent>? Passable => _last.Skipped.Count == 0 ? _last.Events : null;
 
@@ -83,17 +87,21 @@ internal sealed class PartitionBatches : BatchSource
         DropLast();
     }
 
+    /// <summary>Large documents take several writes. If an event fails, the call for what precedes it continues after those.</summary>
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
-        var limit = until[_feed.Partition];
-        var batch = new ProjectionBatch(_feed.Partition, _feed.Epoch, _applied, limit, BatchDecoder.Before(_last.Events, limit));
-        if (_last.Skipped.Count > 0)
-            batch = batch with { Skipped = _last.Skipped.FindAll(e => e.Position.Offset < limit) };
-        using var activity = BookTelemetry.Project(_writer.Projection, batch);
-        await ConsumerThreads.CallAsync(
-            Setup.Context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop))
-            .ConfigureAwait(false);
-        Next = _applied = limit;
+        var (limit, events) = (until[_feed.Partition], _last.Events);
+        for (var end = BatchDecoder.CountBefore(events, limit); _applied < limit; member = null)
+        {
+            var first = BatchDecoder.CountBefore(events, _applied);
+            var fitting = first + _documents.Fitting(end - first);
+            var next = fitting < end ? events[fitting - 1].Recorded.Position.Offset.Plus(1) : limit;
+            var count = BatchDecoder.CountBefore(events, next) - first;
+            await WriteAsync(count == events.Count ? events : events.GetRange(first, count), next, member, stop).ConfigureAwait(false);
+            if (next < limit)
+                Status.Report?.Heartbeat();
+        }
+        Next = limit;
         DropLast();
         return new RunnerInput.Applied();
     }
@@ -109,6 +117,19 @@ internal sealed class PartitionBatches : BatchSource
     {
         DropLast();
         return new(_reader.EndAsync());
+    }
+
+    private async ValueTask WriteAsync(List<ProjectedEvent> events, JournalOffset next, RoundMember? member, CancellationToken stop)
+    {
+        var batch = new ProjectionBatch(_feed.Partition, _feed.Epoch, _applied, next, events);
+        if (_last.Skipped.Count > 0)
+            batch = batch with { Skipped = _last.Skipped.FindAll(e => e.Position.Offset >= _applied && e.Position.Offset < next) };
+        using var documents = _documents.Take(events.Count);
+        using var activity = BookTelemetry.Project(_writer.Projection, batch);
+        await ConsumerThreads.CallAsync(
+            Setup.Context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop))
+            .ConfigureAwait(false);
+        _applied = next;
     }
 
     private void DropLast()

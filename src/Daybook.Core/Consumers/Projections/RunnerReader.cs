@@ -20,7 +20,9 @@ internal sealed class RunnerReader(
     private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
     private readonly ReadAhead _ahead = new();
     private readonly Lock _lock = new();
-    private readonly BatchMemory _memory = new(context.HolderOf(writer.Projection.Name, isPaced: paceNow() is not null), feed, parts: 16);
+    private readonly BatchMemory _usual = new(context.HolderOf(writer.Projection.Name), feed, parts: 16);
+    private readonly BatchMemory _small = new(context.HolderOf(writer.Projection.Name), feed, parts: 64);
+    private BatchMemory? _paced;
     private BatchLease? _lease;
 
     /// <inheritdoc cref="IProjectionRunner.Guard"/>
@@ -28,6 +30,14 @@ internal sealed class RunnerReader(
 
     /// <inheritdoc cref="IProjectionRunner.Completeness"/>
     internal Completeness? Completeness { get; init; }
+
+    /// <inheritdoc cref="BatchSource.WasCut"/>
+    internal bool WasCut { get; private set; }
+
+    /// <summary>A paced build keeps a batch of every partition while they take turns. Large documents need room of their own.</summary>
+    private BatchMemory MemoryNow => paceNow() is not null
+        ? _paced ??= new(context.HolderOf(writer.Projection.Name, isPaced: true), feed, parts: 64)
+        : writer is IGroupedWriter { Weight.BytesPerEvent: > 0 } ? _small : _usual;
 
     /// <summary>Discards what was read ahead, because the runner starts again.</summary>
     internal void Reset() => _ahead.Drop();
@@ -49,8 +59,10 @@ internal sealed class RunnerReader(
             return next;
         }
         var pace = paceNow();
+        if (pace is not null)
+            _ahead.Drop(); // from before the build got a pace
         if (pace is not null && feed.Head > from) // before its turn, which others need to release their memory
-            await _memory.ReserveAsync(lease, from, context.Options.BatchRecords, stop).ConfigureAwait(false);
+            await MemoryNow.ReserveAsync(lease, from, context.Options.BatchRecords, stop).ConfigureAwait(false);
         var read = pace is not null && feed.Head > from
             ? await pace.RunAsync(() => FetchAsync(from, lease, machine.Skips, stop), stop).ConfigureAwait(false)
             : await (_ahead.Take(from, lease) ?? FetchAsync(from, lease, machine.Skips, feed.Head <= from ? wait : stop))
@@ -58,7 +70,7 @@ internal sealed class RunnerReader(
         // A batch after which a person wants an event skipped is decoded when its turn has come.
         if (pace is null && read.Poison is null && !machine.SkipsAny
             && feed.Head.Value - read.Next.Value >= context.Options.BatchRecords
-            && _memory.TryReserve(read.Next, context.Options.RecordsOf(feed.Head.Value - read.Next.Value)) is { } spare)
+            && MemoryNow.TryReserve(read.Next, context.Options.RecordsOf(feed.Head.Value - read.Next.Value)) is { } spare)
             _ahead.Start(read.Next, spare, FetchAsync(read.Next, spare, static _ => false, stop));
         return read;
     }
@@ -75,7 +87,7 @@ internal sealed class RunnerReader(
     {
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
-        var head = feed.Head;
+        var (head, memory) = (feed.Head, MemoryNow);
         var records = paceNow() is null ? context.Options.RecordsOf(head.Value - from.Value) : context.Options.BatchRecords;
         // The tail has all events, so a reader that can skip uses it only once it has caught up.
         var ranges = _audience.Ranges;
@@ -84,13 +96,15 @@ internal sealed class RunnerReader(
             && await tail.ReadAsync(from, records, lease, stop).ConfigureAwait(false) is { } shared)
         {
             shared.Events.RemoveAll(projected => !_audience.MayGet(projected.Recorded) || context.Decoder.IsDeleted(projected.Recorded));
-            await _memory.CountSharedAsync(lease, shared, stop).ConfigureAwait(false);
+            WasCut = tail.WasCut;
+            await memory.CountSharedAsync(lease, shared, stop).ConfigureAwait(false);
             return Sifted(shared);
         }
-        var limit = await _memory.ReserveAsync(lease, from, records, stop).ConfigureAwait(false);
-        var batch = _audience.Narrow(_memory.Count(lease, ranges is null
+        var limit = await memory.ReserveAsync(lease, from, records, stop).ConfigureAwait(false);
+        var batch = _audience.Narrow(memory.Count(lease, ranges is null
             ? await ReadFeedAsync(from, limit, null, stop).ConfigureAwait(false)
             : await RangeFilter.ReadAsync(ranges, filter => ReadFeedAsync(from, limit, filter, stop)).ConfigureAwait(false)));
+        WasCut = memory.WasCut;
         if (batch.First != from || batch.Next <= from)
             throw new InvalidOperationException(
                 $"The feed of partition {feed.Partition} was read from {from} but returned {batch.First} to {batch.Next}.");

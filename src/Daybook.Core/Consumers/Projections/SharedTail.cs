@@ -34,6 +34,9 @@ internal sealed class SharedTail(
     private bool _isReading;
     private long _reads;
 
+    /// <inheritdoc cref="BatchMemory.WasCut"/>
+    public bool WasCut => _memory.WasCut;
+
     /// <summary>The tails of all partitions together keep to half of the working share.</summary>
     private bool IsShort => _holder.Bytes > _holder.Share.Size / 2;
 
@@ -139,7 +142,7 @@ internal sealed class SharedTail(
         }
         lock (_lock)
         {
-            if (decoded is not null && !_isDisposed && _readers.Count > 0)
+            if (decoded is not null && !_isDisposed && _readers.Count > 1)
                 Add(decoded, lease);
             else
                 lease.Dispose();
@@ -177,7 +180,7 @@ internal sealed class SharedTail(
                 needed = reader.Next;
         }
         DropBefore(needed);
-        if (_isDisposed || _events.Count > MostEvents || _chunks.Bytes > 2 * _memory.MostBytes || IsShort)
+        if (_isDisposed || _readers.Count < 2 || _events.Count > MostEvents || _chunks.Bytes > 2 * _memory.MostBytes || IsShort)
             DropBefore(_end);
         if (_events.Count == 0 && _events.Capacity > KeptCapacity)
             _events.Capacity = 0;
@@ -190,19 +193,7 @@ internal sealed class SharedTail(
         _start = offset;
     }
 
-    private int CountBefore(JournalOffset offset)
-    {
-        var (low, high) = (0, _events.Count);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (_events[middle].Recorded.Position.Offset < offset)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-        return low;
-    }
+    private int CountBefore(JournalOffset offset) => BatchDecoder.CountBefore(_events, offset);
 }
 
 /// <summary>A reader of a <see cref="SharedTail"/>.</summary>
@@ -210,6 +201,9 @@ internal sealed class TailReader(SharedTail tail) : IDisposable
 {
     /// <summary>The offset that it needs next; beyond all until it has asked.</summary>
     internal JournalOffset Next { get; set; } = new(long.MaxValue);
+
+    /// <inheritdoc cref="BatchMemory.WasCut"/>
+    public bool WasCut => tail.WasCut;
 
     /// <inheritdoc cref="SharedTail.ReadAsync"/>
     public ValueTask<DecodedBatch?> ReadAsync(JournalOffset from, int maxEvents, BatchLease lease, CancellationToken cancellationToken) =>

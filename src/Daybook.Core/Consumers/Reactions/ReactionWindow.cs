@@ -22,17 +22,21 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
     private readonly Lock _lock = new();
     private readonly WaitingEvents _waiting = new();
     private readonly MemoryGrant _grant = run.Context.Memory.Holder("reaction-queues").Take(0, 0);
-    private bool _isShort;
     private int _running;
 
     public override string? Remark => IsFull ? $"No more events are read while {_waiting.Count} are waiting." : null;
+
+    private bool IsLarge => _grant.Bytes > ReadLimit.LeastBytes;
+
+    /// <summary>All windows share a third of the working share. Each can fill its slots, whatever the others hold.</summary>
+    private bool IsShort => IsLarge && _waiting.Count > concurrency && _grant.Holder.Bytes > _grant.Holder.Share.Size / 3;
 
     private bool IsFull
     {
         get
         {
             lock (_lock)
-                return _isShort || _waiting.Count >= Limit || _waiting.Bytes >= ByteLimit;
+                return IsShort || _waiting.Count >= Limit || _waiting.Bytes >= ByteLimit;
         }
     }
 
@@ -73,9 +77,26 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
     private async ValueTask WaitForRoomAsync(JournalOffset unread, CancellationToken cancellationToken)
     {
         NoteUnread(unread);
-        await run.WaitForAsync(HasRoom, cancellationToken).ConfigureAwait(false);
+        if (IsLarge)
+            await WaitForSharedRoomAsync(cancellationToken).ConfigureAwait(false);
+        else
+            await run.WaitForAsync(HasRoom, cancellationToken).ConfigureAwait(false);
         run.Stopping.ThrowIfCancellationRequested();
         cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>If all its own events are behind a parked one, only other windows can make room.</summary>
+    private async ValueTask WaitForSharedRoomAsync(CancellationToken cancellationToken)
+    {
+        _grant.Holder.Changed += run.Wake;
+        try
+        {
+            await run.WaitForAsync(HasRoom, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _grant.Holder.Changed -= run.Wake;
+        }
     }
 
     private void NoteUnread(JournalOffset unread)
@@ -116,13 +137,11 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
         return projected with { Recorded = copy, Body = ReferenceEquals(projected.Body, projected.Recorded) ? copy : projected.Body };
     }
 
-    /// <summary>All windows share a third of the working share. Each can fill its slots, whatever the others hold.</summary>
     private void CountMemory()
     {
         var bytes = EventWeight.Of(_waiting.Count, _waiting.Bytes) / CountedBytes * CountedBytes;
         if (bytes != _grant.Bytes)
             _grant.Resize(bytes);
-        _isShort = bytes > ReadLimit.LeastBytes && _waiting.Count > concurrency && _grant.Holder.Bytes > _grant.Holder.Share.Size / 3;
     }
 
     private async Task RunAsync(WaitingEvents.Entry entry, bool hasWaited)

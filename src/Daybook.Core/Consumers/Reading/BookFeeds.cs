@@ -84,9 +84,12 @@ internal sealed class BookFeeds(
         var opened = await storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
         var feed = await LedgerFeed.OpenAsync(partition, opened.Ledgers, opened.Coordinator, scheduler, time,
             cancellationToken).ConfigureAwait(false);
-        feed.Reader.CacheBytes = CacheBytes;
+        Limit(feed.Reader);
         return feed;
     }
+
+    /// <summary>Puts all feeds of a journal under the budget.</summary>
+    public void Limit(JournalReader journal) => (journal.CacheBytes, journal.Holder) = (CacheBytes, Memory.Holder("other-reads"));
 
     private JournalOffset EndOf(PartitionId partition, FeedRange range) => owned(partition)?.Head is { } head && head > range.End ? head
         : range.End;

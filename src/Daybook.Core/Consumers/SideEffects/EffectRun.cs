@@ -46,6 +46,9 @@ internal sealed class EffectRun
     public ValueTask WaitForAsync(Func<bool> condition, CancellationToken cancellationToken) =>
         _signal.WaitForAsync(condition, cancellationToken);
 
+    /// <summary>Has those who wait check their conditions.</summary>
+    public void Wake() => _signal.Raise();
+
     public void Changed()
     {
         try

@@ -58,7 +58,8 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     {
         var (first, events) = (Next, new List<RecordedEvent>());
         (_lacksEvents, _hasCutCommit, _withCopies) = (false, false, withCopies);
-        Begin(limit.Records, limit.Bytes ?? journal.CacheBytes);
+        using var grant = limit.Bytes is null ? journal.Holder?.Take(ReadLimit.LeastBytes, journal.CacheBytes) : null;
+        Begin(limit.Records, limit.Bytes ?? grant?.Bytes ?? journal.CacheBytes);
         while (events.Count < _read.MostRecords
             && await NextEntryAsync(end, filter, cancellationToken).ConfigureAwait(false) is { } next)
             await ReadEntryAsync(next.Entry, next.From, mayCut: limit.Bytes is not null, events, cancellationToken).ConfigureAwait(false);

@@ -97,6 +97,7 @@ internal sealed class TableRevisions(
         {
             var batch = from < Manifest.Start ? new FeedBatch(from, from.Plus(RecordsAtOnce), [])
                 : await ReadAsync(cursor, end, cancellationToken).ConfigureAwait(false);
+            using var grant = journal.Holder?.Take(EventWeight.Of(batch), 0);
             var to = batch.Next < end ? batch.Next : end;
             List<EventRow> rows = [.. batch.Events.Where(e => e.Position.Offset < to).Select(RowOf).OfType<EventRow>()];
             await ReviseAsync((from, to, rows), [], TableMark.Of(rows), cancellationToken).ConfigureAwait(false);

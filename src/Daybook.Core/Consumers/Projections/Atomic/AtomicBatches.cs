@@ -47,6 +47,8 @@ internal sealed class AtomicBatches : BatchSource
 
     public override long Unapplied => _heads.Behind(Status.Passed as AtomicCheckpoint ?? _status.Checkpoint);
 
+    public override bool WasCut => _reader is { WasCut: true };
+
     public override IReadOnlyList<ProjectedEvent>? Passable =>
         _batch is { LacksEvents: false, Decoded: { Skipped.Count: 0 } decoded } ? decoded.Events : null;
 
@@ -78,7 +80,10 @@ internal sealed class AtomicBatches : BatchSource
         _status.Checkpoint = at;
         var ranges = EventAudience.In(_context, _writer.Projection.Name).Ranges;
         var merge = await claim.OpenAsync(at, _limit, ranges, Setup.Completeness, stop).ConfigureAwait(false);
-        _reader = new AtomicReader(merge, _writer.Projection.Name, _heads, Setup.Machine.CopySkips(), _context);
+        _reader = new AtomicReader(merge, _writer.Projection.Name, _heads, Setup.Machine.CopySkips(), _context)
+        {
+            Documents = new(_writer, _context.HolderOf(_writer.Projection.Name)),
+        };
         return new RunnerInput.Started(at, _heads.AreReachedBy(at), skipped);
     }
 

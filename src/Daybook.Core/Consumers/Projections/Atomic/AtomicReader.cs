@@ -25,6 +25,11 @@ internal sealed class AtomicReader(
     private BatchLease? _ofReading;
     private BatchLease? _ofLast;
 
+    public required DocumentMemory Documents { get; init; }
+
+    /// <inheritdoc cref="BatchSource.WasCut"/>
+    public bool WasCut { get; private set; }
+
     public MergeStall? Stall => merge.Stall;
 
     /// <summary>Waits for the next batch. A call that is cancelled loses nothing.</summary>
@@ -62,11 +67,12 @@ internal sealed class AtomicReader(
         var lease = _ofReading = BatchLease.Begin();
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
-        var batch = new Gathering { Room = context.Options.RecordsOf(heads.Behind(_read)) };
+        var batch = new Gathering { Room = Documents.Fitting(context.Options.RecordsOf(heads.Behind(_read))) };
         await AddAsync(batch, (await merge.ReadAsync(batch.Room, end).ConfigureAwait(false))!, end).ConfigureAwait(false);
         var ends = heads.Now();
         if (IsComplete())
         {
+            WasCut = batch.Room <= 0;
             lease.Hold(_holder.Take(batch.Bytes, batch.Bytes));
             return batch.Until(_read);
         }
@@ -76,6 +82,7 @@ internal sealed class AtomicReader(
         while (!IsComplete() && batch.Bytes < grant.Bytes
             && await TryMergeAsync(batch.Room, either.Token).ConfigureAwait(false) is { } run)
             await AddAsync(batch, run, end).ConfigureAwait(false);
+        WasCut = batch.Room <= 0 || batch.Bytes >= grant.Bytes;
         grant.Resize(batch.Bytes);
         return batch.Until(_read);
 
@@ -113,7 +120,7 @@ internal sealed class AtomicReader(
         await context.Decoder.PrepareAsync(events, end).ConfigureAwait(false);
         var decoded = BatchDecoder.Decode(new(default, default, events), default, projection, context.Decoder, skips, static _ => false);
         batch.Add(run, _audience.Sift(decoded, projection, context.Logger));
-        batch.Bytes += bytes;
+        batch.Bytes += bytes + (events.Count * Documents.BytesPerEvent);
         batch.Room -= (int)Math.Clamp(Math.Max(Math.Max(run.Units.Count, events.Count), bytes >> 10), 1, int.MaxValue);
         _read = new AtomicCheckpoint(run.After);
     }

@@ -129,7 +129,7 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
     {
         for (var ticks = 0; ticks < MostTicks && rounds.Load.IsBusy && !MustRead; ticks++)
         {
-            if (source.Behind >= (ticks == 0 ? source.Setup.Context.Options.BatchRecords : 1))
+            if (source.Behind >= (ticks == 0 && !source.WasCut ? source.Setup.Context.Options.BatchRecords : 1))
                 break;
             var tick = rounds.Reads.Request();
             Volatile.Write(ref _tick, tick);
