@@ -118,7 +118,10 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
                 .ConfigureAwait(false);
             if (TableRevisions.ChainOf(known) != TableRevisions.ChainOf(reader.Manifest))
                 continue;
-            var uncached = new JournalReader(reader.Store, $"partition {owner.Id}", whole) { CacheBytes = reader.CacheBytes };
+            var uncached = new JournalReader(reader.Store, $"partition {owner.Id}", whole)
+            {
+                CacheBytes = reader.CacheBytes, Holder = reader.Holder,
+            };
             var pass = new TableRevisions(rows, uncached, head, owner.Feed.Epoch, pace)
             {
                 RowOf = recorded => decoder.Ignores(recorded) ? null : decoder.RowOf(recorded),

@@ -156,9 +156,13 @@ internal sealed class BookEngine
     private BookFeeds NewFeeds()
     {
         var each = Math.Clamp(Plan.CursorBytes / Plan.Map.Count, ReadLimit.LeastBytes, JournalReader.MostCacheBytes);
-        Plan.Features.Owned.Add(owner => owner.Journal.Reader.CacheBytes = each);
         Plan.Account.AddCache("read-ahead", each * Plan.Map.Count, () => Router.Owners.Sum(owner => owner.Journal.Reader.IdleBytes));
-        return new(Storage, _closing, Plan.Map, Router.FeedOf, Plan.Scheduler, Plan.Time) { Memory = Plan.Account, CacheBytes = each };
+        var feeds = new BookFeeds(Storage, _closing, Plan.Map, Router.FeedOf, Plan.Scheduler, Plan.Time)
+        {
+            Memory = Plan.Account, CacheBytes = each,
+        };
+        Plan.Features.Owned.Add(owner => feeds.Limit(owner.Journal.Reader));
+        return feeds;
     }
 
     private void TellFeatures(PartitionOwner owner) => Plan.Features.Owned.ForEach(owned => owned(owner));

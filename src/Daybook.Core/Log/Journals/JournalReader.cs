@@ -37,6 +37,9 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     /// <summary>The limit for the idle cursors of its feed, and for a batch without a grant.</summary>
     public long CacheBytes { get; set; } = MostCacheBytes;
 
+    /// <summary>Counts the reads of its feed that bring no grant; null outside an open book.</summary>
+    public MemoryHolder? Holder { get; set; }
+
     /// <summary>What the idle cursors of its feed hold.</summary>
     public long IdleBytes { get; set; }
 
