@@ -38,7 +38,7 @@ public sealed class SiteTests
             await ExpectAsync(page, "#navbar a[href$='operate/README.html']");
             if (width == Narrow)
                 await page.GetByLabel("Toggle navigation").ClickAsync();
-            await page.Locator("#search-query").FillAsync("outbox", new() { Timeout = 300_000 }); // disabled while it builds its index
+            await page.Locator("#search-query").FillAsync("the outbox?", new() { Timeout = 300_000 }); // disabled while it indexes
             await ExpectAsync(page, "#search-results a[href*='build/outbox.html']");
             foreach (var (path, part) in s_parts)
             {
