@@ -135,6 +135,21 @@ public sealed class WriteRoundTests : IAsyncLifetime
         await WrittenAsync("0:11-12", "0:9-11");
     }
 
+    [Theory, InlineData(2, 0), InlineData(30, 10)]
+    public void Round_waits_for_a_third_of_the_last_callers_only_if_they_were_many(int callers, int awaited)
+    {
+        var expected = new ExpectedWaits(Daybook.Scheduling.Scheduler.ThreadPool, new ManualTime());
+        for (var i = 0; i < callers; i++)
+            expected.Remove(expected.Add());
+        expected.RoundClosed();
+
+        var (hold, decided) = (expected.HoldAsync(), 0);
+        for (; !hold.IsCompleted && decided < callers; decided++)
+            expected.Remove(expected.Add());
+
+        Assert.Equal(awaited, decided);
+    }
+
     [Fact]
     public async Task J8_event_that_fails_after_ignored_ones_parks_at_its_own_offset()
     {

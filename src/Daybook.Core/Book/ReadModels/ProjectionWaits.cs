@@ -43,6 +43,9 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
         {
             positions = await EndsAsync(cancellationToken).ConfigureAwait(false);
         }
+        if (LocalWaits.HostOf(models, projection, positions) is { } host
+            && await LocalWaits.TryAsync(host, projection, positions, models!.Closing, cancellationToken).ConfigureAwait(false))
+            return;
         var waits = new Task[positions.Count];
         for (var i = 0; i < waits.Length; i++)
             waits[i] = ForPositionAsync(projection, positions[i], cancellationToken);

@@ -65,6 +65,8 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
 
     public ReadModelPlan Plan => plan;
 
+    public BookClosing Closing => closing;
+
     /// <summary>The projections that replies wait for by default.</summary>
     public string[] Waited => _waited ?? (Opening.Value is { } opened
         ? _waited = [.. opened.Projections.Where(each => each.RepliesWait).Select(each => each.Writer.Projection.Name)]

@@ -73,7 +73,20 @@ public sealed partial class ProjectionHost
         await StandIns.RemoveAsync((name, on) => name == projection && on == partition).ConfigureAwait(false);
     }
 
-    /// <summary>Operators can resume stand-ins too. Waits for positions must not find them: their callers expect the owner.</summary>
+    /// <summary>Waits at the runners in this process, whether they are the owner's or stand-ins.</summary>
+    internal Task ShownHereAsync(string projection, Position position, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return BuildWaits.ShownAsync(FindAny(projection, position.Partition), position, cancellationToken);
+        }
+        catch (DaybookException e)
+        {
+            return Task.FromException(e);
+        }
+    }
+
+    /// <summary>Finds stand-ins too. <see cref="WaitForAsync"/> must not: its callers expect the owner.</summary>
     private AttachedBuild[] FindAny(string projection, PartitionId partition) =>
         StandIns.Find(projection, Atomic.Contains(projection) ? AtomicSource.Lead : partition) ?? Find(projection, partition);
 

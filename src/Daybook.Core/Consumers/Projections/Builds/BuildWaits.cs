@@ -8,7 +8,12 @@ internal static class BuildWaits
     /// reached the end of the journal on every partition, and hear of it before this host does; so those that have are waited for too,
     /// and one that reaches it later has then applied what was there when the waiting began.
     /// </summary>
-    internal static Task ShownAsync(AttachedBuild[] builds, Position position, CancellationToken cancellationToken)
+    internal static Task ShownAsync(AttachedBuild[] builds, Position position, CancellationToken cancellationToken) =>
+        builds is [{ IsCurrent: true } only]
+            ? only.Job.WaitForAsync(position, cancellationToken)
+            : ShownByAllAsync(builds, position, cancellationToken);
+
+    private static Task ShownByAllAsync(AttachedBuild[] builds, Position position, CancellationToken cancellationToken)
     {
         var waits = builds.Where(b => b.IsCurrent || (b.IsWhole && b.Runner.HasCaughtUp))
             .Select(b => b.IsCurrent ? b.Job.WaitForAsync(position, cancellationToken)

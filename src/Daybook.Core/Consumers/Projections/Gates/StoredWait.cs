@@ -8,7 +8,9 @@ namespace Daybook.Projections;
 /// </summary>
 internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler, ProjectionHost host, ReadModelSite site)
 {
-    private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(1);
+    /// <summary>How old a survey may be that leaves a wait to the owner.</summary>
+    public static readonly TimeSpan Recent = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan s_leastPatience = TimeSpan.FromSeconds(10); // a runner takes a few seconds to start and report
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(100));
 
@@ -30,7 +32,7 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
         {
             try
             {
-                var maxAge = attempt == 1 && !wasOwnerAsked ? s_recent : TimeSpan.Zero;
+                var maxAge = attempt == 1 && !wasOwnerAsked ? Recent : TimeSpan.Zero;
                 var survey = await sampler.RecentAsync(maxAge, cancellationToken).ConfigureAwait(false);
                 if (!survey.IsBorrowing && (host.Owns(runsOn) || !(wasOwnerAsked || IsInDoubt(survey, runsOn))))
                     return false;
@@ -72,7 +74,7 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
     private async Task WaitAtRunnerAsync(Position position, CancellationToken cancellationToken)
     {
         if (site.Vacancies?.Has(projection.Name, RunnerOf(position)) == true)
-            await host.WaitForAsync(projection.Name, position, cancellationToken).ConfigureAwait(false);
+            await host.ShownHereAsync(projection.Name, position, cancellationToken).ConfigureAwait(false);
         else
             await site.WaitAtOwner(projection.Name, position, cancellationToken).ConfigureAwait(false);
     }

@@ -39,7 +39,10 @@ internal sealed class VersionSampler(IVersionedSink sink, ProjectionId projectio
     /// <summary>A survey that is at most so old.</summary>
     /// <exception cref="DaybookException">The sink cannot be read.</exception>
     public ValueTask<VersionSurvey> RecentAsync(TimeSpan maxAge, CancellationToken cancellationToken) =>
-        _last is { } last && time.GetElapsedTime(last.Began) < maxAge ? new(last.Survey) : NowAsync(cancellationToken);
+        Within(maxAge) is { } survey ? new(survey) : NowAsync(cancellationToken);
+
+    /// <summary>The last survey, if it is at most so old.</summary>
+    public VersionSurvey? Within(TimeSpan maxAge) => _last is { } last && time.GetElapsedTime(last.Began) < maxAge ? last.Survey : null;
 
     private sealed record Sample(VersionSurvey Survey, long Number, long Began);
 }

@@ -95,6 +95,7 @@ internal sealed class WriteRounds
         lock (_lock)
         {
             _entered.Clear();
+            Expected.RoundClosed();
             Volatile.Write(ref _closed, _closed + 1);
         }
         _closing.Raise();
