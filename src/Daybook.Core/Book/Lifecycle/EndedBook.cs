@@ -13,8 +13,7 @@ namespace Daybook;
 /// <param name="ownership">A replica that forwards to the owner has nothing to end, and does not poll.</param>
 internal sealed class EndedBook(Opening<StoredBook> storage, PartitionRouter router, IBookOwnership ownership)
 {
-    /// <summary>Together with <see cref="DerivedHealer"/>, this stays below one request a second.</summary>
-    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(1040);
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
     public void Start(JobSupervisor jobs) => jobs.Start(new("book-end-watch") { Backoff = new(s_interval, s_interval) }, StepAsync);
 
