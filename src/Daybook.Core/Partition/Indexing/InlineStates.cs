@@ -81,7 +81,7 @@ internal sealed class InlineStates(PartitionServices services)
     /// <summary>Stops the serializer of a large state early.</summary>
     private sealed class SmallBuffer : IBufferWriter<byte>, IDisposable
     {
-        private readonly byte[] _bytes = ArrayPool<byte>.Shared.Rent(32 * 1024);
+        private readonly byte[] _bytes = BufferPool<byte>.Instance.Rent(32 * 1024);
         private Memory<byte> _free;
 
         public int Length { get; set; }
@@ -97,7 +97,7 @@ internal sealed class InlineStates(PartitionServices services)
             return copy;
         }
 
-        public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
+        public void Dispose() => BufferPool<byte>.Instance.Return(_bytes);
 
         public void Advance(int count) => Length += count;
 
