@@ -42,6 +42,10 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Why some read models cannot be read; null when all can.</summary>
     public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);
 
+    /// <summary>The rows of <see cref="Status"/> for one consumer and partition, without the cost of all others.</summary>
+    public IEnumerable<ProjectionStatus> StatusOf(ProjectionId projection, PartitionId partition) =>
+        _sets.SelectMany(set => set.Host?.StatusOf(projection, partition) ?? []).Select(DeadLetters.Annotate);
+
     /// <inheritdoc cref="ReadModels.Waited"/>
     public string[] Waited()
     {

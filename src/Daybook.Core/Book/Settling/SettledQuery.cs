@@ -107,8 +107,7 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
     /// <returns>Null if the consumer does not run in this process.</returns>
     private static bool? HasPassed(BookProjections projections, ProjectionId id, Position last)
     {
-        var builds = projections.Status
-            .Where(each => each.Projection == id && each.Partition == last.Partition && each.State != ProjectionState.Stopped).ToList();
+        var builds = projections.StatusOf(id, last.Partition).Where(each => each.State != ProjectionState.Stopped).ToList();
         return builds.Count == 0 ? null : builds.Exists(each =>
             each is { State: ProjectionState.Running or ProjectionState.CatchingUp, IsOverdue: false } && each.Checkpoint > last.Offset);
     }
@@ -121,7 +120,5 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
     }
 
     private string ErrorOf(BookProjections projections, ProjectionId id) =>
-        projections.Status.FirstOrDefault(status => status.Projection == id && status.Partition == Partition)?.Error is { } error
-            ? $" {error}"
-            : "";
+        projections.StatusOf(id, Partition).FirstOrDefault()?.Error is { } error ? $" {error}" : "";
 }

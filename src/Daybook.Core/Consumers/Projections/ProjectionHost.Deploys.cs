@@ -52,6 +52,15 @@ public sealed partial class ProjectionHost
             builds.Where(b => b.IsCurrent && b.Projection.Name == projection).SelectMany(b => b.Statuses, (b, status) => (status, b));
     }
 
+    /// <summary>The rows of <see cref="Status"/> for one projection and partition.</summary>
+    internal IEnumerable<ProjectionStatus> StatusOf(ProjectionId projection, PartitionId partition)
+    {
+        var runsOn = Atomic.Contains(projection.Name) ? AtomicSource.Lead : partition;
+        var builds = StandIns.Find(projection.Name, runsOn) ?? Array.Find(Attached(), a => a.Partition == runsOn)?.Builds ?? [];
+        return builds.Where(b => b.Projection == projection).SelectMany(b => b.Statuses).Where(status => status.Partition == partition)
+            .OrderBy(status => status.Build);
+    }
+
     /// <summary>Runs one projection on a partition that another process owns, until this one attaches the partition.</summary>
     /// <returns>False if this process owns it, or the host was stopped.</returns>
     internal async ValueTask<bool> StandInAsync(
