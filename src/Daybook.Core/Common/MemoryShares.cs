@@ -24,7 +24,11 @@ internal sealed class MemoryShares
     {
         var defaults = new DaybookOptions();
         (Budget, _partitions) = (options.MemoryBudget ?? available / 5 * 3, options.Partitions);
-        CommandWindow = (int)Fit(options.CommandWindow, defaults.CommandWindow, EachPartition(20) / BytesPerCommand, 1000);
+        // A program with a shorter retention may rely on the window to recognize retries, so it gets a larger one.
+        var commands = options.CommandRetention < defaults.CommandRetention
+            ? Budget / 3 / _partitions / BytesPerWaitingCommand
+            : EachPartition(20) / BytesPerCommand;
+        CommandWindow = (int)Fit(options.CommandWindow, defaults.CommandWindow, commands, 1000);
         CopiesCommands = (long)CommandWindow * (BytesPerCommand + BytesPerWaitingCommand) <= EachPartition(20);
         WindowBytes = (long)CommandWindow * (BytesPerCommand + (CopiesCommands ? BytesPerWaitingCommand : 0));
         var reserved = WorkingBytes + (features.Keys ? KeyBytes : 0) + (features.Tiers ? TierBytes : 0)
