@@ -53,7 +53,8 @@ public static class DashboardEndpoints
         foreach (var (route, parameters) in HostedOperations.Routes)
             new QueryEndpoint(route, parameters).Map(group, operations);
         MapHistory(group, services, options.Book);
-        ActionEndpoints.Map(group, operations, ActionGuard.Of(options, services));
+        ActionEndpoints.Map(group, operations,
+            ActionGuard.Of(options.ActionPolicy, options.IrreversibleActionPolicy, services, typeof(DashboardEndpoints).FullName!));
         return group;
     }
 

@@ -10,7 +10,7 @@ namespace Daybook.Dashboard.Tests;
 /// <summary>The outbox's dead letters, for users with and without the stricter policy.</summary>
 public sealed partial class PageTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Letters_of_the_outbox_are_shown_and_replayed_but_dropped_only_with_the_stricter_policy()
     {
         var browser = await shared.BlankAsync();

@@ -18,7 +18,7 @@ public sealed partial class PageTests
           && /@tenant:north|(\d{4},? |-\d\d[T ])\d\d:\d\d:\d\d(?! UTC\+09:00|[.\d]* ?(Z|[+-]\d))/.test(text))
         """;
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Every_page_shows_zones_and_plain_keys_and_says_that_its_tenant_is_deleted()
     {
         var browser = await shared.BlankAsync();
@@ -57,7 +57,7 @@ public sealed partial class PageTests
         }
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Recent_rejections_show_users_and_aggregates_and_are_filtered_on_the_readers_clock()
     {
         var browser = await shared.BlankAsync();

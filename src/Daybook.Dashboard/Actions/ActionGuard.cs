@@ -17,13 +17,13 @@ internal sealed partial class ActionGuard(string policy, string? irreversiblePol
     public string Policy => policy;
 
     /// <returns>Null if nobody may act.</returns>
-    public static ActionGuard? Of(DashboardOptions options, IServiceProvider services)
+    public static ActionGuard? Of(string? policy, string? irreversiblePolicy, IServiceProvider services, string logCategory)
     {
-        if (options is { ActionPolicy: null, IrreversibleActionPolicy: not null })
+        if (policy is null && irreversiblePolicy is not null)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "The dashboard's IrreversibleActionPolicy applies in addition to its ActionPolicy, which is not set. Set both.");
-        return options.ActionPolicy is null ? null : new ActionGuard(options.ActionPolicy, options.IrreversibleActionPolicy,
-            TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateSafeLogger(typeof(DashboardEndpoints).FullName!)));
+        return policy is null ? null : new ActionGuard(policy, irreversiblePolicy,
+            TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateSafeLogger(logCategory)));
     }
 
     public static string NameOf(ClaimsPrincipal user) =>

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Projections;
@@ -144,6 +145,8 @@ internal sealed class WatchedRecords(ICoordinator inner) : ICoordinator
 
     public async ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default)
     {
+        if (prefix == BookKeys.Damaged) // every book polls for these, with or without reactions
+            return await inner.ListAsync(prefix, cancellationToken);
         var keys = await Count().ListAsync(prefix, cancellationToken);
         ListedKeys += keys.Count;
         return keys;

@@ -14,6 +14,7 @@ internal sealed record AllowedGrowth(string Reason, params string[] Cases)
             "repartition --to {larger} --partitions 3", "delete --id {id} --yes"),
         new("Its purpose is to check everything that is stored.",
             "BackfillUniqueValuesAsync", "FindMissingSubjectKeysAsync", "FindUnprotectedEventsAsync", "verify", "doctor", "repair"),
+        new("It compares the source with all that the book has.", "import jsonl --from {north}"),
         new("Any record may have a copy of what it removes.",
             "PreviewRedactionAsync", "RedactAsync", "redact firm/acme 1 --field method --reason test --yes", "DeleteTenantAsync",
             "tenants delete north --yes"),

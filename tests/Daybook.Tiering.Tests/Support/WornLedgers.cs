@@ -23,6 +23,10 @@ internal sealed class WornLedgers : ILedgerStore
     public ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
         Intact.CreateAsync(metadata, cancellationToken);
 
+    public ValueTask<ILedgerWriter> CreateAtAsync(
+        LedgerId ledger, ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
+        Intact.CreateAtAsync(ledger, metadata, cancellationToken);
+
     public async ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
         new Reader(this, await Intact.OpenAsync(ledger, cancellationToken));
 

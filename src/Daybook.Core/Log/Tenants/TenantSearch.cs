@@ -9,6 +9,6 @@ internal enum TenantSearch : byte
     /// <summary>The records at the end of each journal that a listing reads.</summary>
     RecentRecords = 2,
 
-    /// <summary>All records, and the key store.</summary>
+    /// <summary>All records, and what features store outside the journals.</summary>
     AllRecords = 3,
 }
