@@ -14,8 +14,8 @@ internal sealed class HeadChanges
     /// <summary>A change takes much less memory than a head.</summary>
     private const int ChangesPerHead = 4;
 
-    private readonly List<Change[]> _chunks = [];
-    private readonly Stack<Change[]> _unused = [];
+    private readonly List<Chunk> _chunks = [];
+    private readonly Stack<Chunk> _unused = [];
     private long _firstChunk;
 
     /// <summary>How many dirty heads make a flush due; 0 while changes are not tracked.</summary>
@@ -48,11 +48,13 @@ internal sealed class HeadChanges
             head.ForgetTimes();
         var slot = (int)(Added % Log.ChunkSize);
         if (slot == 0)
-            _chunks.Add(_unused.TryPop(out var unused) ? unused : new Change[Log.ChunkSize]);
+            _chunks.Add(_unused.TryPop(out var unused) ? unused : new Chunk());
         var previous = head.Change > Released && head.Change != Untracked ? head.Change : 0;
         Heads += previous == 0 ? 1 : 0;
-        _chunks[^1][slot] = new Change(head, previous, version, at, milestone);
+        var chunk = _chunks[^1];
         head.Change = ++Added;
+        chunk.Changes[slot] = new Change(head, version, at, milestone);
+        chunk.Links[slot] = new Link(previous == 0 ? 0 : (int)(Added - previous), milestone is not null);
     }
 
     /// <summary>The changes so far. Another thread may read them until they are released.</summary>
@@ -65,7 +67,7 @@ internal sealed class HeadChanges
     {
         while (Released < last)
         {
-            ref var change = ref _chunks[0][Released++ % Log.ChunkSize];
+            ref var change = ref _chunks[0].Changes[Released++ % Log.ChunkSize];
             var head = change.Head;
             change = default;
             if (Released % Log.ChunkSize == 0)
@@ -81,10 +83,28 @@ internal sealed class HeadChanges
         }
     }
 
-    internal readonly record struct Change(StreamHead Head, long Previous, long Version, Location At, Milestone? Milestone);
+    internal readonly record struct Change(StreamHead Head, long Version, Location At, Milestone? Milestone);
+
+    /// <summary>How far back the previous change of the stream is (0 for none), and whether this one has a milestone.</summary>
+    internal readonly struct Link(int distance, bool hasMilestone)
+    {
+        private readonly int _bits = hasMilestone ? ~distance : distance;
+
+        public bool HasMilestone => _bits < 0;
+
+        public long Before(long number) => _bits is 0 or ~0 ? 0 : number - (HasMilestone ? ~_bits : _bits);
+    }
+
+    /// <summary>The links have their own array, so that following a stream's chain stays in the processor's cache.</summary>
+    internal sealed class Chunk
+    {
+        public Change[] Changes { get; } = new Change[Log.ChunkSize];
+
+        public Link[] Links { get; } = new Link[Log.ChunkSize];
+    }
 
     /// <summary>The changes after one number and up to another.</summary>
-    internal sealed class Log(Change[][] chunks, long firstChunk, long after, long last)
+    internal sealed class Log(Chunk[] chunks, long firstChunk, long after, long last)
     {
         /// <summary>A chunk stays off the large object heap.</summary>
         public const int ChunkSize = 1024;
@@ -106,7 +126,7 @@ internal sealed class HeadChanges
         /// <param name="places">An empty list.</param>
         public void PlacesOf(long number, List<(long Version, Location At)> places)
         {
-            for (; number > after && number <= last; number = At(number).Previous)
+            for (; number > after && number <= last; number = LinkOf(number).Before(number))
             {
                 if (At(number) is { Version: > PlaceList.ShortStream } change)
                     places.Add((change.Version, change.At));
@@ -119,14 +139,18 @@ internal sealed class HeadChanges
         public List<Milestone> MilestonesOf(long number)
         {
             var milestones = new List<Milestone>();
-            for (; number > after && number <= last; number = At(number).Previous)
+            for (; number > after && number <= last; number = LinkOf(number).Before(number))
             {
-                if (At(number).Milestone is { } milestone)
-                    milestones.Add(milestone);
+                if (LinkOf(number).HasMilestone)
+                    milestones.Add(At(number).Milestone!);
             }
             return milestones;
         }
 
-        private ref readonly Change At(long number) => ref chunks[(number - 1) / ChunkSize - firstChunk][(number - 1) % ChunkSize];
+        private ref readonly Change At(long number) => ref ChunkOf(number).Changes[(number - 1) % ChunkSize];
+
+        private Link LinkOf(long number) => ChunkOf(number).Links[(number - 1) % ChunkSize];
+
+        private Chunk ChunkOf(long number) => chunks[(number - 1) / ChunkSize - firstChunk];
     }
 }

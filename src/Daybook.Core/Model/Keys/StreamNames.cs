@@ -11,7 +11,7 @@ internal sealed class StreamNames(string category)
     /// <exception cref="DaybookException">The key makes no stream name (<see cref="ErrorCode.InvalidArgument"/>).</exception>
     public StreamId Of(string key)
     {
-        var hash = string.GetHashCode(key.AsSpan());
+        var hash = (int)HashMix.Text(key); // it needs no secret seed, because a collision only costs a new string
         var first = hash & (Kept - 2); // two places for each hash: with one, a fifth of 1,000 keys would miss
         for (var place = first; place < first + 2; place++)
         {
