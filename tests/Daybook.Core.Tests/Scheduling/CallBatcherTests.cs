@@ -8,6 +8,7 @@ public sealed class CallBatcherTests
 {
     private readonly List<(string Requests, TaskCompletionSource End, CancellationToken Token)> _batches = [];
     private readonly CallBatcher<int, int> _batcher;
+    private int _started;
 
     public CallBatcherTests() => _batcher = new(new InlineScheduler(), mostCalls: 3, mostBatches: 2, RunAsync);
 
@@ -20,9 +21,10 @@ public sealed class CallBatcherTests
         Assert.Equal(["1", "2"], Requests);
         for (var i = 0; i < 4; i++)
         {
-            await Wait.UntilAsync(() => _batches.Count > i, "the next batch has started");
+            // If two batches ended at once, their successors could start in either order.
+            await Wait.UntilAsync(() => Volatile.Read(ref _started) >= Math.Min(i + 2, 4), "the next batch has started");
             _batches[i].End.SetResult();
-            await calls[Math.Min(i * i, 5)];
+            await calls[Math.Min(i * i, 5)].WaitAsync(Wait.Limit);
         }
         Assert.Equal(["1", "2", "3 4 5", "6"], Requests);
         Assert.Equal([-1, -2, -3, -4, -5, -6], (await Task.WhenAll(calls)).AsEnumerable());
@@ -78,6 +80,7 @@ public sealed class CallBatcherTests
     {
         var end = new TaskCompletionSource();
         _batches.Add((string.Join(' ', batch.Select(call => call.Request)), end, cancellationToken));
+        Interlocked.Increment(ref _started);
         await end.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         batch.ForEach(call => call.TrySetResult(-call.Request));
     }
