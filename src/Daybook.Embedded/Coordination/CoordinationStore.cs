@@ -127,7 +127,8 @@ internal sealed class CoordinationStore : IAsyncDisposable
 
     private void Stop(Exception failure, List<Change> changes)
     {
-        _refusal = Stopped(failure);
+        if (!_folder.IsReadOnly) // there the file is unchanged, so reads can go on
+            _refusal = Stopped(failure);
         var inDoubt = new InDoubtException(
             ErrorCode.StoreFailed, $"A write to '{File.Path}' failed; it may or may not have taken effect: {failure.Message}", failure);
         changes.ForEach(change => change.Done.TrySetException(inDoubt));
