@@ -29,7 +29,9 @@ internal sealed class ApplicationScenario : IScenario
     /// <exception cref="InvalidOperationException">A check has failed, or the process has crashed or hung.</exception>
     public static async Task MeasureAsync(BenchmarkArguments arguments, string folder, Action<string> print)
     {
-        await using var server = arguments.Store == "postgres" ? await PostgresServer.StartAsync() : null;
+        await using var server = arguments.Store == "postgres"
+            ? await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true })
+            : null;
         var setup = new ApplicationSetup(folder, server?.ConnectionString, arguments);
         await using var child = ServerProcess.Start("env",
         [
