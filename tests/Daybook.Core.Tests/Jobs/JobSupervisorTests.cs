@@ -179,6 +179,21 @@ public sealed class JobSupervisorTests
     });
 
     [Fact]
+    public void Job_that_waits_for_its_turn_behind_a_waiting_one_is_not_stuck() => Run(async jobs =>
+    {
+        var turns = new JobTurns(jobs.Scheduler);
+        var both = Enumerable.Range(0, 2).Select(_ => jobs.StartOnce(s_work, (job, token) => turns.RunAsync(job, async _ =>
+        {
+            using var unwatched = Job.SuspendWatch();
+            await PassAsync(jobs, seconds: 1000, token).ConfigureAwait(false);
+        }, token).AsTask())).ToList();
+
+        await PassAsync(jobs, seconds: 900).ConfigureAwait(false);
+
+        Assert.All(both, job => Assert.True(job.Status() is { State: JobState.Running, IsStuck: false, Failures: 0 }));
+    });
+
+    [Fact]
     public void Scope_waits_for_the_step_of_a_job_that_was_stopped_before() => Run(async jobs =>
     {
         var scope = jobs.NewScope();
