@@ -45,12 +45,18 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
     public async ValueTask<DateTimeOffset?> FirstDueAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         var queue = TimerTable.QueueOf(partition);
-        await foreach (var (key, row) in table.QueryAsync(queue, cancellationToken: cancellationToken).ConfigureAwait(false))
+        for (var (from, read) = (queue, TimerSends.Page); read == TimerSends.Page;)
         {
-            if (!key.StartsWith(queue, StringComparison.Ordinal) || row.At > time.GetUtcNow())
-                break;
-            if (_partitions.GetValueOrDefault(partition)?.Holds(row) != true)
-                return row.At;
+            read = 0; // a query without a limit would send the whole table, even if only its first row is used
+            await foreach (var (key, row) in table.QueryAsync(from, limit: TimerSends.Page, cancellationToken: cancellationToken)
+                .ConfigureAwait(false))
+            {
+                if (!key.StartsWith(queue, StringComparison.Ordinal) || row.At > time.GetUtcNow())
+                    return null;
+                if (_partitions.GetValueOrDefault(partition)?.Holds(row) != true)
+                    return row.At;
+                (from, read) = (key + '/', read + 1);
+            }
         }
         return null;
     }
