@@ -1,4 +1,5 @@
 using Daybook.Core.Features;
+using Daybook.Projections;
 using Daybook.Scheduling;
 using Daybook.Testing.Time;
 
@@ -74,6 +75,18 @@ public sealed class TimerMemoryTests
         Assert.Equal((1, 0), (pending.Count, pending.All.Count));
     }
 
+    [Theory, InlineData(-1), InlineData(1)]
+    public async Task Settling_reads_only_the_first_timers(int daysAhead)
+    {
+        var at = _now.AddDays(daysAhead);
+        var table = new CountedTable(Due("a").ConvertAll(row => row with { At = at }));
+
+        var due = await new TimerWriter(table, TimeProvider.System, Scheduler.ThreadPool).FirstDueAsync(default, default);
+
+        Assert.Equal(daysAhead < 0 ? at : (DateTimeOffset?)null, due);
+        Assert.InRange(table.Sent, 1, 100);
+    }
+
     private int FailRound(List<TimerRow> due, DateTimeOffset now)
     {
         var (attempts, error) = (0, new DaybookException(ErrorCode.Unavailable, "The service is down."));
@@ -91,5 +104,22 @@ public sealed class TimerMemoryTests
         var command = new StoredCommand(Guid.NewGuid(), type, new byte[bodyBytes], "", null, null, null);
         return [.. Enumerable.Range(0, Backlog).Select(_ => new TimerRow(Guid.NewGuid(), _now, 1, command))
             .OrderBy(row => TimerTable.PlaceOf(default, row.Ended), StringComparer.Ordinal)];
+    }
+
+    /// <summary>Like a server, it sends every row of a query, however few are used.</summary>
+    private sealed class CountedTable(List<TimerRow> rows) : IReadModel<TimerRow>
+    {
+        public int Sent { get; private set; }
+
+        public ValueTask<TimerRow?> GetAsync(string key, CancellationToken cancellationToken = default) => default;
+
+        public IAsyncEnumerable<KeyValuePair<string, TimerRow>> QueryAsync(
+            string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default)
+        {
+            var sent = rows.Select(row => KeyValuePair.Create(TimerTable.PlaceOf(default, row.Ended), row))
+                .Where(row => string.CompareOrdinal(row.Key, from) >= 0).Take(limit).ToList();
+            Sent += sent.Count;
+            return sent.ToAsyncEnumerable();
+        }
     }
 }

@@ -44,19 +44,11 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
     /// suspended tenants do not count.</summary>
     public async ValueTask<DateTimeOffset?> FirstDueAsync(PartitionId partition, CancellationToken cancellationToken)
     {
-        var queue = TimerTable.QueueOf(partition);
-        for (var (from, read) = (queue, TimerSends.Page); read == TimerSends.Page;)
+        await foreach (var page in new TimerQueue(table, partition, pageRows: 100).PagesAsync(cancellationToken).ConfigureAwait(false))
         {
-            read = 0; // a query without a limit would send the whole table, even if only its first row is used
-            await foreach (var (key, row) in table.QueryAsync(from, limit: TimerSends.Page, cancellationToken: cancellationToken)
-                .ConfigureAwait(false))
-            {
-                if (!key.StartsWith(queue, StringComparison.Ordinal) || row.At > time.GetUtcNow())
-                    return null;
-                if (_partitions.GetValueOrDefault(partition)?.Holds(row) != true)
-                    return row.At;
-                (from, read) = (key + '/', read + 1);
-            }
+            var (now, timers) = (time.GetUtcNow(), _partitions.GetValueOrDefault(partition));
+            if (page.Find(row => row.At > now || timers?.Holds(row) != true) is { } first)
+                return first.At > now ? null : first.At;
         }
         return null;
     }

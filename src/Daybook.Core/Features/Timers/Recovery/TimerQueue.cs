@@ -6,7 +6,8 @@ namespace Daybook.Core.Features;
 /// <summary>Reads the whole queue of a partition from the timer table, a page at a time.</summary>
 /// <param name="table">The table.</param>
 /// <param name="partition">The partition.</param>
-internal sealed class TimerQueue(IReadModel<TimerRow> table, PartitionId partition)
+/// <param name="pageRows">How many rows one query returns.</param>
+internal sealed class TimerQueue(IReadModel<TimerRow> table, PartitionId partition, int pageRows = TimerSends.Page)
 {
     /// <summary>All rows, including those of timers that were cancelled or replaced. Rows may be removed between pages.</summary>
     public async IAsyncEnumerable<List<TimerRow>> PagesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
@@ -14,7 +15,7 @@ internal sealed class TimerQueue(IReadModel<TimerRow> table, PartitionId partiti
         var queue = TimerTable.QueueOf(partition);
         for (var from = queue; ;)
         {
-            var page = await table.QueryAsync(from, limit: TimerSends.Page, cancellationToken: cancellationToken)
+            var page = await table.QueryAsync(from, limit: pageRows, cancellationToken: cancellationToken)
                 .TakeWhile(row => row.Key.StartsWith(queue, StringComparison.Ordinal)).ToListAsync(cancellationToken).ConfigureAwait(false);
             if (page.Count == 0)
                 yield break;
