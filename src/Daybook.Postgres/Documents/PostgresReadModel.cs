@@ -10,7 +10,7 @@ namespace Daybook.Postgres.Documents;
 
 /// <summary>Reads the current build of one version of a document projection. A query is one statement, and so sees one moment.</summary>
 internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, DocumentTarget<TDocument> target)
-    : IQueryableReadModel<TDocument>, IGatedReadModel
+    : IQueryableReadModel<TDocument>, IRemoteReadModel<TDocument>, IGatedReadModel
     where TDocument : class
 {
     private readonly string _get = $"select document from {target.View} where key = $1";
@@ -55,8 +55,12 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
 
     public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
         string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
+        RangeAsync("", from, descending, limit, cancellationToken);
+
+    public IAsyncEnumerable<KeyValuePair<string, TDocument>> RangeAsync(
+        string prefix, string? from, bool descending, int limit, CancellationToken cancellationToken) =>
         from is null || StorableText.Problem(from) is not { } problem
-            ? ReadAsync(command => Fill(command, from, descending, limit), cancellationToken)
+            ? ReadAsync(command => Fill(command, prefix, from, descending, limit), cancellationToken)
             : throw new DaybookException(ErrorCode.InvalidArgument, $"The key to read from {problem}, which no key can.");
 
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
@@ -141,13 +145,22 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         command.Parameters.Add(new NpgsqlParameter<string[]> { TypedValue = keys });
     }
 
-    private void Fill(NpgsqlCommand command, string? from, bool descending, int limit)
+    private void Fill(NpgsqlCommand command, string prefix, string? from, bool descending, int limit)
     {
-        var where = from is null ? "" : descending ? "where key <= $2" : "where key >= $2";
-        command.CommandText = $"select key, document from {target.View} {where} order by key {(descending ? "desc" : "asc")} limit $1";
+        var where = "";
         command.Parameters.Add(new NpgsqlParameter<long> { TypedValue = Math.Max(0, limit) });
-        if (from is not null)
-            command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = from });
+        Bound(descending ? "<=" : ">=", from);
+        Bound(">=", prefix.Length > 0 ? prefix : null);
+        Bound("<", TextRange.EndOf(prefix));
+        command.CommandText = $"select key, document from {target.View}{where} order by key {(descending ? "desc" : "asc")} limit $1";
+
+        void Bound(string comparison, string? key)
+        {
+            if (key is null)
+                return;
+            command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = key });
+            where += FormattableString.Invariant($" {(where.Length == 0 ? "where" : "and")} key {comparison} ${command.Parameters.Count}");
+        }
     }
 
     /// <summary>Translates an error of a query; null where no translation is needed.</summary>

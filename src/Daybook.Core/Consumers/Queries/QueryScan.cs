@@ -1,12 +1,14 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>Runs a query in this process, on the JSON of each document. It reads the documents once, and keeps only one page.</summary>
+/// <summary>Runs a query in this process, on the JSON of each document. A result comes from one read. It keeps only one page.</summary>
 internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSerializerOptions json, QueryPlan plan)
     where TDocument : class
 {
+    private const int SpareRows = 1000;
+    private const int Growth = 8;
+
     private readonly Predicate<JsonElement> _holds = JsonConditions.Of(plan);
 
     /// <summary>Conditions on the document itself, in addition to the plan's.</summary>
@@ -18,13 +20,19 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
     /// <summary>The documents to scan, in key order; null to read them from the model.</summary>
     public IEnumerable<KeyValuePair<string, TDocument>>? Candidates { get; init; }
 
+    private IRemoteReadModel<TDocument>? Remote =>
+        Candidates is null && model is IRemoteReadModel<TDocument> { IsRemote: true } remote ? remote : null;
+
     public ValueTask<long> CountAsync(CancellationToken cancellationToken) =>
-        MatchesAsync(plan.KeyPrefix, cancellationToken).LongCountAsync(cancellationToken);
+        DocumentsAsync(cancellationToken).LongCountAsync(cancellationToken);
 
     /// <summary>The matching documents, in key order.</summary>
     public IAsyncEnumerable<TDocument> DocumentsAsync(CancellationToken cancellationToken) =>
-        MatchesAsync(plan.KeyPrefix, cancellationToken).Select(row => row.Document);
+        ReadAsync(plan.KeyPrefix, int.MaxValue, cancellationToken).Where(row => Match(row.Key, row.Value) is not null)
+            .Select(row => row.Value);
 
+    /// <summary>In key order, a server is asked for few rows first. If that is not enough the scan starts again with more, because
+    /// continuing would mix two moments.</summary>
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
         QueryPosition? after, int limit, CancellationToken cancellationToken)
     {
@@ -32,13 +40,21 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
         var from = isInKeyOrder && after is not null && CodePointOrder.Instance.Compare(after.Key, plan.KeyPrefix) > 0
             ? after.Key : plan.KeyPrefix;
         var (start, first) = (after is null ? null : RowOf(after, null), new SortedSet<Row>(Comparer<Row>.Create(Compare)));
-        await foreach (var (position, document) in MatchesAsync(from, cancellationToken).ConfigureAwait(false))
+        for (var most = isInKeyOrder && Remote is not null ? (long)limit + SpareRows : long.MaxValue; ; most *= Growth)
         {
-            Keep(first, RowOf(position, document), start, limit);
-            if (isInKeyOrder && first.Count == limit)
-                break;
+            var read = 0L;
+            await foreach (var (key, document) in ReadAsync(from, int.CreateSaturating(most), cancellationToken).ConfigureAwait(false))
+            {
+                if (Match(key, document) is { } position)
+                    Keep(first, RowOf(position, document), start, limit);
+                if (isInKeyOrder && first.Count == limit)
+                    break;
+                read++;
+            }
+            if (read < most)
+                return first.Select(row => (row.Position, row.Document!)).ToList();
+            first.Clear();
         }
-        return first.Select(row => (row.Position, row.Document!)).ToList();
     }
 
     /// <summary>The first of some matches that come after a position, in order and each once.</summary>
@@ -60,17 +76,12 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
             first.Remove(first.Max!);
     }
 
-    private async IAsyncEnumerable<(QueryPosition Position, TDocument Document)> MatchesAsync(
-        string? from, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private IAsyncEnumerable<KeyValuePair<string, TDocument>> ReadAsync(string? from, int most, CancellationToken cancellationToken)
     {
-        var documents = Candidates?.ToAsyncEnumerable() ?? model.QueryAsync(from, cancellationToken: cancellationToken);
-        await foreach (var (key, document) in documents.ConfigureAwait(false))
-        {
-            if (plan.KeyPrefix is { } prefix && !key.StartsWith(prefix, StringComparison.Ordinal))
-                yield break;
-            if (Match(key, document) is { } position)
-                yield return (position, document);
-        }
+        var prefix = plan.KeyPrefix ?? "";
+        var documents = Candidates?.ToAsyncEnumerable() ?? Remote?.RangeAsync(prefix, from, descending: false, most, cancellationToken)
+            ?? model.QueryAsync(from, cancellationToken: cancellationToken);
+        return documents.TakeWhile(row => row.Key.StartsWith(prefix, StringComparison.Ordinal));
     }
 
     /// <summary>Returns the document's position, or null if it fails a condition.</summary>

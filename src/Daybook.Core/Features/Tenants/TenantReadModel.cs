@@ -11,7 +11,7 @@ namespace Daybook;
 /// <param name="acceptsStoredKeys">Whether a call whose key starts with the tenant's own prefix works with stored keys. Programs written
 /// for 0.2.0 add the prefix themselves when they use an injected read model.</param>
 internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, TenantScope scope, bool acceptsStoredKeys)
-    : IQueryableReadModel<TDocument>
+    : IQueryableReadModel<TDocument>, IRemoteReadModel<TDocument>
     where TDocument : class
 {
     private readonly IQueryableReadModel<TDocument> _queried =
@@ -22,6 +22,8 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
     public JsonSerializerOptions Json => _queried.Json;
 
     public bool SupportsChoices => _queried.SupportsChoices;
+
+    public bool IsRemote => all is IRemoteReadModel<TDocument> { IsRemote: true };
 
     /// <summary>A read model as a scope sees it.</summary>
     public static IReadModel<TDocument> Of(IReadModel<TDocument> all, TenantScope scope, bool acceptsStoredKeys) =>
@@ -40,13 +42,19 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
     }
 
     public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
-        string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default)
+        string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
+        RangeAsync("", from, descending, limit, cancellationToken);
+
+    public IAsyncEnumerable<KeyValuePair<string, TDocument>> RangeAsync(
+        string prefix, string? from, bool descending, int limit, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(limit);
         var hidden = PrefixFor(from);
         var end = scope.Prefix[..^1] + (char)('/' + 1); // the first key after the tenant's, which may exist and take one of the limit
         var start = from is null && descending ? end : hidden + from;
-        return all.QueryAsync(start, descending, limit == int.MaxValue ? limit : limit + 1, cancellationToken)
+        var rows = (all as IRemoteReadModel<TDocument>)?.RangeAsync(Stored(prefix), start, descending, limit, cancellationToken)
+            ?? all.QueryAsync(start, descending, limit == int.MaxValue ? limit : limit + 1, cancellationToken);
+        return rows
             .SkipWhile(pair => descending && pair.Key == end).TakeWhile(pair => pair.Key.StartsWith(scope.Prefix, StringComparison.Ordinal))
             .Take(limit).Select(pair => KeyValuePair.Create(pair.Key[hidden.Length..], pair.Value));
     }
