@@ -53,6 +53,23 @@ public sealed class LargeStateTests
     }
 
     [Fact]
+    public async Task State_from_its_head_counts_by_its_objects_if_it_has_many_elements()
+    {
+        await using (var first = await OpenAsync())
+        {
+            await first.Send(new Furnish("a", 200));
+            await first.OwnerOf(default).Heads.FlushAsync();
+        }
+        await using var book = await OpenAsync();
+
+        await book.ReadAsync<Auditorium>("a");
+
+        var bytes = new InspectRequest<int>(partition => partition.State.Streams.All.Max(head => head.Hot?.Bytes ?? 0));
+        book.OwnerOf(default).Post(bytes);
+        Assert.InRange(await bytes.Task, 200 * sizeof(long), 2000);
+    }
+
+    [Fact]
     public async Task Small_states_of_large_events_stay_cached()
     {
         await using var book = await OpenAsync();

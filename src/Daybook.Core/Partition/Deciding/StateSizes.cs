@@ -20,14 +20,15 @@ internal static class StateSizes
 
     private const int MostStep = 4096;
 
-    /// <summary>Call it when a locked stream has got its state from a load.</summary>
+    /// <summary>Call it when a locked stream has got its state from a load. A state that came with its head is not walked, unless
+    /// its extent shows more than its stored size suggests.</summary>
     public static void Loaded(PartitionContext context, HotStream hot, StateLoaded loaded)
     {
-        hot.Extent = ExtentOf(hot);
-        if (loaded.Found.State is { } inline && inline.Version == loaded.Head.Version)
+        var extent = hot.Extent = ExtentOf(hot);
+        if (loaded.Found.State is { } inline && inline.Version == loaded.Head.Version && extent <= inline.Bytes.Length * Expansion)
             context.Cache.Resize(hot, inline.Bytes.Length * Expansion);
         else
-            Measure(context, hot);
+            Measure(context, hot, extent);
     }
 
     /// <summary>Call it when a stream has got a new state, whose events are not durable yet.</summary>
@@ -35,13 +36,13 @@ internal static class StateSizes
     {
         if (StateForm.KnownSizeOf(hot.State) is { } bytes)
             context.Cache.Resize(hot, bytes * Expansion);
-        else if (context.Cache.MostBytes != long.MaxValue && IsDue(hot, version))
-            Measure(context, hot);
+        else if (context.Cache.MostBytes != long.MaxValue && ExtentOf(hot) is var extent && IsDue(hot, extent, version))
+            Measure(context, hot, extent);
     }
 
-    private static bool IsDue(HotStream hot, long version)
+    private static bool IsDue(HotStream hot, int extent, long version)
     {
-        if (hot.Bytes == 0 || ExtentOf(hot) - hot.Extent >= (hot.Extent / 2) + LeastGrowth)
+        if (hot.Bytes == 0 || extent - hot.Extent >= (hot.Extent / 2) + LeastGrowth)
             return true;
         var step = Math.Clamp(version * StepPerVersion, LeastStep, MostStep);
         return hot.Unmeasured >= step
@@ -50,9 +51,9 @@ internal static class StateSizes
 
     private static int ExtentOf(HotStream hot) => hot.Model?.Form.ExtentOf(hot.State) ?? 0;
 
-    private static void Measure(PartitionContext context, HotStream hot)
+    private static void Measure(PartitionContext context, HotStream hot, int extent)
     {
-        hot.Extent = ExtentOf(hot);
+        hot.Extent = extent;
         if (hot.State is null || context.Cache.MostBytes == long.MaxValue)
             context.Cache.Resize(hot, 0);
         else if (TypeReflection.IsSupported && StateForm.KnownSizeOf(hot.State) is null)
