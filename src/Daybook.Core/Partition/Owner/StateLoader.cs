@@ -91,6 +91,9 @@ internal sealed class StateLoader(
         try
         {
             using var turn = await _folding.EnterAsync(ended).ConfigureAwait(false);
+            // Not every store has a timeout, so a slow load gives up its turn, and continues without one.
+            using var overdue = services.Time.CreateTimer(
+                static held => ((IDisposable)held!).Dispose(), turn, services.Limits.HandlerTimeout, Timeout.InfiniteTimeSpan);
             if (load.Model is { } model && view.Version > 0)
                 state = await WatchAsync(watch => streams.FoldAsync(load.Head.Name, view, model, view.Version, ended, watch))
                     .ConfigureAwait(false);
