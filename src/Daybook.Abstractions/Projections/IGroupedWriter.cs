@@ -3,7 +3,7 @@ namespace Daybook.Projections;
 /// <summary>A writer whose transactions are expensive enough to be shared, or avoided. A runner uses it once it has caught up.</summary>
 internal interface IGroupedWriter : IProjectionWriter
 {
-    /// <summary>Null unless it loads and writes documents.</summary>
+    /// <summary>Null unless it holds the documents or rows of a batch.</summary>
     DocumentWeight? Weight => null;
 
     /// <summary>Whether an event is known to change nothing in the read model. It calls the projection's code, which may throw.</summary>

@@ -16,6 +16,18 @@ internal sealed class PendingRow(IReadOnlyList<TableColumn> columns, RowKey key,
 
     internal object?[] Values { get; private set; } = values;
 
+    /// <summary>The stored size of a document that takes about as much memory.</summary>
+    internal int Size
+    {
+        get
+        {
+            var size = 64;
+            foreach (var value in Values)
+                size += 8 + ((value as string)?.Length ?? 0);
+            return size;
+        }
+    }
+
     /// <summary>Whether it stands for several additions to a row that is unknown here.</summary>
     internal bool IsMerged { get; private set; }
 

@@ -38,6 +38,7 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
                 throw PoisonEventException.UnlessOutage(target.Build.Projection.Name, projected.Recorded, error);
             }
         }
+        target.Weight.Note(batch.Events.Count, _rows.Select(static row => row.Size));
     }
 
     public NpgsqlBatchCommand? Load() => _rows.Count + _deleted.Count > 0 ? target.Owners.Measure() : null;

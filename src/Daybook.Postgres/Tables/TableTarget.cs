@@ -37,6 +37,8 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
 
     public string Table { get; }
 
+    public DocumentWeight Weight { get; } = new();
+
     /// <summary>For a shadow, writes the event that last changed a row; null for other builds.</summary>
     internal string? Events { get; }
 

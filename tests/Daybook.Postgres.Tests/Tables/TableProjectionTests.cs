@@ -97,6 +97,19 @@ public sealed class TableProjectionTests(SharedPostgres postgres) : IAsyncLifeti
         Assert.Equal("100|100", await Sql.QueryAsync(database, "select amount, entries from daybook.projection_rows_v1"));
     }
 
+    [SkippableFact(typeof(MissingToolException)), Integration]
+    public async Task Only_large_rows_make_the_runner_shorten_its_writes()
+    {
+        var (_, writer) = await StartAsync(new Rows());
+        var weight = Assert.IsType<DocumentWeight>(((IGroupedWriter)writer).Weight);
+
+        await writer.ApplyAsync(Batches.Of(0, Set("a", 1, "short")));
+        Assert.Equal(0, weight.BytesPerEvent);
+
+        await writer.ApplyAsync(Batches.Of(1, Set("b", 1, new string('x', 2000))));
+        Assert.InRange(weight.BytesPerEvent, 8000, 10_000);
+    }
+
     [Fact]
     public void Row_types_without_key_or_with_a_property_that_no_column_holds_are_refused_by_name()
     {
