@@ -16,7 +16,7 @@ WAITED, MODEL, BOOK, SQL, MARTEN = "daybook-postgres-waited", "daybook-postgres-
 
 # Three rounds are the fewest that have a median: of two, the benchmarks report the better one.
 SCENARIOS = [
-    f"{HTTP} --accounts 10000 --seconds 6 --rounds 3 --peers {WAITED} {MODEL} {SQL} {MARTEN}",
+    f"{HTTP} --accounts 10000 --seconds 3 --rounds 7 --peers empty daybook {BOOK} {WAITED} {MODEL} {SQL} {MARTEN}",
     f"{COLD} --accounts 10000 --history 100 --seconds 5 --rounds 3",
 ]
 PANELS = [
@@ -61,7 +61,7 @@ def table(results):
 
 def chart(results):
     """All bars share one scale. The chart has its own background, because an image cannot see the theme of its page."""
-    scale = 290 / max(result["ops_per_s"] for result in results.values())
+    scale = 290 / max(results[scenario, system]["ops_per_s"] for scenario, _, labels in PANELS for system in labels)
     shapes, y = [], 30
     for scenario, title, labels in PANELS:
         shapes.append(f'<text x="16" y="{y}" font-weight="bold">{title}</text>')

@@ -32,4 +32,5 @@ internal sealed record ServerSettings(string System, string Store, int Accounts,
 /// <summary>What a server has measured of itself.</summary>
 /// <param name="AllocatedBytes">All that it has allocated.</param>
 /// <param name="LagP99">How far its read model was behind since the previous reading, in microseconds; null if it has none.</param>
-internal sealed record ServerFigures(long AllocatedBytes, double? LagP99);
+/// <param name="JitTime">How long it has spent compiling.</param>
+internal sealed record ServerFigures(long AllocatedBytes, double? LagP99, TimeSpan JitTime);

@@ -17,6 +17,10 @@ internal sealed class LagProbe(IDaybook book, IProjections projections, IReadMod
     private readonly Lock _lock = new();
     private Latencies _lags = new();
     private Task _running = Task.CompletedTask;
+    private volatile bool _isActive;
+
+    /// <summary>It sends nothing while this is false, because other systems are being measured.</summary>
+    public bool IsActive { get => _isActive; set => _isActive = value; }
 
     public static async Task<LagProbe> StartAsync(IServiceProvider services)
     {
@@ -51,6 +55,8 @@ internal sealed class LagProbe(IDaybook book, IProjections projections, IReadMod
     {
         for (var sent = 0L; ; sent++)
         {
+            while (!IsActive)
+                await Task.Delay(s_poll);
             var outcome = await book.SendAsync(new Deposit(NameOf(sent), 1), BenchmarkBook.NewId());
             BenchmarkBook.Accepted(outcome);
             var replied = Stopwatch.GetTimestamp();

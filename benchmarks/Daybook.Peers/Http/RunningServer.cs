@@ -38,9 +38,9 @@ internal sealed class RunningServer : IAsyncDisposable
         Url = await _process.ReadLineAsync("http://") + TransferServer.Route;
     }
 
-    public async Task<ServerReading> ReadAsync()
+    public async Task<ServerReading> ReadAsync(bool roundBegins = false)
     {
-        await _process!.WriteLineAsync("");
+        await _process!.WriteLineAsync(roundBegins ? TransferServer.RoundBegins : "");
         string line;
         while (!(line = await _process.ReadLineAsync()).StartsWith('{'))
             Console.Error.WriteLine(line);

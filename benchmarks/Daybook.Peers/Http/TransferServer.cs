@@ -1,3 +1,4 @@
+using System.Runtime;
 using System.Text.Json;
 using Daybook.AspNetCore;
 using Daybook.Benchmarks.Measuring;
@@ -21,6 +22,9 @@ internal static class TransferServer
 {
     /// <summary>The first argument of the process.</summary>
     public const string Verb = "transfer-server";
+
+    /// <summary>The line of input before a round.</summary>
+    public const string RoundBegins = "begin";
 
     public const string Route = "/daybook/commands/Transfer";
 
@@ -106,12 +110,14 @@ internal static class TransferServer
     private static void Report(ServerSettings settings, LagProbe? lag)
     {
         AllocationSampler? sampler = null;
-        while (Console.ReadLine() is not null)
+        while (Console.ReadLine() is { } line)
         {
+            lag?.IsActive = line == RoundBegins;
             sampler?.Print();
             sampler?.Dispose();
             sampler = settings.SamplesAllocations ? new AllocationSampler() : null;
-            Console.WriteLine(JsonSerializer.Serialize(new ServerFigures(GC.GetTotalAllocatedBytes(), lag?.TakeP99())));
+            var figures = new ServerFigures(GC.GetTotalAllocatedBytes(), lag?.TakeP99(), JitInfo.GetCompilationTime());
+            Console.WriteLine(JsonSerializer.Serialize(figures));
         }
     }
 }
