@@ -1,7 +1,9 @@
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Upgrading;
 using Daybook.Projections;
+using Daybook.Scheduling;
 using Daybook.Servers;
+using Daybook.Testing.Projections;
 using Daybook.Testing.Time;
 
 namespace Daybook.Core.Tests.Projections;
@@ -149,6 +151,26 @@ public sealed class LostCommitTests
         Assert.Equal([null, 5], flushed.Take(2));
         await book.ProjectedAsync(filled);
         Assert.Equal(5, await book.SumAsync("a"));
+    }
+
+    [Fact]
+    public void Only_a_batch_during_the_call_confirms_a_position_without_a_query()
+    {
+        var writer = new LosingSink().Writer(new PotSums());
+        var guard = new CheckpointGuard(null, writer, new MemoryEventFeed(default), Scheduler.ThreadPool, (_, _) => { });
+        var status = new ProjectionStatus
+        {
+            Projection = writer.Projection, Partition = default, State = ProjectionState.Running, Checkpoint = new(5), Head = new(9),
+        };
+
+        guard.Observe(new RunnerInput.Applied(), status, closedRounds: 2);
+        guard.Observe(new RunnerInput.CaughtUpTold(), status, closedRounds: 3);
+
+        Assert.True(guard.HasConfirmed(new(4), sinceRound: 1));
+        Assert.False(guard.HasConfirmed(new(5), sinceRound: 1));
+        Assert.False(guard.HasConfirmed(new(4), sinceRound: 2));
+        guard.Recheck(found: null);
+        Assert.False(guard.HasConfirmed(new(4), sinceRound: 1));
     }
 
     private static LosingSink SinkOf(bool isPolled) => isPolled ? new PolledSink() : new LosingSink();

@@ -48,4 +48,19 @@ public sealed class WaitedCommitTests
             return (long)(await command.ExecuteScalarAsync())!;
         }
     }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Retry_does_not_trust_a_commit_from_before_its_call()
+    {
+        await using var server = await PostgresServer.StartAsync(new PostgresServerOptions());
+        await using var book = await AddTo(new DaybookBuilder().UsePostgres(server.ConnectionString)).OpenAsync();
+        Assert.Null(await BehindAsync(book, 0));
+        var id = NewId();
+        await book.SendAsync(Across, id);
+
+        await server.QueryAsync("delete from daybook.projection_laps_v1; update daybook.checkpoints set next_offset = 0");
+
+        Assert.Null(Assert.IsType<Outcome.Accepted>(await book.SendAsync(Across, id)).Behind);
+        Assert.Equal((2, 2), await CountsAsync(book.ReadModel<Lap>()));
+    }
 }

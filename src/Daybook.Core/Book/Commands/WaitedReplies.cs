@@ -51,8 +51,8 @@ internal sealed partial class WaitedReplies(
                 throw new DaybookException(ErrorCode.InvalidArgument, $"The reply cannot wait for '{name}', because the book has no " +
                     "projection of that name. Use the name in its [Projection] attribute. The command was not sent.");
         }
-        var expected = setup.Models?.Opening.Value?.Host.Context.Rounds?.Expected;
-        var generation = expected?.Add() ?? 0;
+        var rounds = setup.Models?.Opening.Value?.Host.Context.Rounds;
+        var (generation, sinceRound) = (rounds?.Expected.Add() ?? 0, rounds?.Closed);
         Outcome outcome;
         try
         {
@@ -60,13 +60,17 @@ internal sealed partial class WaitedReplies(
         }
         finally
         {
-            expected?.Remove(generation);
+            rounds?.Expected.Remove(generation);
         }
-        return await HoldAsync(names, outcome, cancellationToken).ConfigureAwait(false);
+        return await HoldAsync(names, outcome, sinceRound, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns an outcome when the projections show it, the time is up, or the token is cancelled. Never throws.</summary>
-    public async ValueTask<Outcome> HoldAsync(IReadOnlyList<string>? names, Outcome outcome, CancellationToken cancellationToken)
+    public ValueTask<Outcome> HoldAsync(IReadOnlyList<string>? names, Outcome outcome, CancellationToken cancellationToken) =>
+        HoldAsync(names, outcome, sinceRound: null, cancellationToken);
+
+    private async ValueTask<Outcome> HoldAsync(
+        IReadOnlyList<string>? names, Outcome outcome, long? sinceRound, CancellationToken cancellationToken)
     {
         if (names is null || outcome is not Outcome.Accepted accepted)
             return outcome;
@@ -74,8 +78,8 @@ internal sealed partial class WaitedReplies(
             return accepted with { Behind = [.. names.Distinct()] };
         using var limit = new CancellationTokenSource(setup.Timeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        string?[] failures = names.Count == 1 ? [await TryWaitAsync(names[0], accepted, either.Token).ConfigureAwait(false)]
-            : await Task.WhenAll(names.Select(name => TryWaitAsync(name, accepted, either.Token))).ConfigureAwait(false);
+        string?[] failures = names.Count == 1 ? [await TryWaitAsync(names[0], accepted, sinceRound, either.Token).ConfigureAwait(false)]
+            : await Task.WhenAll(names.Select(name => TryWaitAsync(name, accepted, sinceRound, either.Token))).ConfigureAwait(false);
         for (var i = 0; i < failures.Length && !cancellationToken.IsCancellationRequested; i++)
             Report(names[i], failures[i]);
         return Array.TrueForAll(failures, failure => failure is null)
@@ -85,14 +89,14 @@ internal sealed partial class WaitedReplies(
 
     /// <summary>Waits through transient errors, such as those of a failover.</summary>
     /// <returns>Why the projection may not show the command; null if it does.</returns>
-    private async Task<string?> TryWaitAsync(string projection, Outcome.Accepted accepted, CancellationToken limit)
+    private async Task<string?> TryWaitAsync(string projection, Outcome.Accepted accepted, long? sinceRound, CancellationToken limit)
     {
         string? transient = null;
         for (var attempt = 1; !limit.IsCancellationRequested; attempt++)
         {
             try
             {
-                await Projections.ForCommandAsync(projection, accepted, limit).WaitAsync(limit).ConfigureAwait(false);
+                await Projections.ForCommandAsync(projection, accepted, sinceRound, limit).WaitAsync(limit).ConfigureAwait(false);
                 return null;
             }
             catch (DaybookException e) when (e.IsTransient)

@@ -35,7 +35,7 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
         if (outcome is not Outcome.Accepted accepted)
             return;
         var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        await client.Replies.Projections.ForCommandAsync(projection, accepted, cancellationToken).ConfigureAwait(false);
+        await client.Replies.Projections.ForCommandAsync(projection, accepted, sinceRound: null, cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default)

@@ -16,12 +16,13 @@ internal static class LocalWaits
 
     /// <returns>False if a wait failed or a partition has moved. Asking the owners then gives the right answer or error.</returns>
     public static async Task<bool> TryAsync(
-        ProjectionHost host, string projection, IReadOnlyList<Position> positions, BookClosing closing, CancellationToken cancellationToken)
+        ProjectionHost host, string projection, IReadOnlyList<Position> positions, long? sinceRound, BookClosing closing,
+        CancellationToken cancellationToken)
     {
         using var either = closing.Link(cancellationToken);
         var waits = new Task[positions.Count];
         for (var i = 0; i < waits.Length; i++)
-            waits[i] = host.ShownHereAsync(projection, positions[i], either.Token);
+            waits[i] = host.ShownHereAsync(projection, positions[i], sinceRound, either.Token);
         var areShown = true;
         foreach (var wait in waits)
         {

@@ -31,7 +31,7 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
     }
 
     /// <summary>Waits for all sides of a command. The waits begin together, so that one round of writes can end them all.</summary>
-    public async Task ForCommandAsync(string projection, Outcome.Accepted accepted, CancellationToken cancellationToken)
+    public async Task ForCommandAsync(string projection, Outcome.Accepted accepted, long? sinceRound, CancellationToken cancellationToken)
     {
         IReadOnlyList<Position> positions;
         try
@@ -44,7 +44,7 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
             positions = await EndsAsync(cancellationToken).ConfigureAwait(false);
         }
         if (LocalWaits.HostOf(models, projection, positions) is { } host
-            && await LocalWaits.TryAsync(host, projection, positions, models!.Closing, cancellationToken).ConfigureAwait(false))
+            && await LocalWaits.TryAsync(host, projection, positions, sinceRound, models!.Closing, cancellationToken).ConfigureAwait(false))
             return;
         var waits = new Task[positions.Count];
         for (var i = 0; i < waits.Length; i++)

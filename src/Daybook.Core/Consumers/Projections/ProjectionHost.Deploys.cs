@@ -82,12 +82,16 @@ public sealed partial class ProjectionHost
         await StandIns.RemoveAsync((name, on) => name == projection && on == partition).ConfigureAwait(false);
     }
 
-    /// <summary>Waits at the runners in this process, whether they are the owner's or stand-ins.</summary>
-    internal Task ShownHereAsync(string projection, Position position, CancellationToken cancellationToken)
+    /// <summary>Waits at the runners in this process, whether they are the owner's or stand-ins. A batch that was written after
+    /// <paramref name="sinceRound"/> has checked the sink during the caller's call, which saves a query.</summary>
+    internal Task ShownHereAsync(string projection, Position position, long? sinceRound, CancellationToken cancellationToken)
     {
         try
         {
-            return BuildWaits.ShownAsync(FindAny(projection, position.Partition), position, cancellationToken);
+            var builds = FindAny(projection, position.Partition);
+            return sinceRound is { } round && builds is [{ Runner.Guard: { } guard }] && guard.HasConfirmed(position.Offset, round)
+                ? Task.CompletedTask
+                : BuildWaits.ShownAsync(builds, position, cancellationToken);
         }
         catch (DaybookException e)
         {

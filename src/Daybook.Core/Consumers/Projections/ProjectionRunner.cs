@@ -87,7 +87,7 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
                 _member?.Withdraw();
             _status.Publish(step);
             _retries.Observe(input);
-            Guard?.Observe(input, _status.Published);
+            Guard?.Observe(input, _status.Published, _setup.Context.Rounds?.Closed ?? 0);
         }
     }
 

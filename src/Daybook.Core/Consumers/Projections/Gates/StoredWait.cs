@@ -74,7 +74,7 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
     private async Task WaitAtRunnerAsync(Position position, CancellationToken cancellationToken)
     {
         if (site.Vacancies?.Has(projection.Name, RunnerOf(position)) == true)
-            await host.ShownHereAsync(projection.Name, position, cancellationToken).ConfigureAwait(false);
+            await host.ShownHereAsync(projection.Name, position, sinceRound: null, cancellationToken).ConfigureAwait(false);
         else
             await site.WaitAtOwner(projection.Name, position, cancellationToken).ConfigureAwait(false);
     }

@@ -25,6 +25,7 @@ internal sealed class CheckpointGuard(
     private JournalOffset _checkpoint;
     private JournalOffset _highest;
     private JournalOffset? _found;
+    private long _appliedIn;
     private int _rollbacks;
 
     /// <summary>The stored checkpoints whose sum is the runner's. Only an atomic projection has several.</summary>
@@ -61,6 +62,13 @@ internal sealed class CheckpointGuard(
     {
         lock (_lock)
             return _found is { } found && found < checkpoint ? found : checkpoint;
+    }
+
+    /// <summary>Whether a batch has found the record at an offset in the sink, later than a reading of the closed rounds.</summary>
+    public bool HasConfirmed(JournalOffset offset, long sinceRound)
+    {
+        lock (_lock)
+            return _appliedIn > sinceRound && _requested is null && offset < Limit(_checkpoint);
     }
 
     /// <summary>Returns when the sink has the record at an offset, or the runner has compared its checkpoint with the sink's.</summary>
@@ -141,13 +149,14 @@ internal sealed class CheckpointGuard(
     }
 
     /// <summary>Answers rechecks. Call it after the runner has published the status that follows from an input.</summary>
-    public void Observe(RunnerInput input, ProjectionStatus status)
+    public void Observe(RunnerInput input, ProjectionStatus status, long closedRounds)
     {
         var (before, isCompared) = (_checkpoint, input is RunnerInput.Started or RunnerInput.Applied);
         var lowest = input is RunnerInput.Started ? Limit(status.Checkpoint) : status.Checkpoint; // a start may refill what was lost
         lock (_lock)
         {
             (_checkpoint, _found) = (status.Checkpoint, isCompared && _requested is null ? null : _found);
+            _appliedIn = input is RunnerInput.Applied && _checkpoint > before ? closedRounds : _appliedIn;
             _highest = _checkpoint > _highest ? _checkpoint : _highest;
         }
         if (lowest < before)

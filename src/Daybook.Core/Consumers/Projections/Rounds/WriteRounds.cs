@@ -43,6 +43,9 @@ internal sealed class WriteRounds
 
     public ExpectedWaits Expected { get; }
 
+    /// <summary>How many rounds have closed. Of two readings, a greater one was taken later.</summary>
+    public long Closed => Volatile.Read(ref _closed);
+
     public void Add(RoundMember member)
     {
         lock (_lock)
@@ -83,7 +86,7 @@ internal sealed class WriteRounds
         }
         if (opens)
             _ = CloseAsync();
-        return _closing.WaitForAsync(() => Volatile.Read(ref _closed) >= round, cancellationToken).AsTask();
+        return _closing.WaitForAsync(() => Closed >= round, cancellationToken).AsTask();
     }
 
     private async Task CloseAsync()
