@@ -153,8 +153,8 @@ public sealed class LostCommitTests
         Assert.Equal(5, await book.SumAsync("a"));
     }
 
-    [Fact]
-    public void Only_a_batch_during_the_call_confirms_a_position_without_a_query()
+    [Theory, InlineData(true), InlineData(false)]
+    public void Batch_during_the_call_confirms_a_position_until_a_failure_or_a_recheck(bool fails)
     {
         var writer = new LosingSink().Writer(new PotSums());
         var guard = new CheckpointGuard(null, writer, new MemoryEventFeed(default), Scheduler.ThreadPool, (_, _) => { });
@@ -169,7 +169,10 @@ public sealed class LostCommitTests
         Assert.True(guard.HasConfirmed(new(4), sinceRound: 1));
         Assert.False(guard.HasConfirmed(new(5), sinceRound: 1));
         Assert.False(guard.HasConfirmed(new(4), sinceRound: 2));
-        guard.Recheck(found: null);
+        if (fails)
+            guard.Observe(new RunnerInput.Failed(new IOException(), 0), status, closedRounds: 3);
+        else
+            guard.Recheck(found: null);
         Assert.False(guard.HasConfirmed(new(4), sinceRound: 1));
     }
 

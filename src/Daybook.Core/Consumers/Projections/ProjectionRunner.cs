@@ -85,9 +85,10 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
                 step = _setup.Machine.On(new RunnerInput.Resumed(Skip: false));
             if (step.Act != RunnerAct.Apply)
                 _member?.Withdraw();
+            var closedRounds = _setup.Context.Rounds?.Closed ?? 0; // read before waiters are released and can send again
             _status.Publish(step);
             _retries.Observe(input);
-            Guard?.Observe(input, _status.Published, _setup.Context.Rounds?.Closed ?? 0);
+            Guard?.Observe(input, _status.Published, closedRounds);
         }
     }
 

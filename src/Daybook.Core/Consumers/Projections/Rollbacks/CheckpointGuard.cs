@@ -25,7 +25,7 @@ internal sealed class CheckpointGuard(
     private JournalOffset _checkpoint;
     private JournalOffset _highest;
     private JournalOffset? _found;
-    private long _appliedIn;
+    private long _appliedIn; // the closed rounds at the end of the last batch; 0 while the checkpoint is in doubt
     private int _rollbacks;
 
     /// <summary>The stored checkpoints whose sum is the runner's. Only an atomic projection has several.</summary>
@@ -68,7 +68,7 @@ internal sealed class CheckpointGuard(
     public bool HasConfirmed(JournalOffset offset, long sinceRound)
     {
         lock (_lock)
-            return _appliedIn > sinceRound && _requested is null && offset < Limit(_checkpoint);
+            return _appliedIn > sinceRound && offset < _checkpoint;
     }
 
     /// <summary>Returns when the sink has the record at an offset, or the runner has compared its checkpoint with the sink's.</summary>
@@ -91,7 +91,7 @@ internal sealed class CheckpointGuard(
             if (_ended is not null)
                 return Task.FromResult<ProjectionStatus?>(_ended);
             answer = (_requested ??= new(_scheduler)).Task;
-            (_found, idle, _idle) = (found ?? _found, _idle, null);
+            (_found, _appliedIn, idle, _idle) = (found ?? _found, 0, _idle, null);
         }
         if (idle is not null)
             _scheduler.Interrupt(idle);
@@ -156,7 +156,8 @@ internal sealed class CheckpointGuard(
         lock (_lock)
         {
             (_checkpoint, _found) = (status.Checkpoint, isCompared && _requested is null ? null : _found);
-            _appliedIn = input is RunnerInput.Applied && _checkpoint > before ? closedRounds : _appliedIn;
+            if (isCompared || input is RunnerInput.Failed)
+                _appliedIn = input is RunnerInput.Applied && _checkpoint > before && _requested is null ? closedRounds : 0;
             _highest = _checkpoint > _highest ? _checkpoint : _highest;
         }
         if (lowest < before)
