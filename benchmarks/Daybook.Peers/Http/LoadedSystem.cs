@@ -39,6 +39,7 @@ internal sealed class LoadedSystem(string name, BenchmarkArguments arguments, st
         _rounds.Add(await RoundAsync(arguments));
         if (HttpSystem.HasLists(name))
             _alone.Add(await RoundAsync(_oneClient));
+        await _server.IdleAsync();
     }
 
     /// <returns>Null for a system without lists.</returns>

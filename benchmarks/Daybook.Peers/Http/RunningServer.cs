@@ -52,6 +52,21 @@ internal sealed class RunningServer : IAsyncDisposable
         return new ServerReading(own, cpu, databaseCpu, double.Parse(commits, CultureInfo.InvariantCulture));
     }
 
+    /// <summary>Waits up to ten seconds for its background work to end, which would slow the next system.</summary>
+    public async Task IdleAsync()
+    {
+        var step = TimeSpan.FromMilliseconds(250);
+        for (var i = 0; i < 40; i++)
+        {
+            var before = Cpu();
+            await Task.Delay(step);
+            if (Cpu() - before < step / 10)
+                return;
+        }
+
+        TimeSpan Cpu() => ProcessMeter.CpuOf([_process!.Id]) + (_database is null ? default : ProcessMeter.CpuWithChildrenOf(_database.Id));
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var part in new IAsyncDisposable?[] { _process, _proxy, _database }.OfType<IAsyncDisposable>())
