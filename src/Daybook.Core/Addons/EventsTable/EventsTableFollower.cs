@@ -5,7 +5,6 @@ using Daybook.Core.Partition;
 using Daybook.Jobs;
 using Daybook.Memory;
 using Daybook.Projections;
-using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
@@ -24,7 +23,7 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
 
     private readonly ILogger _logger = services.Logging.CreateLogger<ProjectionHost>();
     private readonly JobTurns _background = new(services.Scheduler);
-    private readonly ConcurrentDictionary<PartitionId, AsyncLock> _turns = new();
+    private readonly ConcurrentDictionary<PartitionId, RevisionTurn> _turns = new();
     private readonly ConditionalWeakTable<IProjectionRunner, Followed> _followed = [];
     private bool _hasNoTable;
 
@@ -114,15 +113,15 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
             if (head.Offset.Value == 0)
                 return false;
             await runner.WaitForAsync(new Position(owner.Id, head.Offset.Plus(-1)), cancellationToken).ConfigureAwait(false);
-            using var turn = await _turns.GetOrAdd(owner.Id, _ => new(services.Scheduler)).EnterAsync(cancellationToken)
-                .ConfigureAwait(false);
+            var turn = _turns.GetOrAdd(owner.Id, _ => new(services.Scheduler));
+            using var held = await turn.EnterAsync(cancellationToken).ConfigureAwait(false);
             if (TableRevisions.ChainOf(known) != TableRevisions.ChainOf(reader.Manifest))
                 continue;
             var uncached = new JournalReader(reader.Store, $"partition {owner.Id}", whole)
             {
                 CacheBytes = reader.CacheBytes, Holder = reader.Holder,
             };
-            var pass = new TableRevisions(rows, uncached, head, owner.Feed.Epoch, pace)
+            var pass = new TableRevisions(rows, uncached, head, owner.Feed.Epoch, token => turn.PaceAsync(pace, token))
             {
                 RowOf = recorded => decoder.Ignores(recorded) ? null : decoder.RowOf(recorded),
                 IsExposed = mark => decoder.Bodies.OmitsMore(mark.Name, mark.Value),

@@ -162,9 +162,12 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
         for (var next = 1L; next <= last && owner.Heads.Indexer.Open.Current.All.LastOrDefault(open => open.Run.Last >= next) is { } run;)
         {
             if (await owner.Heads.TryEditAsync(run, Editor.EditHead, cancellationToken).ConfigureAwait(false))
+            {
                 next = run.Run.Last + 1;
-            else
-                await context.Host.Scheduler.DelayAsync(s_mergePause, context.Host.Time, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+            Job.Progress.Heartbeat(); // the job that merges reports a merge that hangs
+            await context.Host.Scheduler.DelayAsync(s_mergePause, context.Host.Time, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
@@ -22,6 +23,8 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
 
     /// <summary>The runs that begin before this offset belong to the second lane. It is raised only while the first is locked.</summary>
     private long _claimed;
+
+    private int _truncations; // running or waiting
 
     /// <summary>Must be offered each entry of the owner.</summary>
     public required AppendedCommands Appended { get; init; }
@@ -101,10 +104,18 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
     /// <summary>Copies the outcomes of the remembered commands before an offset into their runs, and then has the journal cut.</summary>
     public async ValueTask<T> TruncateAsync<T>(JournalOffset start, Func<ValueTask<T>> cut, CancellationToken cancellationToken)
     {
-        using var turn = await _compacting.EnterAsync(cancellationToken).ConfigureAwait(false);
-        while (await TryRunAsync(Next, cancellationToken).ConfigureAwait(false))
-            cancellationToken.ThrowIfCancellationRequested();
-        return await cut().ConfigureAwait(false);
+        Interlocked.Increment(ref _truncations);
+        try
+        {
+            using var turn = await _compacting.EnterAsync(cancellationToken).ConfigureAwait(false);
+            while (await TryRunAsync(Next, cancellationToken).ConfigureAwait(false))
+                cancellationToken.ThrowIfCancellationRequested();
+            return await cut().ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _truncations);
+        }
 
         Step? Next(CommandIndex index) => NextBackfill(index) is { } backfill ? NextMerge([.. index.Runs]) ?? backfill
             : index.FirstNeeding(start) is not { } run ? null
@@ -115,7 +126,7 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
     /// <summary>Applies an editor to the outcomes that have outlived their records. No truncation adds any meanwhile.</summary>
     public async ValueTask EditOutcomesAsync(IRecordEditor editor, CancellationToken cancellationToken)
     {
-        using var turn = await _compacting.EnterAsync(cancellationToken).ConfigureAwait(false);
+        using var turn = await EnterToEditAsync(cancellationToken).ConfigureAwait(false);
         var seen = new HashSet<(JournalOffset, JournalOffset)>();
         while (await TryRunAsync(Next, cancellationToken).ConfigureAwait(false))
             cancellationToken.ThrowIfCancellationRequested();
@@ -124,6 +135,13 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
             runs.Current.All.FirstOrDefault(open => open.Run.HasOutcomes && seen.Add((open.Run.From, open.Run.End))) is { } next
                 ? new Step(next.Run.End, token => _editor.EditAsync(next, editor, token))
                 : null;
+    }
+
+    /// <summary>The job that merges reports its own hang. A truncation is not a job, so a wait for one stays watched.</summary>
+    private async ValueTask<IDisposable> EnterToEditAsync(CancellationToken cancellationToken)
+    {
+        using var unwatched = Volatile.Read(ref _truncations) == 0 ? Job.SuspendWatch() : null;
+        return await _compacting.EnterAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>What may fail for good comes last, so that it holds up nothing else.</summary>

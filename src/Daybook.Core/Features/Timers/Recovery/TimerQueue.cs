@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Jobs;
 using Daybook.Projections;
 
 namespace Daybook.Core.Features;
@@ -19,6 +20,7 @@ internal sealed class TimerQueue(IReadModel<TimerRow> table, PartitionId partiti
                 .TakeWhile(row => row.Key.StartsWith(queue, StringComparison.Ordinal)).ToListAsync(cancellationToken).ConfigureAwait(false);
             if (page.Count == 0)
                 yield break;
+            Job.Heartbeat();
             yield return page.ConvertAll(row => row.Value);
             from = page[^1].Key + '/';
         }
