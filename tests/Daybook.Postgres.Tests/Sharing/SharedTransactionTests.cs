@@ -3,6 +3,7 @@ using Daybook.Projections;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Testing.Compliance;
+using Npgsql;
 
 namespace Daybook.Postgres.Tests.Sharing;
 
@@ -118,9 +119,30 @@ public sealed class SharedTransactionTests(SharedPostgres postgres) : IAsyncLife
         Assert.Equal(new Tally(0, 2), await _sink.ReadModel(_other).GetAsync("all"));
     }
 
-    private IEnumerable<(IGroupedWriter Writer, int Partition)> Runs() =>
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task F8_load_that_failed_while_it_was_prepared_gives_no_projection_the_documents_of_another()
+    {
+        await StartAsync();
+        await Task.WhenAll(Write(0));
+        await Sql.ExecuteAsync(_database, "delete from daybook.projection_other_v1");
+        for (var i = 0; i < 100; i++) // the pool's connections take turns, and each prepares a statement at its fifth use
+        {
+            await using var connection = await _sink.Database.OpenAsync(default);
+            await using var load = connection.CreateCommand();
+            load.CommandText = """select key, document from "daybook"."projection_other_v1" where key = any($1)""";
+            load.Parameters.Add(new NpgsqlParameter<string[]> { TypedValue = ["\0"] }); // fails after parsing, as a timeout can
+            await Assert.ThrowsAsync<PostgresException>(() => load.ExecuteNonQueryAsync());
+        }
+
+        await Task.WhenAll(Write(1, partitions: 1));
+
+        Assert.Equal(new Tally(3, 3), await _sink.ReadModel(new CountingProjection()).GetAsync("all"));
+        Assert.Equal(new Tally(0, 1), await _sink.ReadModel(_other).GetAsync("all"));
+    }
+
+    private IEnumerable<(IGroupedWriter Writer, int Partition)> Runs(int partitions = 2) =>
         from writer in new[] { _sink.Writer(_other), _sink.Writer(new CountingProjection()) }
-        from partition in Enumerable.Range(0, 2)
+        from partition in Enumerable.Range(0, partitions)
         select ((IGroupedWriter)writer, partition);
 
     private async Task StartAsync()
@@ -131,13 +153,13 @@ public sealed class SharedTransactionTests(SharedPostgres postgres) : IAsyncLife
     }
 
     /// <returns>The writes, in the order of <see cref="Checkpoints"/>.</returns>
-    private Task[] Write(long first)
+    private Task[] Write(long first, int partitions = 2)
     {
         var gathered = new TaskCompletionSource();
         Task[] writes =
         [
-            .. Runs().Select(run => run.Writer.ApplyAsync(Batches.Of(run.Partition, 1, first, new Added(1, "all")), gathered.Task, default)
-                .AsTask()),
+            .. Runs(partitions).Select(run =>
+                run.Writer.ApplyAsync(Batches.Of(run.Partition, 1, first, new Added(1, "all")), gathered.Task, default).AsTask()),
         ];
         gathered.SetResult();
         return writes;

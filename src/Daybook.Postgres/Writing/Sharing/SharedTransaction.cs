@@ -56,7 +56,11 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         // sent with the next command
         await using var transaction = await connection.BeginTransactionAsync(IsolationLevel.RepeatableRead, cancellationToken)
             .ConfigureAwait(false);
-        await LoadAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (!await TryLoadAsync(connection, cancellationToken).ConfigureAwait(false))
+        {
+            connection.UnprepareAll();
+            return false;
+        }
         if (!await TryEachAsync(part => part.FoldAsync(transaction)).ConfigureAwait(false))
             return false;
         await using var commit = new NpgsqlBatch(connection);
@@ -71,7 +75,10 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         return true;
     }
 
-    private async Task LoadAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    /// <summary>If a query is cancelled while Npgsql prepares it, Npgsql later skips its result whenever that is empty. Each build from
+    /// there on has then got the rows of the next one.</summary>
+    /// <returns>False if a result was missing.</returns>
+    private async Task<bool> TryLoadAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         var settings = database.Options.SynchronousCommit ? Settings : Settings + ", set_config('synchronous_commit', 'off', true)";
         var patience = new NpgsqlParameter<string> { TypedValue = PatienceMilliseconds.ToString(CultureInfo.InvariantCulture) };
@@ -85,10 +92,12 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         await reader.NextResultAsync(cancellationToken).ConfigureAwait(false); // past the mark
         foreach (var part in loading)
         {
-            await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
+            if (!await reader.NextResultAsync(cancellationToken).ConfigureAwait(false))
+                return false;
             await (_current = part).LoadedAsync(reader, cancellationToken).ConfigureAwait(false);
             _current = null;
         }
+        return true;
     }
 
     /// <summary>Runs the projections' code as separate work, so that code that does not return can be left behind.</summary>
