@@ -46,7 +46,7 @@ internal sealed class ApplicationProgram(ApplicationSetup setup, LiveHeap heap, 
         await WithBookAsync(isNextRelease: false, async book =>
         {
             await meter.RunAsync("fill", () => OrderAsync(book, setup.Orders));
-            await meter.RunAsync("catch-up", () => book.WaitUntilSettledAsync(setup.Patience));
+            await meter.RunAsync("catch-up", () => SettleAsync(book));
         });
         await meter.MeasureClosedAsync();
         await WithBookAsync(isNextRelease: true, async book =>
@@ -96,6 +96,25 @@ internal sealed class ApplicationProgram(ApplicationSetup setup, LiveHeap heap, 
         await working;
     });
 
+    /// <summary>Waits for as long as checkpoints move, however slow the machine is.</summary>
+    private static async Task SettleAsync(Book book)
+    {
+        for (var before = Applied(); ; before = Applied())
+        {
+            try
+            {
+                await book.WaitUntilSettledAsync(TimeSpan.FromMinutes(2));
+                return;
+            }
+            catch (TimeoutException) when (Applied() > before)
+            {
+                Console.WriteLine($"The consumers are {book.Projections.Status.Sum(status => status.Lag):N0} records behind.");
+            }
+        }
+
+        long Applied() => book.Projections.Status.Sum(status => status.Checkpoint.Value);
+    }
+
     private static async Task BuildAsync(Book book)
     {
         foreach (var partition in book.Partitions)
@@ -118,7 +137,7 @@ internal sealed class ApplicationProgram(ApplicationSetup setup, LiveHeap heap, 
 
     private async Task CheckAsync(Book book)
     {
-        await book.WaitUntilSettledAsync(setup.Patience);
+        await SettleAsync(book);
         meter.Failures.AddRange(await Shop.CompareAsync(book, _orders));
         var backups = new BackupPlace(Under.Folder(Backups));
         meter.Expect((await backups.ListAsync()).Count == 1, "The backup is not listed.");

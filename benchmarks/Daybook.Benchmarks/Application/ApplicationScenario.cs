@@ -42,13 +42,16 @@ internal sealed class ApplicationScenario : IScenario
         try
         {
             while (await child.NextLineAsync().AsTask().WaitAsync(hung.Token) is { } line)
+            {
+                hung.CancelAfter(2 * setup.Patience);
                 print(line);
+            }
             if (await child.WaitForExitAsync(hung.Token) is not 0 and var code)
                 throw new InvalidOperationException($"The application ended with exit code {code}:\n{child.OutputTail}");
         }
         catch (OperationCanceledException)
         {
-            throw new InvalidOperationException($"The application did not end within {2 * setup.Patience}:\n{child.OutputTail}");
+            throw new InvalidOperationException($"The application printed nothing for {2 * setup.Patience}:\n{child.OutputTail}");
         }
     }
 }
