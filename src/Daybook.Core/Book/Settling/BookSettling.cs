@@ -9,6 +9,7 @@ namespace Daybook;
 internal sealed class BookSettling(ITenantHost host)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan s_longWait = TimeSpan.FromSeconds(5);
 
     private string _pending = "A partition has not responded: it has an open transaction, or its read models are not open or hang.";
 
@@ -35,6 +36,7 @@ internal sealed class BookSettling(ITenantHost host)
 
     private async Task RepeatAsync(CancellationToken cancellationToken)
     {
+        var began = TimeProvider.System.GetTimestamp();
         for (SettledPartition[] before = []; ;)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -46,10 +48,18 @@ internal sealed class BookSettling(ITenantHost host)
                 return;
             _pending = pending.Length > 0 ? pending : "Commands keep arriving, from clients or from reactions that trigger each other.";
             // An owner waits for its consumers and timers before it responds. Only an error, such as a missing owner, returns at once.
-            if (now.SequenceEqual(before))
-                await Task.Delay(s_pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            if (pending.Length > 0)
+                await PauseAsync(TimeProvider.System.GetElapsedTime(began), now.SequenceEqual(before), cancellationToken)
+                    .ConfigureAwait(false);
             before = now;
         }
+    }
+
+    /// <summary>Each round starts and cancels a wait for every consumer and partition, which would slow a long catch-up.</summary>
+    private static Task PauseAsync(TimeSpan waited, bool isUnchanged, CancellationToken cancellationToken)
+    {
+        var pause = waited > s_longWait ? new[] { waited / 20, s_longWait }.Min() : isUnchanged ? s_pause : TimeSpan.Zero;
+        return Task.Delay(pause, TimeProvider.System, cancellationToken);
     }
 
     private static async Task<SettledPartition> AskAsync(
