@@ -52,7 +52,7 @@ public sealed class WaitedCommitTests
     [SkippableFact(typeof(MissingToolException))]
     public async Task Retry_does_not_trust_a_commit_from_before_its_call()
     {
-        await using var server = await PostgresServer.StartAsync(new PostgresServerOptions());
+        await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
         await using var book = await AddTo(new DaybookBuilder().UsePostgres(server.ConnectionString)).OpenAsync();
         Assert.Null(await BehindAsync(book, 0));
         var id = NewId();
