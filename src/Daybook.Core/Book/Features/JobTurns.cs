@@ -12,18 +12,11 @@ internal sealed class JobTurns(Scheduler scheduler)
     {
         using var turn = await EnterAsync(job, cancellationToken).ConfigureAwait(false);
         job.Pace.Begin();
-        var working = work(RestAsync).AsTask();
+        var working = work(job.Pace.RestAsync).AsTask();
         await working.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (working.IsFaulted) // the next job would start at once
-            await RestAsync(cancellationToken).ConfigureAwait(false);
+            await job.Pace.RestAsync(cancellationToken).ConfigureAwait(false);
         await working.ConfigureAwait(false);
-
-        async ValueTask RestAsync(CancellationToken token)
-        {
-            job.Progress.Heartbeat();
-            await job.Pace.RestAsync(token).ConfigureAwait(false);
-            job.Progress.Heartbeat();
-        }
     }
 
     private async ValueTask<IDisposable> EnterAsync(Job job, CancellationToken cancellationToken)
