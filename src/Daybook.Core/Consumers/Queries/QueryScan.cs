@@ -20,8 +20,7 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
     /// <summary>The documents to scan, in key order; null to read them from the model.</summary>
     public IEnumerable<KeyValuePair<string, TDocument>>? Candidates { get; init; }
 
-    private IRemoteReadModel<TDocument>? Remote =>
-        Candidates is null && model is IRemoteReadModel<TDocument> { IsRemote: true } remote ? remote : null;
+    private bool IsRemote => Candidates is null && model is IRemoteReadModel<TDocument> { IsRemote: true };
 
     public ValueTask<long> CountAsync(CancellationToken cancellationToken) =>
         DocumentsAsync(cancellationToken).LongCountAsync(cancellationToken);
@@ -40,7 +39,7 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
         var from = isInKeyOrder && after is not null && CodePointOrder.Instance.Compare(after.Key, plan.KeyPrefix) > 0
             ? after.Key : plan.KeyPrefix;
         var (start, first) = (after is null ? null : RowOf(after, null), new SortedSet<Row>(Comparer<Row>.Create(Compare)));
-        for (var most = isInKeyOrder && Remote is not null ? (long)limit + SpareRows : long.MaxValue; ; most *= Growth)
+        for (var most = isInKeyOrder && IsRemote ? (long)limit + SpareRows : long.MaxValue; ; most *= Growth)
         {
             var read = 0L;
             await foreach (var (key, document) in ReadAsync(from, int.CreateSaturating(most), cancellationToken).ConfigureAwait(false))
@@ -79,7 +78,8 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
     private IAsyncEnumerable<KeyValuePair<string, TDocument>> ReadAsync(string? from, int most, CancellationToken cancellationToken)
     {
         var prefix = plan.KeyPrefix ?? "";
-        var documents = Candidates?.ToAsyncEnumerable() ?? Remote?.RangeAsync(prefix, from, descending: false, most, cancellationToken)
+        var documents = Candidates?.ToAsyncEnumerable()
+            ?? (model as IRemoteReadModel<TDocument>)?.RangeAsync(prefix, from, descending: false, most, cancellationToken)
             ?? model.QueryAsync(from, cancellationToken: cancellationToken);
         return documents.TakeWhile(row => row.Key.StartsWith(prefix, StringComparison.Ordinal));
     }

@@ -43,13 +43,14 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
 
     public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
         string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
-        RangeAsync("", from, descending, limit, cancellationToken);
+        RangeAsync(IsStored(from) ? scope.Prefix : "", from, descending, limit, cancellationToken);
 
+    /// <summary>The prefix decides whether keys are stored ones. The start may be any document's key, such as a page's last.</summary>
     public IAsyncEnumerable<KeyValuePair<string, TDocument>> RangeAsync(
         string prefix, string? from, bool descending, int limit, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(limit);
-        var hidden = PrefixFor(from);
+        var hidden = PrefixFor(prefix);
         var end = scope.Prefix[..^1] + (char)('/' + 1); // the first key after the tenant's, which may exist and take one of the limit
         var start = from is null && descending ? end : hidden + from;
         var rows = (all as IRemoteReadModel<TDocument>)?.RangeAsync(Stored(prefix), start, descending, limit, cancellationToken)
@@ -83,6 +84,7 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
     }
 
     /// <summary>What is added to the keys of a call, and removed from those of its result.</summary>
-    private string PrefixFor(string? key) =>
-        acceptsStoredKeys && key is not null && key.StartsWith(scope.Prefix, StringComparison.Ordinal) ? "" : scope.Prefix;
+    private string PrefixFor(string? key) => IsStored(key) ? "" : scope.Prefix;
+
+    private bool IsStored(string? key) => acceptsStoredKeys && key is not null && key.StartsWith(scope.Prefix, StringComparison.Ordinal);
 }
