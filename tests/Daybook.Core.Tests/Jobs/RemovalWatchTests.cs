@@ -1,5 +1,7 @@
 using Daybook.Core.Features;
+using Daybook.Core.Log;
 using Daybook.Jobs;
+using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Testing.Simulation;
 
@@ -58,6 +60,24 @@ public sealed class RemovalWatchTests
         {
             await foreach (var page in new TimerQueue(new EndlessTable(), default).PagesAsync(token).Take(100).ConfigureAwait(false))
                 await PassAsync(jobs, seconds: 10 * page.Count, token).ConfigureAwait(false);
+        });
+
+        await PassAsync(jobs, seconds: 400).ConfigureAwait(false);
+
+        AssertHealthy(scan);
+    });
+
+    [Fact]
+    public void Long_scan_of_dead_letters_is_neither_stuck_nor_cancelled() => Run(async jobs =>
+    {
+        var letters = new LetterStore(new MemoryCoordinator());
+        var scan = jobs.StartOnce(new("scan"), async (_, token) =>
+        {
+            for (var version = 0; version < 100; version++)
+            {
+                await letters.ReadAsync(LetterKey.Of("pay", new("order/7"), new(version), new(1)), token).ConfigureAwait(false);
+                await PassAsync(jobs, seconds: 10, token).ConfigureAwait(false);
+            }
         });
 
         await PassAsync(jobs, seconds: 400).ConfigureAwait(false);

@@ -1,7 +1,6 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Jobs;
 
 namespace Daybook.Core.Features;
 
@@ -24,7 +23,6 @@ internal sealed class LetterRedaction(RedactionScope scope)
         var entries = await _store.ListAsync(cancellationToken).ConfigureAwait(false);
         foreach (var entry in entries.Where(entry => entry.Key.PartitionIn(Host.Partitions.Map) == scope.Context.Partition))
         {
-            Job.Heartbeat();
             if (await _store.ReadAsync(entry.Key, cancellationToken).ConfigureAwait(false) is not { } letter)
                 await DeleteIfStrayAsync(entry, cancellationToken).ConfigureAwait(false);
             else if (IsOwn(letter.Stream) || (Plan.Old.AreIn(letter.Error) && scope.Covers(letter.ToStreamId())))

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Jobs;
 using Daybook.Projections;
 
 namespace Daybook.Reactions;
@@ -86,7 +85,6 @@ internal sealed class LocalDeadLetters : IDeadLetters
             var (all, own) = (await letters.Store.ListAsync(cancellationToken).ConfigureAwait(false), scope.SubscriptionPrefix);
             foreach (var entry in all.Where(entry => entry.Key.PartitionIn(_context.Router.Map) == partition))
             {
-                Job.Heartbeat();
                 if (entry.Key.Reaction.StartsWith(LetterKey.OfSubscription(own), StringComparison.Ordinal)
                     || await letters.Store.ReadAsync(entry.Key, cancellationToken).ConfigureAwait(false) is not { } letter
                     || scope.Contains(letter.ToStreamId())

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Jobs;
 using Daybook.Reactions;
 
 namespace Daybook.Core.Log;
@@ -39,7 +40,7 @@ internal sealed class LetterStore(ICoordinator coordinator)
 
     /// <returns>Null if there is no such letter.</returns>
     public async ValueTask<LetterRecord?> ReadAsync(LetterKey key, CancellationToken cancellationToken) =>
-        await coordinator.ReadAsync(key.Head, cancellationToken).ConfigureAwait(false) is { } record ? LetterRecord.Parse(record) : null;
+        await ReadRecordAsync(key.Head, cancellationToken).ConfigureAwait(false) is { } record ? LetterRecord.Parse(record) : null;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: a part is missing or damaged.</exception>
     public async ValueTask<RecordedEvent> ReadEventAsync(LetterKey key, LetterRecord letter, CancellationToken cancellationToken)
@@ -47,7 +48,7 @@ internal sealed class LetterStore(ICoordinator coordinator)
         List<string> parts = [letter.Content];
         for (var number = 1; number < letter.Parts; number++)
         {
-            parts.Add(LetterPart.ContentOf(await coordinator.ReadAsync(key.Part(number), cancellationToken).ConfigureAwait(false)
+            parts.Add(LetterPart.ContentOf(await ReadRecordAsync(key.Part(number), cancellationToken).ConfigureAwait(false)
                 ?? throw VersionedRecord.Damaged(key.Head, $"Part {number} of its event is missing.")));
         }
         return LetterContent.Join(key, letter, parts);
@@ -69,7 +70,7 @@ internal sealed class LetterStore(ICoordinator coordinator)
     /// <summary>Changes a letter's own record, unless it is gone.</summary>
     public async ValueTask ChangeAsync(LetterKey key, Func<LetterRecord, LetterRecord> change, CancellationToken cancellationToken)
     {
-        if (await coordinator.ReadAsync(key.Head, cancellationToken).ConfigureAwait(false) is { } record)
+        if (await ReadRecordAsync(key.Head, cancellationToken).ConfigureAwait(false) is { } record)
             await ReplaceAsync(key.Head, record, change(LetterRecord.Parse(record)).ToBytes(), cancellationToken).ConfigureAwait(false);
     }
 
@@ -79,11 +80,11 @@ internal sealed class LetterStore(ICoordinator coordinator)
         LetterEntry entry, IReadOnlyList<string> parts, Func<string, string> error, CancellationToken cancellationToken)
     {
         var key = entry.Key;
-        if (await coordinator.ReadAsync(key.Head, cancellationToken).ConfigureAwait(false) is not { } head)
+        if (await ReadRecordAsync(key.Head, cancellationToken).ConfigureAwait(false) is not { } head)
             return;
         for (var number = 1; number < parts.Count; number++)
         {
-            var part = await coordinator.ReadAsync(key.Part(number), cancellationToken).ConfigureAwait(false);
+            var part = await ReadRecordAsync(key.Part(number), cancellationToken).ConfigureAwait(false);
             await ReplaceAsync(key.Part(number), part, LetterPart.ToBytes(parts[number]), cancellationToken).ConfigureAwait(false);
         }
         var letter = LetterRecord.Parse(head);
@@ -91,7 +92,7 @@ internal sealed class LetterStore(ICoordinator coordinator)
         await ReplaceAsync(key.Head, head, letter.ToBytes(), cancellationToken).ConfigureAwait(false);
         foreach (var surplus in Enumerable.Range(parts.Count, entry.Records.Count).Select(key.Part).Intersect(entry.Records))
         {
-            if (await coordinator.ReadAsync(surplus, cancellationToken).ConfigureAwait(false) is { } record)
+            if (await ReadRecordAsync(surplus, cancellationToken).ConfigureAwait(false) is { } record)
                 await coordinator.DeleteAsync(surplus, record.Version, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -104,9 +105,16 @@ internal sealed class LetterStore(ICoordinator coordinator)
     {
         foreach (var key in entry.Records.OrderBy(key => key != entry.Key.Head))
         {
-            if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
+            if (await ReadRecordAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
                 await coordinator.DeleteAsync(key, record.Version, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Jobs go through any number of letters, so each read is a heartbeat.</summary>
+    private ValueTask<CoordinationRecord?> ReadRecordAsync(string key, CancellationToken cancellationToken)
+    {
+        Job.Heartbeat();
+        return coordinator.ReadAsync(key, cancellationToken);
     }
 
     private async ValueTask ReplaceAsync(string key, CoordinationRecord? record, byte[] value, CancellationToken cancellationToken)
