@@ -57,11 +57,19 @@ public sealed class KilledSuccessorTests(ITestOutputHelper output)
         return filled;
     }
 
-    private static async Task HaltedAfterEachStepAsync(ServerProcess silo)
+    /// <summary>This includes the silo's start, which competes with all clients for the CPU.</summary>
+    private async Task HaltedAfterEachStepAsync(ServerProcess silo)
     {
-        using var limit = new CancellationTokenSource(s_patience);
+        using var limit = new CancellationTokenSource(5 * s_patience);
         var halted = new HashSet<string>();
-        while (halted.Count < Enum.GetValues<MoveStep>().Length)
-            halted.Add(await silo.ReadLineAsync("halted ", limit.Token));
+        try
+        {
+            while (halted.Count < Enum.GetValues<MoveStep>().Length)
+                halted.Add(await silo.ReadLineAsync("halted ", limit.Token));
+        }
+        finally
+        {
+            output.WriteLine(silo.OutputTail);
+        }
     }
 }
