@@ -103,11 +103,22 @@ internal sealed class ClusterProcess : IAsyncDisposable
         await Process.DisposeAsync();
     }
 
+    /// <summary>The program writes nothing while its servers and silos start, which takes minutes on a busy machine.</summary>
     private static async Task<ClusterProcess> WatchAsync(ServerProcess process)
     {
-        var cluster = new ClusterProcess(process) { Folder = (await process.ReadLineAsync("Starting ")).Split(' ')[^1] };
-        await cluster.ShowsAsync(() => cluster.IsOwned);
-        return cluster;
+        var cluster = new ClusterProcess(process);
+        try
+        {
+            cluster.Folder = (await process.ReadLineAsync("Starting ")).Split(' ')[^1];
+            cluster.Take(await process.ReadLineAsync().WaitAsync(5 * s_patience));
+            await cluster.ShowsAsync(() => cluster.IsOwned);
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
     }
 
     private void Take(string line)
