@@ -10,7 +10,8 @@ internal sealed class Levels(Life life)
     private Deployment Deployment => life.Deployment;
 
     /// <summary>The level that a life begins at. Only even seeds have one that allows groups.</summary>
-    public static Version AtBirth(int seed) => seed % 2 != 0 ? BookLevels.V02 : seed % 10 == 8 ? BookLevels.V03 : BookLevels.Newest;
+    public static Version AtBirth(int seed) =>
+        seed % 2 != 0 ? BookLevels.V02 : seed % 10 == 8 ? BookLevels.V03 : seed % 10 == 6 ? BookLevels.V04 : BookLevels.Newest;
 
     /// <summary>Call it before the first process starts.</summary>
     public async Task PrepareAsync()
