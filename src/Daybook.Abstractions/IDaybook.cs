@@ -2,16 +2,17 @@ using System.ComponentModel;
 
 namespace Daybook;
 
-/// <summary>A book: send commands, ask for outcomes, read aggregates. Safe for many threads.</summary>
+/// <summary>The main interface to a book: sends commands, looks up their outcomes and reads aggregates. It is thread-safe.</summary>
 public partial interface IDaybook
 {
-    /// <summary>The streams alone: an event store without handlers.</summary>
+    /// <summary>The book's event store, for appending and reading events directly, without handlers.</summary>
     IEventStore Streams { get; }
 
-    /// <summary>Decides a command and makes its events durable, exactly once for its id.</summary>
-    /// <param name="command">A command that a registered handler takes. In a variable of another type, such as <see cref="object"/>, its
-    /// own type counts.</param>
-    /// <param name="id">The client's id for this intention; use the same for every retry of it.</param>
+    /// <summary>Sends a command to its handler and durably stores the resulting events, exactly once for its id.</summary>
+    /// <param name="command">
+    /// A command that has a registered handler. Its runtime type is used, even in a variable of another type such as <see cref="object"/>.
+    /// </param>
+    /// <param name="id">The command's idempotency key. Use the same id for every retry.</param>
     /// <param name="options">Correlation, tenant, expected version; may be null.</param>
     /// <param name="cancellationToken">Honoured until the command is handed to its partition. After that, it only ends a wait for
     /// projections (<see cref="CommandOptions.WaitFor"/>), and the outcome is still returned.</param>
@@ -20,6 +21,13 @@ public partial interface IDaybook
     /// <exception cref="DaybookException">The command was not carried out and left nothing behind: unknown type, invalid argument, too
     /// large, handler failed, overloaded, no owner, book closed, store stopped; or, where its partition remembers the id, another command
     /// has it (<see cref="ErrorCode.CommandIdReused"/>).</exception>
+    /// <example>
+    /// <code>
+    /// var outcome = await book.SendAsync(new Transfer("alice", "bob", 30), CommandId.From("transfers", requestId));
+    /// if (outcome is Outcome.Rejected rejected)
+    ///     Console.WriteLine(rejected.Reason);
+    /// </code>
+    /// </example>
     ValueTask<Outcome> SendAsync<TCommand>(
         TCommand command, CommandId id, CommandOptions? options = null, CancellationToken cancellationToken = default)
         where TCommand : notnull;
@@ -28,7 +36,7 @@ public partial interface IDaybook
     /// Everything else is as with a command that has one.</summary>
     /// <param name="name">The name of the command's type; with its namespace if several have the same.</param>
     /// <param name="body">The command as JSON, or as the book's serializer writes it.</param>
-    /// <param name="id">The client's id for this intention.</param>
+    /// <param name="id">The command's idempotency key.</param>
     /// <param name="options">Correlation, tenant, expected version; may be null.</param>
     /// <param name="cancellationToken">Honoured until the command is handed to its partition.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no command has this name, or several have.
@@ -51,23 +59,36 @@ public partial interface IDaybook
         OlderImplementation.Forward(this, () => OutcomeOfAsync(id, cancellationToken));
 
     /// <summary>
-    /// Where all of an accepted command can be seen: one position for each partition that got events. Wait for them
-    /// (<see cref="Projections.IProjections"/>) to read the whole of your own write from a projection. A command of one partition has
-    /// one, <see cref="Outcome.Accepted.Position"/>, which needs no question. The other partitions of a transaction make their part
-    /// visible a little after the command was accepted; this waits until they have, so a position may lie a few records further on.
+    /// Returns an accepted command's position in each partition that received its events. Wait for these positions
+    /// (<see cref="Projections.IProjections"/>) to read your whole write from a projection.
     /// </summary>
-    /// <param name="accepted">The outcome, at any time after it was given, also by a retry or after a restart.</param>
+    /// <param name="accepted">The outcome, of any age, even from a retry or from before a restart.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: one of its partitions has no owner at the moment (transient).
-    /// <see cref="ErrorCode.InvalidArgument"/>: the position is none of this book's. <see cref="ErrorCode.Truncated"/>: the record is gone.
-    /// <see cref="ErrorCode.Overloaded"/>: too many requests are under way.</exception>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.NotOwner"/>: one of its partitions has no owner at the moment (transient).
+    /// <see cref="ErrorCode.InvalidArgument"/>: the position does not belong to this book. <see cref="ErrorCode.Truncated"/>: the record is
+    /// gone. <see cref="ErrorCode.Overloaded"/>: too many requests are in flight.
+    /// </exception>
+    /// <remarks>
+    /// A single-partition command has only <see cref="Outcome.Accepted.Position"/>, which needs no lookup. A transaction's other partitions
+    /// make their events visible shortly after it is accepted. This call waits for them, so a position may be a few records later.
+    /// </remarks>
     ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken = default);
 
-    /// <summary>A linearizable read: the state includes every command acknowledged before this call began, and nothing undurable.</summary>
-    /// <param name="key">The aggregate's key, as it stands in commands.</param>
-    /// <param name="at">The version to read at; null for the present one.</param>
+    /// <summary>
+    /// Reads an aggregate's state. The read is linearizable: it includes every command acknowledged before the call, and only durable
+    /// events.
+    /// </summary>
+    /// <param name="key">The aggregate's key, as it appears in commands.</param>
+    /// <param name="at">The version to read, or null for the current one.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="DaybookException">The version lies in the future or the events cannot be folded.</exception>
+    /// <exception cref="DaybookException">The version does not exist yet, or the events cannot be folded.</exception>
+    /// <example>
+    /// <code>
+    /// var account = await book.ReadAsync&lt;Account&gt;("alice");
+    /// Console.WriteLine(account.State?.Balance);
+    /// </code>
+    /// </example>
     ValueTask<Aggregate<TState>> ReadAsync<TState>(object key, StreamVersion? at = null, CancellationToken cancellationToken = default)
         where TState : class;
 

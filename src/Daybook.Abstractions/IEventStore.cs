@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>Streams of events as bytes, with optimistic concurrency.</summary>
+/// <summary>Appends, reads and subscribes to streams of serialized events, with optimistic concurrency.</summary>
 public interface IEventStore
 {
     /// <summary>Appends events to one stream, all or none, exactly once for the command id.</summary>
@@ -38,13 +38,14 @@ public interface IEventStore
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Reads the events of all streams, up to what is durable now; a few that come meanwhile may be among them. Each partition's events
-    /// come in their order, without gap or double; those of different partitions are mixed. Works in any process of the book,
-    /// whichever owns the partitions.
+    /// Reads the durable events of all streams up to the current end, and possibly a few that arrive during the read. Each partition's
+    /// events are in order, without gaps or duplicates, and partitions are interleaved. It works in any process of the book, whichever owns
+    /// the partitions.
     /// </summary>
-    /// <param name="from">Where to go on: <see cref="BookEvent.Checkpoint"/> of the last event that was read. Null:
-    /// from the first event that is kept.</param>
-    /// <param name="filter">Which events; null for all.</param>
+    /// <param name="from">
+    /// Where to resume: the <see cref="BookEvent.Checkpoint"/> of the last event read. Null starts at the oldest retained event.
+    /// </param>
+    /// <param name="filter">The events to read, or null for all.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException">The position belongs to another book (<see cref="ErrorCode.OtherBook"/>), events after it were
     /// truncated (<see cref="ErrorCode.Truncated"/>), or it lies beyond the head (<see cref="ErrorCode.InvalidArgument"/>,
@@ -54,9 +55,9 @@ public interface IEventStore
         throw OlderImplementation.Lacks(this);
 
     /// <summary>
-    /// The same, but goes on for ever: when there is nothing more it waits, and gets new events as they become durable. It reads no faster
-    /// than it is enumerated, outlives changes of owners, and tries again while a store cannot be reached. It ends with the token, or with
-    /// the book (<see cref="ErrorCode.Closed"/>).
+    /// Reads the events of all streams, then waits for new ones as they become durable. It reads only as fast as it is enumerated, survives
+    /// changes of owner, and retries while a store is unreachable. It ends when the token is cancelled or the book closes
+    /// (<see cref="ErrorCode.Closed"/>).
     /// </summary>
     /// <inheritdoc cref="ReadAllAsync"/>
     IAsyncEnumerable<BookEvent> SubscribeAsync(BookPosition? from = null, EventFilter? filter = null,
@@ -64,22 +65,30 @@ public interface IEventStore
         throw OlderImplementation.Lacks(this);
 
     /// <summary>
-    /// Subscribes under a name. All subscribers of a name share the partitions, in any processes of the book, and the book keeps what is
-    /// done: each event goes to one of them, in the order of its partition. It is acknowledged when its subscriber asks for the next one;
-    /// see <see cref="DeliveredEvent.Nack"/> for one that cannot be handled.
+    /// Joins a named subscription, whose progress the book stores. Subscribers with the same name share the partitions, across all
+    /// processes, and each event goes to one of them in partition order. Requesting the next event acknowledges the previous one. Call
+    /// <see cref="DeliveredEvent.Nack"/> for an event that you cannot handle.
     /// </summary>
     /// <remarks>
-    /// At least once: progress is saved each second and at the end, so what was done in the last second before a crash comes again. The
-    /// others take over from a process that has died after 10 s, and from a loop that is busy with one event after 5 minutes;
-    /// that event comes again too.
+    /// Delivery is at least once. Progress is saved every second and at the end, so events from the last second before a crash are
+    /// redelivered. Other subscribers take over from a dead process after 10 s, and from a subscriber that is busy with one event after 5
+    /// minutes. That event is redelivered too.
     /// </remarks>
     /// <param name="name">1 to 100 letters, digits, <c>-</c> and <c>_</c>.</param>
-    /// <param name="filter">Which events; null for all. The same for all subscribers of the name; only its types may grow.</param>
+    /// <param name="filter">
+    /// The events to read, or null for all. All subscribers must use the same filter, except that types may be added.
+    /// </param>
     /// <param name="from">Where the first subscriber of the name begins; null for the first event that is kept.
     /// Later it has no effect.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException">As for <see cref="ReadAllAsync"/>. <see cref="ErrorCode.InvalidArgument"/> also when the name has
     /// another filter.</exception>
+    /// <example>
+    /// <code>
+    /// await foreach (var delivered in book.Streams.SubscribeAsync("audit", cancellationToken: cancellationToken))
+    ///     Console.WriteLine(delivered.Recorded.Type);
+    /// </code>
+    /// </example>
     IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
         string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
@@ -88,14 +97,15 @@ public interface IEventStore
     ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Has a subscriber of the name get a parked event again, in about a second.
-    /// It stays parked until it is acknowledged.</summary>
-    /// <param name="parked">One that is no longer parked is left alone.</param>
+    /// <summary>
+    /// Redelivers a parked event to one of the subscription's subscribers, in about a second. It stays parked until it is acknowledged.
+    /// </summary>
+    /// <param name="parked">The parked event. If it is no longer parked, the call does nothing.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Forgets a parked event; it stays in its stream.</summary>
+    /// <summary>Removes an event from a subscription's parked events. It stays in its stream.</summary>
     /// <inheritdoc cref="ReplayAsync"/>
     ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
@@ -108,12 +118,12 @@ public interface IEventStore
     IAsyncEnumerable<StreamSummary> StreamsAsync(string category, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>The position after the last event of now, to subscribe to what comes next.</summary>
+    /// <summary>Returns the book's current end position. Subscribe from it to receive only new events.</summary>
     ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 }
 
-/// <summary>An event as bytes, for programs that use the event store alone.</summary>
+/// <summary>A serialized event to append directly to the event store.</summary>
 /// <param name="Type">The stored type name; 1 to 200 characters.</param>
 /// <param name="Data">The body. Daybook copies it before the append call returns its task.</param>
 public readonly record struct EventData(string Type, ReadOnlyMemory<byte> Data)

@@ -9,16 +9,18 @@ using Microsoft.Extensions.Logging;
 namespace Daybook;
 
 /// <summary>
-/// What the builder of a book offers to providers: where ledgers, coordination records and read models are kept. Providers hang their
-/// <c>Use…</c> methods on it, so that they need not know the engine. Each choice replaces the one before;
-/// nothing is opened before the book is.
+/// The part of a book's builder that storage providers extend with their <c>Use…</c> methods, without depending on the engine. It selects
+/// the stores for ledgers, coordination records and read models. Each choice replaces the previous one, and nothing is opened until the
+/// book is.
 /// </summary>
 public partial interface IStorageBuilder
 {
-    /// <summary>The threads of the book. Providers take it when they open, since it may be chosen after them.</summary>
+    /// <summary>The book's scheduler. Providers should read it when they open, because it may be set after they are registered.</summary>
     Scheduler Scheduler => Scheduler.ThreadPool;
 
-    /// <summary>Where the book logs; null while it is not being opened, or when it logs nowhere. Providers log there, too.</summary>
+    /// <summary>
+    /// The book's logger factory, which providers should also use. It is null unless the book is being opened and has logging.
+    /// </summary>
     ILoggerFactory? Logging => null;
 
     /// <summary>Defers a lookup in the container of the book's host, which is not built yet while the book is configured.</summary>
@@ -38,9 +40,10 @@ public partial interface IStorageBuilder
     /// <summary>Chooses where read models are kept. The sink is disposed with the book if it can be.</summary>
     void ChooseProjectionSink(Func<CancellationToken, ValueTask<IProjectionSink>> open);
 
-    /// <summary>Adds a projection that only one kind of sink knows. It runs beside those of the builder, driven in the same way.</summary>
-    /// <typeparam name="TProjection">The class of the projection. The book makes it:
-    /// the container where there is one supplies what its constructor needs.</typeparam>
+    /// <summary>Adds a projection that requires a specific kind of sink. It runs like the book's other projections.</summary>
+    /// <typeparam name="TProjection">
+    /// The projection's class. The book creates it, with constructor arguments from the container if there is one.
+    /// </typeparam>
     /// <param name="open">Given the book's sink and the projection, makes the projection's writer; throws a
     /// <see cref="DaybookException"/> that names what to choose when the sink is of another kind.</param>
     void AddProjectionWriter<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TProjection>(

@@ -9,8 +9,8 @@ public sealed class AggregateAttribute(string category) : Attribute
     public string Category { get; } = category;
 
     /// <summary>
-    /// Raise it to have the states rebuilt from their events after a change that Daybook cannot detect: one in configuration, in code that
-    /// is called through reflection, or in a trimmed or native program. At least 1. Default 1.
+    /// The version of the state's logic. Raise it to rebuild the states from their events after a change that Daybook cannot detect: one in
+    /// configuration, in code that is called through reflection, or in a trimmed or native program. At least 1. Default 1.
     /// </summary>
     public int Version { get; set; } = 1;
 }

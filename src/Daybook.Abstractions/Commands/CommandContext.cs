@@ -1,7 +1,10 @@
 namespace Daybook;
 
-/// <summary>What a handler may know besides its command and states; ask for it as a parameter. The only clock a pure handler has.</summary>
-/// <param name="CommandId">The command being decided.</param>
-/// <param name="Time">When, by the owner's clock, in UTC; the time the events will carry.</param>
-/// <param name="Tenant">On whose behalf; null when not given.</param>
+/// <summary>
+/// Information about the command being decided. A handler receives it by declaring a parameter of this type, and should use its time
+/// instead of the system clock.
+/// </summary>
+/// <param name="CommandId">The command's id.</param>
+/// <param name="Time">The time of the decision in UTC, by the owner's clock. The events get this time.</param>
+/// <param name="Tenant">The command's tenant, or null if it has none.</param>
 public readonly record struct CommandContext(CommandId CommandId, DateTimeOffset Time, string? Tenant);

@@ -9,6 +9,6 @@ namespace Daybook;
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class FixedKeyAttribute(string key) : Attribute
 {
-    /// <summary>The key.</summary>
+    /// <summary>The aggregate's key, as it appears in the stream name.</summary>
     public string Key { get; } = key;
 }

@@ -1,21 +1,25 @@
 namespace Daybook;
 
 /// <summary>
-/// Runs around every command: validation, authorization, audit, limits. It runs in the process that sends the command, once for each
-/// <see cref="IDaybook.SendAsync{TCommand}"/>, and again if plugins change meanwhile. It may use any service, which handlers may not.
-/// Behaviours run in the order in which they were added, each around those after it; the last one is around the preparation
-/// (<see cref="IPrepare{TCommand, TResult}"/>) and the handler.
+/// Middleware that runs around every command, for validation, authorization, auditing or limits. Unlike a handler, it can use services. It
+/// runs in the sending process, once per <see cref="IDaybook.SendAsync{TCommand}"/>, and again if plugins change during the call. Behaviors
+/// run in registration order: the first is outermost, and the last wraps the preparation (<see cref="IPrepare{TCommand, TResult}"/>) and
+/// the handler.
 /// </summary>
-/// <remarks>One object serves all commands of a book, from many threads. Its constructor gets what it needs from the container; for a
-/// scoped service take an <c>IServiceScopeFactory</c>. Appends to streams pass no behaviour.</remarks>
+/// <remarks>
+/// One instance serves all of a book's commands, from multiple threads. Its constructor's arguments come from the container; use
+/// <c>IServiceScopeFactory</c> for scoped services. Direct appends to streams bypass behaviors.
+/// </remarks>
 public interface ICommandBehavior
 {
-    /// <summary>Does something before and after a command, or in its place.</summary>
+    /// <summary>Runs code before and after a command, or returns an outcome without passing the command on.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="id">Its id. A retry has the same, and passes the behaviours again.</param>
-    /// <param name="options">What is recorded beside it; headers, for example. Give <paramref name="next"/> others to change them.</param>
-    /// <param name="next">Goes on. Call it once, or not at all.</param>
-    /// <param name="cancellationToken">That of the sender.</param>
+    /// <param name="id">The command's id. A retry has the same id, and runs the behaviors again.</param>
+    /// <param name="options">
+    /// The command's options, such as headers. To change them, pass different ones to <paramref name="next"/>.
+    /// </param>
+    /// <param name="next">The rest of the pipeline. Call it at most once.</param>
+    /// <param name="cancellationToken">The sender's cancellation token.</param>
     /// <returns>The outcome for the sender. An <see cref="Outcome.Rejected"/> without a call of <paramref name="next"/> is not recorded, so
     /// a retry under the same id may have another outcome. An exception goes to the sender as it is. If the command is recorded already,
     /// its outcome replaces both, unless they deny access, such as the reason <c>forbidden</c> or an
@@ -25,6 +29,6 @@ public interface ICommandBehavior
         object command, CommandId id, CommandOptions options, NextBehavior next, CancellationToken cancellationToken);
 }
 
-/// <summary>The rest of a command's way: the behaviours that follow, and the decision.</summary>
+/// <summary>Invokes the rest of a command's pipeline: the remaining behaviors and the handler.</summary>
 /// <param name="options">The command's options.</param>
 public delegate ValueTask<Outcome> NextBehavior(CommandOptions options);

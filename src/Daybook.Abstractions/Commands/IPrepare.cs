@@ -1,14 +1,14 @@
 namespace Daybook;
 
 /// <summary>
-/// Prepares a decision: reads and calls that a handler may not make, since it is pure. The handler takes the result as the parameter that
-/// is marked with
-/// <see cref="PreparedAttribute"/>. The result is recorded with the command, also with a rejected one.
+/// Fetches outside data for a command before its handler runs, because a pure handler cannot call services. The handler receives the result
+/// in the parameter marked with <see cref="PreparedAttribute"/>. The result is recorded with the command, even if it is rejected.
 /// </summary>
-/// <remarks>It runs in the process that sends the command. A retry under the same id prepares anew, but changes nothing where the command
-/// was decided before: the recorded outcome counts. So only read here, or pass the command id on as the idempotency key of a call. States
-/// may have changed by the time of the decision; take those that matter as parameters of the handler. Made as an
-/// <see cref="ICommandBehavior"/> is.</remarks>
+/// <remarks>
+/// It runs in the sending process, and is constructed like an <see cref="ICommandBehavior"/>. A retry with the same id runs it again, but
+/// an already decided command keeps its recorded outcome. So only read here, or use the command id as the idempotency key of an external
+/// call. States may change before the decision, so take the ones that matter as handler parameters.
+/// </remarks>
 /// <typeparam name="TCommand">The command.</typeparam>
 /// <typeparam name="TResult">What the handler gets: a record that System.Text.Json writes and reads.</typeparam>
 public interface IPrepare<TCommand, TResult>
@@ -19,7 +19,7 @@ public interface IPrepare<TCommand, TResult>
     /// <param name="command">The command.</param>
     /// <param name="id">Its id.</param>
     /// <param name="options">Its options.</param>
-    /// <param name="cancellationToken">That of the sender.</param>
+    /// <param name="cancellationToken">The sender's cancellation token.</param>
     ValueTask<TResult> PrepareAsync(TCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken);
 }
 
@@ -27,7 +27,9 @@ public interface IPrepare<TCommand, TResult>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class PreparedAttribute : Attribute
 {
-    /// <summary>The header under which the result is recorded, as JSON. For a sender that gives it, nothing is prepared: so an old decision
-    /// can be made once more. Leave it out when you copy the headers of an event into another command.</summary>
+    /// <summary>
+    /// The header that records the prepared value as JSON. If a sender supplies it, preparation is skipped, which lets you repeat an old
+    /// decision. Leave it out when you copy an event's headers into another command.
+    /// </summary>
     public const string Header = "daybook.prepared";
 }

@@ -1,8 +1,8 @@
 namespace Daybook;
 
 /// <summary>
-/// Names the property of the command that holds the key of this aggregate. Without it, the property with the name of the parameter does
-/// (ignoring case). Several properties make the key of an aggregate that events are tagged with by several (<see cref="TagAttribute"/>).
+/// Names the command property that holds the key of a handler's state parameter. By default, it is the property with the parameter's name,
+/// ignoring case. Name several properties for an aggregate with a composite tag (<see cref="TagAttribute"/>).
 /// </summary>
 /// <param name="properties">The names of properties of the command.</param>
 [AttributeUsage(AttributeTargets.Parameter)]

@@ -1,9 +1,9 @@
 namespace Daybook;
 
 /// <summary>
-/// Marks a property of a state whose value no two aggregates of that type may share: <c>record User([Unique] string Email)</c>. A decision
-/// that would lead to that is rejected, also when two commands are decided at the same moment.
-/// A value is free again once its state has another, or null.
+/// Marks a property of a state whose value no two aggregates of that type may share: <c>record User([Unique] string Email)</c>. A command
+/// that would create a duplicate is rejected, even if two commands run concurrently. A value is released when the property changes or
+/// becomes null.
 /// </summary>
 /// <remarks>Values are compared as keys are: text ordinally. An empty or overlong value fails its command as
 /// <see cref="ErrorCode.InvalidArgument"/>. Existing values are backfilled when the property is added or changed.</remarks>

@@ -1,12 +1,12 @@
 namespace Daybook.Coordination;
 
-/// <summary>The errors of the coordination contract, worded once for every provider.</summary>
+/// <summary>Creates the standard exceptions of the coordination contract, so that all providers use the same messages.</summary>
 public static class CoordinationErrors
 {
-    /// <summary>A compare-and-set lost.</summary>
-    /// <param name="key">The record.</param>
-    /// <param name="expected">The version that was expected; null for "none yet".</param>
-    /// <param name="found">The version that is there; null for "none".</param>
+    /// <summary>Creates the exception for a failed compare-and-set.</summary>
+    /// <param name="key">The record's key.</param>
+    /// <param name="expected">The expected version, or null if the record was expected not to exist.</param>
+    /// <param name="found">The actual version, or null if the record does not exist.</param>
     public static DaybookException VersionMismatch(string key, long? expected, long? found) =>
         new(ErrorCode.VersionMismatch, $"Record '{key}' was expected to {Describe(expected)}, but was found to {Describe(found)}.");
 

@@ -1,6 +1,6 @@
 namespace Daybook.Coordination;
 
-/// <summary>The form of keys, lease names and values, checked once for every provider.</summary>
+/// <summary>Validates coordination keys, lease names and values, so that all providers accept the same ones.</summary>
 public static class CoordinationKey
 {
     /// <summary>The longest key, in characters.</summary>
@@ -31,7 +31,7 @@ public static class CoordinationKey
             throw new DaybookException(ErrorCode.TooLarge, $"The value of '{key}' has {value.Length} bytes; the limit is {MaxValueBytes}.");
     }
 
-    /// <summary>Whether a key lies one level below a prefix; the empty prefix stands for the root.</summary>
+    /// <summary>Whether a key is a direct child of a prefix. The empty prefix is the root.</summary>
     public static bool IsChild(string prefix, string key)
     {
         ArgumentNullException.ThrowIfNull(prefix);

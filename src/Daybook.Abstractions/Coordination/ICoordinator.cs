@@ -1,8 +1,8 @@
 namespace Daybook.Coordination;
 
 /// <summary>
-/// Small shared records under compare-and-set, and leases. The local one keeps them in a folder, ZooKeeper in znodes; both pass the same
-/// compliance suite.
+/// A coordination store: small shared records with compare-and-set updates, and leases. The local provider stores them in a folder, and the
+/// ZooKeeper provider in znodes. All providers pass the same compliance suite.
 /// </summary>
 /// <remarks>
 /// Keys are slash-separated segments of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>, for example <c>journals/7</c>. When a write fails
@@ -30,18 +30,18 @@ public interface ICoordinator
     /// <summary>The keys one level below <paramref name="prefix"/>, in ordinal order.</summary>
     ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default);
 
-    /// <summary>Waits for a lease. Its epoch is higher than that of any earlier holder, over restarts too (F3).</summary>
-    /// <param name="name">What is leased; same form as a key.</param>
+    /// <summary>Waits to acquire a lease. Its epoch is higher than any earlier holder's, even across restarts (invariant F3).</summary>
+    /// <param name="name">The lease's name, in the same format as a key.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default);
 
-    /// <summary>Names the process that holds a lease, for messages and health checks; nothing may be decided by it.</summary>
+    /// <summary>Returns the name of the process that holds a lease. Use it for messages and health checks, never for decisions.</summary>
     /// <returns>Null when no process holds it, or when the provider does not know. Default: null.</returns>
     ValueTask<string?> HolderOfAsync(string name, CancellationToken cancellationToken = default) => new((string?)null);
 }
 
-/// <summary>A record as read or written.</summary>
+/// <summary>A versioned record in the coordination store.</summary>
 /// <param name="Key">Its key.</param>
 /// <param name="Value">Its bytes; at most 64 KiB.</param>
-/// <param name="Version">Changes with every write of the record; opaque but for equality.</param>
+/// <param name="Version">An opaque value that changes with every write. Compare it only for equality.</param>
 public sealed record CoordinationRecord(string Key, ReadOnlyMemory<byte> Value, long Version);

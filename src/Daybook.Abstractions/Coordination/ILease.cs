@@ -1,21 +1,23 @@
 namespace Daybook.Coordination;
 
 /// <summary>
-/// A claim to be the only owner of something. It is for liveness: it decides who tries. Safety comes from carrying <see cref="Epoch"/> to
-/// every write, where a later one fences it.
+/// An exclusive claim on a named resource. A lease only decides which process tries to own the resource. For safety, include
+/// <see cref="Epoch"/> in every write, so that a later holder can fence this one.
 /// </summary>
 public interface ILease : IAsyncDisposable
 {
-    /// <summary>What is leased.</summary>
+    /// <summary>The lease's name.</summary>
     string Name { get; }
 
     /// <summary>The fencing token: higher than any earlier holder's.</summary>
     Epoch Epoch { get; }
 
-    /// <summary>False from the moment the holder can no longer be sure, by its own monotonic clock, counted from the send time of the last
-    /// acknowledged renewal (invariant F4).</summary>
+    /// <summary>
+    /// Whether the lease is certainly still held, measured on the holder's monotonic clock from when the last acknowledged renewal was sent
+    /// (invariant F4).
+    /// </summary>
     bool IsValid { get; }
 
-    /// <summary>Cancelled when the lease is lost for good.</summary>
+    /// <summary>A token that is cancelled when the lease is permanently lost.</summary>
     CancellationToken Lost { get; }
 }

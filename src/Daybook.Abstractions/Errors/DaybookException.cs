@@ -1,22 +1,23 @@
 namespace Daybook;
 
 /// <summary>
-/// Every surprise that Daybook reports. Expected results (rejected, conflict, in doubt) are values, see <see cref="Outcome"/>.
+/// The base class of Daybook's exceptions. Expected command results (rejected, conflict, in doubt) are returned as an <see cref="Outcome"/>
+/// instead.
 /// </summary>
 public class DaybookException : Exception
 {
-    /// <summary>Reports a surprise.</summary>
+    /// <summary>Creates an exception with an error code, a message and an optional inner exception.</summary>
     public DaybookException(ErrorCode code, string message, Exception? inner = null)
         : base(message, ExceptionText.Readable(inner)) => Code = code;
 
-    /// <summary>What went wrong.</summary>
+    /// <summary>The code that identifies the kind of error.</summary>
     public ErrorCode Code { get; }
 
-    /// <summary>True when the same call may succeed later without anybody changing anything. The one switch that decides retries.</summary>
+    /// <summary>Whether the same call may succeed later without intervention. Use it to decide whether to retry.</summary>
     public bool IsTransient => Code is ErrorCode.Overloaded or ErrorCode.NotOwner or ErrorCode.VersionMismatch or ErrorCode.Unavailable
         or ErrorCode.AlreadyInUse;
 
-    /// <summary>As for every exception, with the code behind the name of the type, so that a log has it.</summary>
+    /// <summary>Returns the standard exception text with the error code after the type name, so that logs include the code.</summary>
     public override string ToString()
     {
         var (type, text) = (GetType().ToString(), base.ToString());
@@ -25,7 +26,7 @@ public class DaybookException : Exception
 }
 
 /// <summary>
-/// A write whose outcome is unknown: it may have been carried out. Thrown by contracts below the command API (there the same is the value
-/// <see cref="Outcome.InDoubt"/>). The caller must re-read authoritative state before it decides anything (invariants T6, L15).
+/// The exception thrown when a write may or may not have taken effect. Reread the authoritative state before acting on it (invariants T6,
+/// L15). The command API returns <see cref="Outcome.InDoubt"/> instead.
 /// </summary>
 public sealed class InDoubtException(ErrorCode code, string message, Exception? inner = null) : DaybookException(code, message, inner);

@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>What went wrong, for code that distinguishes errors. Never renumbered.</summary>
+/// <summary>Identifies the kind of a Daybook error. The numeric values never change.</summary>
 public enum ErrorCode
 {
     /// <summary>An argument, option or body is not acceptable; the message names it. Nothing was written.</summary>
@@ -12,7 +12,7 @@ public enum ErrorCode
     /// <summary>An event or entry is larger than the limit. Nothing was written.</summary>
     TooLarge = 3,
 
-    /// <summary>A handler, fold or serializer threw or returned nonsense; its command failed, nothing was written.</summary>
+    /// <summary>A handler, fold or serializer threw or returned an invalid value. The command failed, and nothing was written.</summary>
     HandlerFailed = 4,
 
     /// <summary>More requests are in flight than the limit allows. Nothing was written; try again later.</summary>
@@ -33,7 +33,7 @@ public enum ErrorCode
     /// <summary>An operator has deleted the tenant, and its name cannot be used again. Nothing was written.</summary>
     TenantDeleted = 10,
 
-    /// <summary>A ledger was fenced by a later owner; this writer must stop for good.</summary>
+    /// <summary>A ledger was fenced by a later owner; this writer must stop permanently.</summary>
     LedgerFenced = 20,
 
     /// <summary>A ledger is closed and takes no more entries.</summary>
@@ -45,11 +45,15 @@ public enum ErrorCode
     /// <summary>The ledger ends before that entry.</summary>
     NoSuchEntry = 23,
 
-    /// <summary>Stored bytes are damaged; the message names file and place. Never skipped, never reported as an end.</summary>
+    /// <summary>
+    /// Stored data is corrupt; the message names the file and location. Daybook never skips it or treats it as the end of the data.
+    /// </summary>
     Corrupted = 24,
 
-    /// <summary>A store or coordinator stopped after a failed write or flush. Nothing was written of what it refuses with this; a write of
-    /// unknown outcome is an <see cref="InDoubtException"/> or <see cref="Outcome.InDoubt"/>.</summary>
+    /// <summary>
+    /// A store or coordinator stopped after a failed write or flush. An operation that it rejects with this code wrote nothing. A write of
+    /// unknown outcome is an <see cref="InDoubtException"/> or <see cref="Outcome.InDoubt"/>.
+    /// </summary>
     StoreFailed = 25,
 
     /// <summary>A folder, file or schema was written by a newer version.</summary>

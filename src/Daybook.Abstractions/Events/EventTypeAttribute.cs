@@ -2,14 +2,22 @@ namespace Daybook;
 
 /// <summary>The stable name under which an event type is stored. Renaming the class never changes it.</summary>
 /// <param name="name">Unique in the book, for example <c>bank.deposited.v1</c>; at most 200 characters.</param>
+/// <example>
+/// <code>
+/// [EventType("bank.deposited.v1")]
+/// public sealed record Deposited(decimal Amount);
+/// </code>
+/// </example>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct, Inherited = false)]
 public sealed class EventTypeAttribute(string name) : Attribute
 {
     /// <summary>The stored name.</summary>
     public string Name { get; } = name;
 
-    /// <summary>False for events that are only recorded. Default true: a book logs a warning if no state takes the event, and a command
-    /// fails if it emits it for an existing aggregate that has only a <c>Create</c> for it, or a new one with only an <c>Apply</c>.
+    /// <summary>
+    /// Whether a state is expected to apply this event. Set it to false for events that are only recorded. Default true: the book logs a
+    /// warning if no state handles the event. A command then also fails if it emits the event for an existing aggregate that has only a
+    /// <c>Create</c> for it, or for a new one that has only an <c>Apply</c>.
     /// </summary>
     public bool ChangesState { get; init; } = true;
 }

@@ -2,13 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Daybook;
 
-/// <summary>An event as it stands in its journal, durable and committed.</summary>
+/// <summary>A committed, durable event, as stored in its journal.</summary>
 /// <param name="Stream">The stream it belongs to.</param>
 /// <param name="Version">Its ordinal in the stream, from 1.</param>
 /// <param name="Position">The journal record that made it visible.</param>
 /// <param name="Type">The stored type name.</param>
 /// <param name="Data">The body as stored; stays valid as long as it is referenced.</param>
-/// <param name="Metadata">Where it came from.</param>
+/// <param name="Metadata">The metadata of the command that produced it.</param>
 public sealed record RecordedEvent(
     [property: JsonConverter(typeof(IdentifierConverter))] StreamId Stream,
     [property: JsonConverter(typeof(IdentifierConverter))] StreamVersion Version,
@@ -17,8 +17,10 @@ public sealed record RecordedEvent(
     ReadOnlyMemory<byte> Data,
     EventMetadata Metadata)
 {
-    /// <summary>The streams of all aggregates that the event belongs to (<see cref="TagAttribute"/>), its own first; null when there is
-    /// only that.</summary>
+    /// <summary>
+    /// The streams of all aggregates that the event belongs to (<see cref="TagAttribute"/>), its own first; null if it belongs only to its
+    /// own stream.
+    /// </summary>
     public IReadOnlyList<string>? Tags { get; init; }
 
     /// <summary>The media type of the body, as it was appended (<see cref="EventData.ContentType"/>);

@@ -17,7 +17,7 @@ public interface IFile : IDisposable
     /// <summary>Reserves space up to a length; the new bytes read as zeros.</summary>
     void Allocate(long length);
 
-    /// <summary>Cuts or extends the file.</summary>
+    /// <summary>Truncates or extends the file to a length in bytes.</summary>
     void SetLength(long length);
 
     /// <summary>Makes everything written durable (fdatasync). After a failure what is on the device is unknown and a retry proves

@@ -1,8 +1,8 @@
 namespace Daybook.Files;
 
 /// <summary>
-/// The file operations a store needs, and no more, so that a test can fail or lose any of them. Paths are absolute or relative to
-/// the process. Calls block; stores make them from a thread of their own.
+/// The file operations that a store needs, abstracted so that tests can inject failures. Paths are absolute or relative to the current
+/// directory. Calls block, so stores make them on a separate thread.
 /// </summary>
 /// <remarks>I/O errors are <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> as the platform gives them.
 /// Stores close a file before they replace or delete it, and retry for two seconds while another program has it open.</remarks>
@@ -42,12 +42,12 @@ public interface IFileSystem
     long? FreeBytes(string path) => null;
 }
 
-/// <summary>An exclusive hold on a folder.</summary>
+/// <summary>An exclusive lock on a folder.</summary>
 public interface IFolderLock : IDisposable
 {
     /// <summary>
-    /// False once a later owner has written itself into the lock's file, which can happen only where the file system does not enforce
-    /// locks. The earlier owner must then acknowledge nothing more. Costs about a microsecond.
+    /// Whether the lock is still held. It becomes false when another process writes itself into the lock file, which is possible only if
+    /// the file system does not enforce locks. The former owner must then stop acknowledging writes. A check takes about a microsecond.
     /// </summary>
     bool IsHeld { get; }
 }

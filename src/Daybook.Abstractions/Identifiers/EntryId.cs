@@ -1,7 +1,7 @@
 namespace Daybook;
 
-/// <summary>The ordinal of an entry in its ledger; entries are dense from 0.</summary>
-/// <param name="Value">From 0; −1 stands for "before the first".</param>
+/// <summary>The number of an entry in its ledger. Entries are numbered consecutively from 0.</summary>
+/// <param name="Value">The number, from 0. The value -1 means before the first entry.</param>
 public readonly record struct EntryId(long Value) : IComparable<EntryId>
 {
     /// <summary>The id before the first entry: what an empty ledger reports as its last.</summary>
@@ -16,15 +16,15 @@ public readonly record struct EntryId(long Value) : IComparable<EntryId>
     /// <inheritdoc/>
     public override string ToString() => Value.ToString(System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>Orders by position.</summary>
+    /// <summary>Whether the left entry id is less than the right one.</summary>
     public static bool operator <(EntryId left, EntryId right) => left.Value < right.Value;
 
-    /// <summary>Orders by position.</summary>
+    /// <summary>Whether the left entry id is greater than the right one.</summary>
     public static bool operator >(EntryId left, EntryId right) => left.Value > right.Value;
 
-    /// <summary>Orders by position.</summary>
+    /// <summary>Whether the left entry id is less than or equal to the right one.</summary>
     public static bool operator <=(EntryId left, EntryId right) => left.Value <= right.Value;
 
-    /// <summary>Orders by position.</summary>
+    /// <summary>Whether the left entry id is greater than or equal to the right one.</summary>
     public static bool operator >=(EntryId left, EntryId right) => left.Value >= right.Value;
 }

@@ -1,7 +1,8 @@
 namespace Daybook;
 
-/// <summary>What a writer believes about a stream; when it is wrong the append is a <see cref="Outcome.Conflict"/> and writes
-/// nothing.</summary>
+/// <summary>
+/// The version that a writer expects a stream to have. If it differs, the append writes nothing and returns <see cref="Outcome.Conflict"/>.
+/// </summary>
 public readonly record struct ExpectedVersion
 {
     internal const long Unreachable = long.MaxValue - 1;
@@ -15,16 +16,16 @@ public readonly record struct ExpectedVersion
     /// <summary>Several allowed versions, as <c>,1,7,</c>; or all but some, as <c>!,0,</c>. Usually null.</summary>
     internal string? Set { get; }
 
-    /// <summary>No belief: the append is never a conflict.</summary>
+    /// <summary>Accepts any version, so the append never conflicts.</summary>
     public static ExpectedVersion Any => new(AnyValue);
 
-    /// <summary>The stream has no events yet. The default value.</summary>
+    /// <summary>Expects the stream to have no events. This is the default value.</summary>
     public static ExpectedVersion NoStream => default;
 
     /// <summary>True for <see cref="Any"/>.</summary>
     public bool IsAny => _value == AnyValue;
 
-    /// <summary>The stream is exactly at <paramref name="version"/>.</summary>
+    /// <summary>Expects the stream to be at exactly <paramref name="version"/>.</summary>
     /// <exception cref="DaybookException">The version is negative (<see cref="ErrorCode.InvalidArgument"/>).</exception>
     public static ExpectedVersion Exactly(StreamVersion version) => version.Value >= 0
         ? new(version.Value)

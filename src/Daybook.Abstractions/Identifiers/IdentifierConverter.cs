@@ -6,9 +6,9 @@ using System.Text.Json.Serialization.Metadata;
 namespace Daybook;
 
 /// <summary>
-/// Writes identifiers as JSON values: a version as <c>3</c>, a position as <c>"1@17"</c>. Outcomes and the status of projections have it.
-/// Add it to the options of an API that shows other identifiers, but not to the book's:
-/// events and states are stored with another form of them.
+/// Converts identifiers to simple JSON values, such as <c>3</c> for a version and <c>"1@17"</c> for a position. Outcomes and projection
+/// statuses already use it. Add it to an API's JSON options to show other identifiers this way. Do not add it to the book's options,
+/// because events and states store identifiers in a different format.
 /// </summary>
 public sealed class IdentifierConverter : JsonConverterFactory
 {
@@ -30,7 +30,7 @@ public sealed class IdentifierConverter : JsonConverterFactory
     public override bool CanConvert(Type typeToConvert) => s_converters.ContainsKey(typeToConvert);
 
     /// <inheritdoc/>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the type is no identifier.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the type is not a Daybook identifier.</exception>
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
         s_converters.GetValueOrDefault(typeToConvert)
         ?? throw new DaybookException(ErrorCode.InvalidArgument, $"'{typeToConvert}' is not a Daybook identifier type.");

@@ -1,7 +1,7 @@
 namespace Daybook;
 
-/// <summary>The ordinal of a record in a journal; dense from 0, so a reader can never skip one unnoticed (invariant J1).</summary>
-/// <param name="Value">From 0.</param>
+/// <summary>The number of a record in a journal. Offsets are consecutive from 0, so a reader can detect a gap (invariant J1).</summary>
+/// <param name="Value">The number, from 0.</param>
 public readonly record struct JournalOffset(long Value) : IComparable<JournalOffset>
 {
     /// <summary>The offset <paramref name="count"/> records later.</summary>
@@ -13,15 +13,15 @@ public readonly record struct JournalOffset(long Value) : IComparable<JournalOff
     /// <inheritdoc/>
     public override string ToString() => Value.ToString(System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>Orders by position.</summary>
+    /// <summary>Whether the left offset is less than the right one.</summary>
     public static bool operator <(JournalOffset left, JournalOffset right) => left.Value < right.Value;
 
-    /// <summary>Orders by position.</summary>
+    /// <summary>Whether the left offset is greater than the right one.</summary>
     public static bool operator >(JournalOffset left, JournalOffset right) => left.Value > right.Value;
 
-    /// <summary>Orders by position.</summary>
+    /// <summary>Whether the left offset is less than or equal to the right one.</summary>
     public static bool operator <=(JournalOffset left, JournalOffset right) => left.Value <= right.Value;
 
-    /// <summary>Orders by position.</summary>
+    /// <summary>Whether the left offset is greater than or equal to the right one.</summary>
     public static bool operator >=(JournalOffset left, JournalOffset right) => left.Value >= right.Value;
 }

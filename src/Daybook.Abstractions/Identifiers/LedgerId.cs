@@ -1,7 +1,7 @@
 namespace Daybook;
 
-/// <summary>The name a ledger store gave to a ledger; never used twice in one store.</summary>
-/// <param name="Value">Not negative.</param>
+/// <summary>The id that a ledger store assigned to a ledger. A store never reuses an id.</summary>
+/// <param name="Value">The id, which is never negative.</param>
 public readonly record struct LedgerId(long Value)
 {
     /// <inheritdoc/>

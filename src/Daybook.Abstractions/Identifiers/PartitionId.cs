@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>One of the fixed number of partitions on which streams are hashed; from 0.</summary>
+/// <summary>Identifies one of a book's partitions, numbered from 0. Streams are assigned to a fixed number of partitions by hash.</summary>
 /// <param name="Value">The ordinal of the partition.</param>
 public readonly record struct PartitionId(int Value) : IComparable<PartitionId>
 {
@@ -10,15 +10,15 @@ public readonly record struct PartitionId(int Value) : IComparable<PartitionId>
     /// <inheritdoc/>
     public override string ToString() => Value.ToString(System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>Orders by ordinal.</summary>
+    /// <summary>Whether the left partition number is less than the right one.</summary>
     public static bool operator <(PartitionId left, PartitionId right) => left.Value < right.Value;
 
-    /// <summary>Orders by ordinal.</summary>
+    /// <summary>Whether the left partition number is greater than the right one.</summary>
     public static bool operator >(PartitionId left, PartitionId right) => left.Value > right.Value;
 
-    /// <summary>Orders by ordinal.</summary>
+    /// <summary>Whether the left partition number is less than or equal to the right one.</summary>
     public static bool operator <=(PartitionId left, PartitionId right) => left.Value <= right.Value;
 
-    /// <summary>Orders by ordinal.</summary>
+    /// <summary>Whether the left partition number is greater than or equal to the right one.</summary>
     public static bool operator >=(PartitionId left, PartitionId right) => left.Value >= right.Value;
 }

@@ -17,7 +17,7 @@ public readonly record struct StreamId : IComparable<StreamId>
 
     private readonly string? _value;
 
-    /// <summary>Names a stream.</summary>
+    /// <summary>Creates a stream id from its full name.</summary>
     /// <exception cref="DaybookException">The name is empty, too long or holds a control character or half a surrogate pair
     /// (<see cref="ErrorCode.InvalidArgument"/>).</exception>
     public StreamId(string value) => _value = Validated(value);
@@ -25,9 +25,10 @@ public readonly record struct StreamId : IComparable<StreamId>
     /// <summary>The name as text; empty for the default value.</summary>
     public string Value => _value ?? "";
 
-    /// <summary>Names the stream of one aggregate: <c>category/key</c>.</summary>
-    /// <exception cref="DaybookException">One of them is empty, or together they are no stream name
-    /// (<see cref="ErrorCode.InvalidArgument"/>).</exception>
+    /// <summary>Creates the id of an aggregate's stream: <c>category/key</c>.</summary>
+    /// <exception cref="DaybookException">
+    /// The category or key is empty, or the resulting name is invalid (<see cref="ErrorCode.InvalidArgument"/>).
+    /// </exception>
     public static StreamId For(string category, string key) => string.IsNullOrEmpty(category) || string.IsNullOrEmpty(key)
         ? throw new DaybookException(ErrorCode.InvalidArgument, "A stream name requires a category and a key; neither may be empty.")
         : new($"{category}/{key}");
@@ -38,16 +39,16 @@ public readonly record struct StreamId : IComparable<StreamId>
     /// <inheritdoc/>
     public override string ToString() => Value;
 
-    /// <summary>Orders by ordinal name.</summary>
+    /// <summary>Whether the left name is less than the right one, by ordinal comparison.</summary>
     public static bool operator <(StreamId left, StreamId right) => left.CompareTo(right) < 0;
 
-    /// <summary>Orders by ordinal name.</summary>
+    /// <summary>Whether the left name is greater than the right one, by ordinal comparison.</summary>
     public static bool operator >(StreamId left, StreamId right) => left.CompareTo(right) > 0;
 
-    /// <summary>Orders by ordinal name.</summary>
+    /// <summary>Whether the left name is less than or equal to the right one, by ordinal comparison.</summary>
     public static bool operator <=(StreamId left, StreamId right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Orders by ordinal name.</summary>
+    /// <summary>Whether the left name is greater than or equal to the right one, by ordinal comparison.</summary>
     public static bool operator >=(StreamId left, StreamId right) => left.CompareTo(right) >= 0;
 
     /// <summary>Whether a stored key starts with <see cref="TenantMark"/>.</summary>

@@ -9,7 +9,7 @@ public readonly record struct StreamVersion(long Value) : IComparable<StreamVers
     /// <summary>The version of a stream that has no events.</summary>
     public static StreamVersion None => default;
 
-    /// <summary>Orders by count.</summary>
+    /// <summary>Compares two versions. The lower one sorts first.</summary>
     public int CompareTo(StreamVersion other) => Value.CompareTo(other.Value);
 
     /// <summary>The version <paramref name="count"/> events later.</summary>
@@ -18,15 +18,15 @@ public readonly record struct StreamVersion(long Value) : IComparable<StreamVers
     /// <inheritdoc/>
     public override string ToString() => Value.ToString(System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>Orders by count.</summary>
+    /// <summary>Whether the left version is less than the right one.</summary>
     public static bool operator <(StreamVersion left, StreamVersion right) => left.Value < right.Value;
 
-    /// <summary>Orders by count.</summary>
+    /// <summary>Whether the left version is greater than the right one.</summary>
     public static bool operator >(StreamVersion left, StreamVersion right) => left.Value > right.Value;
 
-    /// <summary>Orders by count.</summary>
+    /// <summary>Whether the left version is less than or equal to the right one.</summary>
     public static bool operator <=(StreamVersion left, StreamVersion right) => left.Value <= right.Value;
 
-    /// <summary>Orders by count.</summary>
+    /// <summary>Whether the left version is greater than or equal to the right one.</summary>
     public static bool operator >=(StreamVersion left, StreamVersion right) => left.Value >= right.Value;
 }

@@ -19,7 +19,7 @@ public static class Crc32C
     /// <summary>The checksum of some bytes; 0 for none.</summary>
     public static uint Compute(ReadOnlySpan<byte> data) => Append(0, data);
 
-    /// <summary>The checksum of what <paramref name="crc"/> stands for followed by <paramref name="data"/>.</summary>
+    /// <summary>Extends the checksum <paramref name="crc"/> of earlier bytes with <paramref name="data"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)] // a store is opened before the runtime would find it worth optimizing
     public static uint Append(uint crc, ReadOnlySpan<byte> data)
     {

@@ -1,24 +1,25 @@
 namespace Daybook.Ledgers;
 
-/// <summary>A view of a ledger's entries. Safe for many threads.</summary>
+/// <summary>A view of a ledger's entries. It is thread-safe.</summary>
 public interface ILedgerReader
 {
-    /// <summary>The ledger.</summary>
+    /// <summary>The ledger's id.</summary>
     LedgerId Id { get; }
 
-    /// <summary>What the creator recorded about the ledger; empty for nothing, which is the default.</summary>
+    /// <summary>The metadata that the ledger was created with. Default: empty.</summary>
     ReadOnlyMemory<byte> Metadata => default;
 
-    /// <summary>True once the ledger is closed: <see cref="LastAddConfirmed"/> is then its last entry, for ever.</summary>
+    /// <summary>True once the ledger is closed: <see cref="LastAddConfirmed"/> is then its last entry, forever.</summary>
     bool IsClosed { get; }
 
     /// <summary>The last entry that may be read: acknowledged to its writer, as far as this reader knows.</summary>
     EntryId LastAddConfirmed { get; }
 
     /// <summary>Reads one entry.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchEntry"/> beyond <see cref="LastAddConfirmed"/>,
-    /// <see cref="ErrorCode.Corrupted"/> for damaged bytes (never the former, S5),
-    /// <see cref="ErrorCode.NoSuchLedger"/> after deletion.</exception>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.NoSuchEntry"/> beyond <see cref="LastAddConfirmed"/>, <see cref="ErrorCode.Corrupted"/> for damaged bytes
+    /// (never reported as a missing entry, S5), <see cref="ErrorCode.NoSuchLedger"/> after deletion.
+    /// </exception>
     ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default);
 
     /// <summary>Reads entries in order, both ends included, in large blocks.</summary>
@@ -30,7 +31,7 @@ public interface ILedgerReader
     ValueTask<bool> WaitAsync(EntryId entry, CancellationToken cancellationToken = default);
 }
 
-/// <summary>An entry as read and verified.</summary>
+/// <summary>A ledger entry that has been read and verified.</summary>
 /// <param name="Id">Its ordinal.</param>
 /// <param name="Data">Its bytes; they stay valid as long as they are referenced.</param>
 public readonly record struct LedgerEntry(EntryId Id, ReadOnlyMemory<byte> Data);

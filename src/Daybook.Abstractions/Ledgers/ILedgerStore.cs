@@ -1,14 +1,14 @@
 namespace Daybook.Ledgers;
 
 /// <summary>
-/// Where bytes go. A ledger is written once, by one writer, as entries 0, 1, 2 …, and is closed by its writer or by recovery.
-/// The semantics are those of Apache BookKeeper; every provider passes the same compliance suite (<c>Daybook.Testing</c>).
+/// Stores a book's ledgers, which are append-only logs. A ledger is written once, by one writer, as entries 0, 1, 2 …, and is closed by its
+/// writer or by recovery. The semantics are those of Apache BookKeeper; every provider passes the same compliance suite
+/// (<c>Daybook.Testing</c>).
 /// </summary>
 /// <remarks>
-/// Failure model. An append that fails with <see cref="InDoubtException"/> or <see cref="ErrorCode.StoreFailed"/> may have been written:
-/// only recovering the ledger decides, after which the answer never changes. An append that fails with
-/// <see cref="ErrorCode.LedgerFenced"/>, immediately or later, must be taken the same way when it was in flight. After any failed append
-/// the writer is dead: every pending and later append on it fails too (invariant L14).
+/// An append that fails with <see cref="InDoubtException"/> or <see cref="ErrorCode.StoreFailed"/> may have been written. Only recovering
+/// the ledger settles that, permanently. The same holds for an append in flight that fails with <see cref="ErrorCode.LedgerFenced"/>,
+/// immediately or later. After any failed append, all of the writer's pending and later appends fail too (invariant L14).
 /// </remarks>
 public partial interface ILedgerStore
 {
@@ -16,17 +16,19 @@ public partial interface ILedgerStore
     int MaxEntryBytes { get; }
 
     /// <summary>
-    /// True when the store keeps one order across ledgers: an entry can only ever be found durable if every entry whose append call
-    /// returned earlier without a failure, in any ledger of this store, is durable too. So an append to a ledger that was fenced,
-    /// closed or deleted through this instance fails in the call itself. After an accepted append was lost, to a failure or to a fence from
-    /// another process, no existing writer appends or closes any more. A store that then creates new writers must first wait until those
-    /// that lost appends are disposed. The engine lets votes ride on that order (see <c>docs/internals/transactions.md</c>); it never
-    /// weakens what an acknowledgement means.
+    /// Whether the store orders appends across ledgers: an entry is durable only if every entry whose append call returned earlier without
+    /// failing, in any ledger of the store, is durable too.
     /// </summary>
+    /// <remarks>
+    /// Such a store synchronously fails an append to a ledger that was fenced, closed or deleted through this instance. Once an accepted
+    /// append is lost, to a failure or a fence from another process, no existing writer can append or close. Before it creates new writers,
+    /// the store must wait until those that lost appends are disposed. The engine relies on this order for transaction votes (see
+    /// <c>docs/internals/transactions.md</c>). It never weakens an acknowledgement.
+    /// </remarks>
     bool OrdersAcrossLedgers { get; }
 
-    /// <summary>Creates an open ledger. When it fails, no ledger that anybody could know of was created.</summary>
-    /// <param name="metadata">What the creator records about the ledger, for good; copied. At most 1,024 bytes.</param>
+    /// <summary>Creates an open ledger and returns its writer. A failed call leaves no ledger whose id is known to any caller.</summary>
+    /// <param name="metadata">Immutable metadata to store with the ledger, at most 1,024 bytes. The store copies it.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.TooLarge"/> for metadata beyond the limit.</exception>
     ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
@@ -49,7 +51,7 @@ public partial interface ILedgerStore
     ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Takes a ledger from its writer: fences it durably, finds its last entry, closes it there. Afterwards no append of the old writer is
+    /// Recovers a ledger: fences its writer durably, finds its last entry, and closes it there. Afterwards no append of the old writer is
     /// ever acknowledged (invariant F1), every acknowledged entry is in it (L1), and the last entry never changes. Recovering a closed
     /// ledger changes nothing. Concurrent recoveries agree.
     /// </summary>
@@ -57,8 +59,10 @@ public partial interface ILedgerStore
     /// and recovery may be tried again.</exception>
     ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes a ledger; its space is reclaimed some time after. Deleting one that does not exist is a no-op. A writer that still
-    /// has it gets an error on its next append, also after a restart (L22).</summary>
+    /// <summary>
+    /// Deletes a ledger; its space is reclaimed some time after. Deleting one that does not exist is a no-op. A writer that still has it
+    /// gets an error on its next append, even after a restart (L22).
+    /// </summary>
     ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
     /// <summary>
@@ -67,7 +71,7 @@ public partial interface ILedgerStore
     /// </summary>
     bool ListsLocally => false;
 
-    /// <summary>How many bytes its disk has left, if it writes to a disk of this machine. Null otherwise, which is the default.</summary>
+    /// <summary>The free space on the store's local disk, in bytes. Null, the default, if it does not write to a local disk.</summary>
     long? FreeBytes => null;
 
     /// <summary>The ledgers that exist, in no particular order. For audits and garbage collection.</summary>

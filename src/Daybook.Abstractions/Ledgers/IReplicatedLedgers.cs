@@ -1,6 +1,8 @@
 namespace Daybook.Ledgers;
 
-/// <summary>What a store that keeps each entry on several machines offers beside <see cref="ILedgerStore"/>: it knows on which.</summary>
+/// <summary>
+/// An optional interface for an <see cref="ILedgerStore"/> that replicates entries. It reports which machines hold the copies.
+/// </summary>
 public interface IReplicatedLedgers
 {
     /// <summary>Finds the copies of a ledger.</summary>
@@ -11,7 +13,7 @@ public interface IReplicatedLedgers
     ValueTask<IReadOnlyList<ReplicatedFragment>> LocateAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 }
 
-/// <summary>A run of entries of a ledger whose copies are on the same machines.</summary>
+/// <summary>A range of ledger entries whose copies are on the same machines.</summary>
 /// <param name="First">Its first entry. The next fragment begins where it ends.</param>
 /// <param name="Ensemble">The machines that hold the copies, by address.</param>
 /// <param name="Gone">Those of them that are not running. The fragment has too few copies until they are back,

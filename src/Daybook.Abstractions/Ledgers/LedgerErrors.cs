@@ -1,25 +1,25 @@
 namespace Daybook.Ledgers;
 
-/// <summary>The errors of the ledger contract, worded once for every provider.</summary>
+/// <summary>Creates the standard exceptions of the ledger contract, so that all providers use the same messages.</summary>
 public static class LedgerErrors
 {
-    /// <summary>No ledger of that id exists, or no longer.</summary>
+    /// <summary>Creates the exception for a ledger that does not exist or was deleted.</summary>
     public static DaybookException NoSuchLedger(LedgerId ledger) =>
         new(ErrorCode.NoSuchLedger, $"Ledger {ledger} does not exist, or was deleted.");
 
-    /// <summary>The ledger ends before that entry.</summary>
+    /// <summary>Creates the exception for a read beyond a ledger's last entry.</summary>
     public static DaybookException NoSuchEntry(LedgerId ledger, EntryId entry, EntryId last) =>
         new(ErrorCode.NoSuchEntry, $"Ledger {ledger} has no readable entry {entry}; its last entry is {last}.");
 
-    /// <summary>A later owner fenced the ledger.</summary>
+    /// <summary>Creates the exception for a ledger that a later owner has fenced.</summary>
     public static DaybookException Fenced(LedgerId ledger) =>
         new(ErrorCode.LedgerFenced, $"Ledger {ledger} was fenced by a later owner; this writer must stop.");
 
-    /// <summary>The ledger is closed, or this writer has let go of it.</summary>
+    /// <summary>Creates the exception for an append to a closed ledger or through a disposed writer.</summary>
     public static DaybookException Closed(LedgerId ledger) =>
         new(ErrorCode.LedgerClosed, $"Ledger {ledger} is closed and accepts no more entries from this writer.");
 
-    /// <summary>A ledger cannot have the id that it had in another store.</summary>
+    /// <summary>Creates the exception for a restored ledger whose id is already taken.</summary>
     public static DaybookException IdTaken(LedgerId ledger, Exception? inner = null) =>
         new(ErrorCode.InvalidArgument,
             $"The ledger store has already assigned id {ledger} to another ledger, and the restored records refer to that id. Restore " +
@@ -37,7 +37,7 @@ public static class LedgerErrors
                 ErrorCode.TooLarge, $"The metadata of a new ledger has {metadata.Length} bytes; the limit is {MaxMetadataBytes} bytes.");
     }
 
-    /// <summary>The entry is larger than the store takes.</summary>
+    /// <summary>Creates the exception for an entry that exceeds the store's size limit.</summary>
     public static DaybookException TooLarge(LedgerId ledger, int bytes, int limit) =>
         new(ErrorCode.TooLarge, $"An entry of {bytes} bytes was appended to ledger {ledger}; the limit is {limit} bytes.");
 }

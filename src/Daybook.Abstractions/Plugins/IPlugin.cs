@@ -4,16 +4,16 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Plugins;
 
-/// <summary>The entry of a plugin, named in its manifest. It is made by its constructor without parameters when the plugin is
-/// loaded.</summary>
+/// <summary>
+/// A plugin's entry point, named in its manifest. It is created with its parameterless constructor when the plugin loads.
+/// </summary>
 public interface IPlugin
 {
-    /// <summary>Registers what the plugin adds to the book. An exception refuses the plugin.</summary>
+    /// <summary>Registers what the plugin adds to the book. If it throws, the plugin is rejected.</summary>
     void Register(IPluginBuilder book);
 }
 
-/// <summary>Takes what a plugin adds to a book. Everything is checked together with the rest of the book, before any of it
-/// serves.</summary>
+/// <summary>Collects a plugin's registrations. They are validated together with the rest of the book before any takes effect.</summary>
 public interface IPluginBuilder
 {
     /// <summary>
@@ -30,19 +30,21 @@ public interface IPluginBuilder
     /// <summary>Adds the handlers of one class: public static methods named <c>Handle</c> that return a <see cref="Decision"/>.</summary>
     IPluginBuilder AddHandlers(Type handlers);
 
-    /// <summary>Has a behaviour run around every command of the book, those of others too, inside of the behaviours that were added
-    /// before.</summary>
+    /// <summary>
+    /// Adds a behavior that runs around every command of the book, not only this plugin's. It runs inside the behaviors added before it.
+    /// </summary>
     IPluginBuilder AddBehavior<TBehavior>()
         where TBehavior : class, ICommandBehavior;
 
-    /// <summary>Adds a read model. It is kept where those of the book are, and goes on where the one of an earlier version of the plugin
-    /// ended. It sees the events that the program or this plugin has registered; the body of any other is its
-    /// <see cref="RecordedEvent"/>.</summary>
+    /// <summary>
+    /// Adds a read model. It is stored in the book's sink, and continues from where the plugin's previous version stopped. It sees the
+    /// events that the program or this plugin has registered; the body of any other is its <see cref="RecordedEvent"/>.
+    /// </summary>
     IPluginBuilder AddProjection<TProjection, TDocument>()
         where TProjection : class, IDocumentProjection<TDocument>
         where TDocument : class;
 
-    /// <summary>Adds a reaction. It sees the events that a projection does.</summary>
+    /// <summary>Adds a reaction. It sees the same events as the plugin's projections.</summary>
     IPluginBuilder AddReaction<TReaction>()
         where TReaction : class, IReaction;
 
@@ -59,8 +61,9 @@ public interface IPluginBuilder
         where TOld : class
         where TNew : class;
 
-    /// <summary>Has states, projections and reactions skip the stored events of a type that the plugin no longer has.
-    /// Streams still return it.</summary>
+    /// <summary>
+    /// Makes states, projections and reactions skip the stored events of a type that the plugin no longer has. Streams still return it.
+    /// </summary>
     /// <param name="eventType">The stored name: what <see cref="EventTypeAttribute"/> had.
     /// The plugin is refused if a registered type has it.</param>
     IPluginBuilder Ignore(string eventType);

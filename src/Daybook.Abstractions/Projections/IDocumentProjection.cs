@@ -1,23 +1,37 @@
 namespace Daybook.Projections;
 
 /// <summary>
-/// A read model as a pure fold: documents by key. The same class runs on every sink (memory, SQLite, Postgres). Rows and checkpoint are
-/// written in one transaction, so each event has its effect exactly once (invariant F8). Events of several partitions may meet in one
-/// document; their order is then any that keeps the order of each partition. Carries <see cref="ProjectionAttribute"/>.
+/// A projection that folds events into keyed documents with pure functions. Mark the class with <see cref="ProjectionAttribute"/>. It runs
+/// on any sink: memory, SQLite or PostgreSQL. Documents and checkpoint are written in one transaction, so each event is applied exactly
+/// once (invariant F8). If several partitions update one document, only the order within each partition is guaranteed.
 /// </summary>
 /// <remarks>A projection that throws, or returns a bad key, is parked at the event, see <see cref="PoisonEventException"/>.</remarks>
 /// <typeparam name="TDocument">A plain record that System.Text.Json can write.</typeparam>
+/// <example>
+/// <code>
+/// [Projection("balances")]
+/// public sealed class Balances : IDocumentProjection&lt;Balance&gt;
+/// {
+///     public IEnumerable&lt;string&gt; KeysOf(ProjectedEvent e) =&gt; e.Body is Deposited ? [e.Recorded.Stream.Value] : [];
+///
+///     public Balance? Apply(string key, Balance? balance, ProjectedEvent e) =&gt;
+///         new((balance?.Amount ?? 0) + ((Deposited)e.Body).Amount);
+/// }
+/// </code>
+/// </example>
 public interface IDocumentProjection<TDocument>
     where TDocument : class
 {
     /// <summary>
-    /// The keys of the documents that the event changes; none when it is of no concern here. Pure. A key has 1 to
+    /// Returns the keys of the documents that an event changes, or no keys to ignore it. It must be pure. A key has 1 to
     /// <see cref="ProjectionId.MaxKeyLength"/> characters, none of them U+0000 or half a surrogate pair; one that is named twice counts
-    /// once. An event has at most 100,000.
+    /// once. An event has at most 100,000 keys.
     /// </summary>
     IEnumerable<string> KeysOf(ProjectedEvent projected);
 
-    /// <summary>The document after the event; null deletes it. Pure, called once for each key.</summary>
+    /// <summary>
+    /// Applies an event to a document, and returns the new document or null to delete it. It must be pure, and is called once per key.
+    /// </summary>
     /// <param name="key">One of the keys returned for the event.</param>
     /// <param name="document">The document before; null when there is none.</param>
     /// <param name="projected">The event.</param>

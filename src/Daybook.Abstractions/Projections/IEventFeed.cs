@@ -18,16 +18,16 @@ public interface IEventFeed
     /// </summary>
     JournalOffset TakenOverAt => Head;
 
-    /// <summary>Reads on; waits when there is nothing new.</summary>
+    /// <summary>Reads the next batch of events, waiting if there are no new records.</summary>
     /// <param name="from">The offset of the first record wanted.</param>
-    /// <param name="maxRecords">About the most records, and events; at least one entry's worth is returned.</param>
+    /// <param name="maxRecords">The approximate maximum number of records and of events. At least one ledger entry is returned.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/> when <paramref name="from"/> is no longer kept;
     /// <see cref="ErrorCode.NotOwner"/> when the partition has lost its owner here.</exception>
     ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default);
 }
 
-/// <summary>A run of a feed.</summary>
+/// <summary>A batch of consecutive records from an event feed.</summary>
 /// <param name="First">The offset asked for.</param>
 /// <param name="Next">The offset to ask for next.</param>
 /// <param name="Events">The events made visible by the records from <paramref name="First"/> to before <paramref name="Next"/>.</param>

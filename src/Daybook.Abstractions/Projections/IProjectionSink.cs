@@ -1,6 +1,6 @@
 namespace Daybook.Projections;
 
-/// <summary>A place where read models live. Making a writer or a reader does no I/O; the first call on it opens the place.</summary>
+/// <summary>A store for read models. Creating a writer or reader does no I/O; its first call opens the store.</summary>
 public interface IProjectionSink
 {
     /// <summary>
@@ -13,13 +13,13 @@ public interface IProjectionSink
     {
     }
 
-    /// <summary>The writing side of a projection, for its runner.</summary>
+    /// <summary>Creates the writer through which the runner applies a projection's events.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class;
 
-    /// <summary>The reading side of the same version of a projection, for the application.</summary>
+    /// <summary>Creates the read model through which the application queries this version of a projection.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)

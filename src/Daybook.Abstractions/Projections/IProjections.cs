@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.Projections;
 
-/// <summary>The projections that run here: how they are, and how to wait for them or set a parked one going.</summary>
+/// <summary>Reports the status of this process's projections, waits for them, and resumes parked ones.</summary>
 public interface IProjections
 {
     /// <summary>The projections and reactions of the book, whether or not they run here at the moment. Default:
@@ -46,14 +46,14 @@ public interface IProjections
     ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Sets a parked projection, every build that is, going again at the event it is parked at;
-    /// it parks again if nothing has changed.</summary>
+    /// <summary>Resumes every parked build of a projection by retrying the failed event. It parks again if the event still fails.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not parked.</exception>
     void Retry(string projection, PartitionId partition);
 
-    /// <summary>Sets a parked projection, every build that is parked there, going after the one event it is parked at.
-    /// That event is then missing from its read model. Also skips the event that a reaction is retrying, unless an attempt in flight
-    /// succeeds.</summary>
+    /// <summary>
+    /// Skips the event at which a projection is parked, and resumes every build that is parked there. That event is then missing from its
+    /// read model. Also skips the event that a reaction is retrying, unless an attempt in flight succeeds.
+    /// </summary>
     /// <param name="projection">The name of the projection.</param>
     /// <param name="position">Where it is parked or retrying, so that nobody skips an event that they have not looked at.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not parked or retrying there.</exception>

@@ -1,20 +1,26 @@
 namespace Daybook.Projections;
 
 /// <summary>
-/// Reads the documents of one version of a projection: the fold of a prefix of every partition. A query sees one moment; two calls may
-/// see two. In a book, a read fails with <see cref="ErrorCode.Unavailable"/> until the version has caught up.
+/// Reads the documents of one version of a projection. They reflect each partition's events up to some position. Each query sees a
+/// consistent snapshot, but separate calls may see different ones. In a book, a read fails with <see cref="ErrorCode.Unavailable"/> until
+/// the version has caught up.
 /// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
+/// <example>
+/// <code>
+/// var balance = await book.ReadModel&lt;Balance&gt;().GetAsync("account/alice");
+/// </code>
+/// </example>
 public interface IReadModel<TDocument>
     where TDocument : class
 {
-    /// <summary>The sink's own read model, for what only that kind of sink can do. Default: this one.</summary>
+    /// <summary>The sink's underlying read model, for features specific to that sink. Default: this instance.</summary>
     IReadModel<TDocument> OfSink => this;
 
-    /// <summary>One document; null when there is none.</summary>
+    /// <summary>Returns the document with the given key, or null if there is none.</summary>
     ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default);
 
-    /// <summary>Several documents in one query, by their keys. Keys without a document are left out.</summary>
+    /// <summary>Reads several documents in one query, by their keys. Keys without a document are left out.</summary>
     async ValueTask<IReadOnlyDictionary<string, TDocument>> GetManyAsync(IReadOnlyCollection<string> keys,
         CancellationToken cancellationToken = default)
     {
@@ -28,10 +34,10 @@ public interface IReadModel<TDocument>
         return found;
     }
 
-    /// <summary>All documents whose key lies in a range, in the order of their keys by Unicode code point.</summary>
-    /// <param name="from">The least key, included; null for the first.</param>
-    /// <param name="descending">From the greatest key down; <paramref name="from"/> is then the greatest, included.</param>
-    /// <param name="limit">The most documents.</param>
+    /// <summary>Reads a range of documents in key order, by Unicode code point.</summary>
+    /// <param name="from">The key to start at, inclusive, or null to start at the beginning.</param>
+    /// <param name="descending">Whether to read in descending order. <paramref name="from"/> is then the highest key.</param>
+    /// <param name="limit">The maximum number of documents.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
         string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default);

@@ -1,10 +1,13 @@
 namespace Daybook.Projections;
 
-/// <summary>An event that a projection cannot take. The projection is parked at it, visibly; others go on (invariant J8).</summary>
+/// <summary>
+/// The exception thrown when a projection cannot apply an event. The projection is reported as parked at that event, and other projections
+/// continue (invariant J8).
+/// </summary>
 public sealed class PoisonEventException(string projection, RecordedEvent recorded, Exception inner)
     : DaybookException(ErrorCode.PoisonEvent, Describe(projection, recorded, inner), inner)
 {
-    /// <summary>The event.</summary>
+    /// <summary>The event that could not be applied.</summary>
     public RecordedEvent Recorded { get; } = recorded;
 
     /// <summary>What an error in the code of a projection or outlet means: the event is poison, unless the error is an outage.</summary>

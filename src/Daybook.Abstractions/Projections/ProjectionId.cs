@@ -27,8 +27,7 @@ public readonly record struct ProjectionId(string Name, int Version)
             : throw Invalid(projection, $"has version {attribute.Version}; versions start at 1");
     }
 
-    /// <summary>What the names of reactions begin with, where they stand beside those of projections: in status, logs,
-    /// health and tables.</summary>
+    /// <summary>The prefix that distinguishes reaction names from projection names in statuses, logs, health checks and tables.</summary>
     public const string ReactionPrefix = "reaction:";
 
     /// <summary>
@@ -53,7 +52,7 @@ public readonly record struct ProjectionId(string Name, int Version)
     /// <inheritdoc/>
     public override string ToString() => $"{Name} v{Version}";
 
-    /// <summary>What it is called in messages and logs: <c>Projection balances v1</c>, <c>Reaction 'payments'</c>.</summary>
+    /// <summary>The display name for messages and logs, such as <c>Projection balances v1</c> or <c>Reaction 'payments'</c>.</summary>
     public string Label => LabelOf(Name, $"Projection {this}");
 
     /// <summary>The label of a reaction; otherwise that of the projection.</summary>

@@ -2,13 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Daybook.Projections;
 
-/// <summary>How a projection does on one partition. A value of one moment.</summary>
+/// <summary>A snapshot of a projection's status on one partition.</summary>
 public sealed record ProjectionStatus
 {
     /// <summary>The projection.</summary>
     public required ProjectionId Projection { get; init; }
 
-    /// <summary>Which build of that version, see <see cref="IProjectionWriter.Build"/>. Default 1.</summary>
+    /// <summary>The build number; see <see cref="IProjectionWriter.Build"/>. Default 1.</summary>
     public int Build { get; init; } = 1;
 
     /// <summary>Whether it is the build that readers of the version see. Default true.</summary>
@@ -22,7 +22,7 @@ public sealed record ProjectionStatus
     [JsonConverter(typeof(IdentifierConverter))]
     public Epoch Epoch { get; init; }
 
-    /// <summary>What it does.</summary>
+    /// <summary>The projection's current state.</summary>
     [JsonConverter(typeof(JsonStringEnumConverter<ProjectionState>))]
     public required ProjectionState State { get; init; }
 
@@ -37,14 +37,14 @@ public sealed record ProjectionStatus
     /// <summary>How many records are still to be applied.</summary>
     public long Lag => Math.Max(0, Head.Value - Checkpoint.Value);
 
-    /// <summary>What is wrong, for people; null when nothing is.</summary>
+    /// <summary>A description of the current error, or null if there is none.</summary>
     public string? Error { get; init; }
 
     /// <summary>The code of the error; null when nothing is wrong or the error has none.</summary>
     [JsonConverter(typeof(JsonStringEnumConverter<ErrorCode>))]
     public ErrorCode? Code { get; init; }
 
-    /// <summary>The event at which it is parked; null when it is not, or not because of one event.</summary>
+    /// <summary>The event at which the projection is parked. Null if it is not parked, or no single event is the cause.</summary>
     public RecordedEvent? ParkedAt { get; init; }
 
     /// <summary>The event that a reaction is retrying, which can be skipped; null when there is none.</summary>
@@ -74,22 +74,24 @@ public sealed record ProjectionStatus
     internal bool IsStandIn { get; init; }
 }
 
-/// <summary>What a projection does on one partition.</summary>
+/// <summary>The state of a projection on one partition.</summary>
 public enum ProjectionState
 {
-    /// <summary>It claims the partition and reads its checkpoint.</summary>
+    /// <summary>The projection is claiming the partition and reading its checkpoint.</summary>
     Starting,
 
-    /// <summary>It reads what was there before it started.</summary>
+    /// <summary>The projection is applying events that were recorded before it started.</summary>
     CatchingUp,
 
-    /// <summary>It follows the end of the journal.</summary>
+    /// <summary>The projection has caught up, and applies new events as they arrive.</summary>
     Running,
 
     /// <summary>An attempt failed; it tries again by itself after a pause.</summary>
     Retrying,
 
-    /// <summary>It cannot go on and waits for a person to retry or skip; nothing was skipped. Others go on.</summary>
+    /// <summary>
+    /// The projection cannot continue until an operator retries or skips. No event has been skipped, and other projections continue.
+    /// </summary>
     Parked,
 
     /// <summary>It ended: a later owner took over, the partition lost its owner, or the host was stopped.</summary>

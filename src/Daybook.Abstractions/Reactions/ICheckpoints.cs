@@ -3,12 +3,14 @@ namespace Daybook.Reactions;
 /// <summary>A sink of read models that can also keep the progress of reactions, beside the checkpoints of its projections.</summary>
 public interface ICheckpointSink
 {
-    /// <summary>The progress that is kept under a name. Does no I/O.</summary>
+    /// <summary>Returns the checkpoints of the reaction with the given name. It does no I/O.</summary>
     /// <param name="name">At most 60 characters, beginning with <see cref="Projections.ProjectionId.ReactionPrefix"/>.</param>
     ICheckpoints Checkpoints(string name);
 
-    /// <summary>How far all reactions are on all partitions, also those that other processes run. Default: nothing,
-    /// since the sink serves one process.</summary>
+    /// <summary>
+    /// Reads the progress of all reactions on all partitions, including those in other processes. The default returns an empty list, for
+    /// sinks that serve one process.
+    /// </summary>
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask<IReadOnlyList<ReactionProgress>> ReadProgressAsync(CancellationToken cancellationToken = default) => new([]);
 }
@@ -18,11 +20,12 @@ public interface ICheckpointSink
 /// <param name="Next">The offset of the first record that it has not handled.</param>
 public readonly record struct ReactionProgress(string Name, Position Next);
 
-/// <summary>Progress on each partition: an offset, and the epoch of the owner that may move it.</summary>
+/// <summary>Stores a reaction's checkpoint for each partition: an offset, and the epoch of the owner that may advance it.</summary>
 public interface ICheckpoints
 {
-    /// <summary>Claims a partition for <paramref name="epoch"/> and reads its checkpoint. What it leaves outlives a power loss,
-    /// where the sink does.</summary>
+    /// <summary>
+    /// Claims a partition for <paramref name="epoch"/> and reads its checkpoint. In a persistent sink, both survive a power failure.
+    /// </summary>
     /// <param name="partition">The partition.</param>
     /// <param name="epoch">The epoch of its owner.</param>
     /// <param name="first">The checkpoint of a partition that has none yet.</param>
@@ -41,21 +44,22 @@ public interface ICheckpoints
         ValueTask.CompletedTask;
 
     /// <summary>
-    /// Moves a checkpoint on from where it was last seen, by one statement that checks the epoch itself. When it fails with anything but
-    /// the error below, it may have been moved: start again. A power loss may take the last moves back.
+    /// Advances a checkpoint from its last known offset, checking the epoch in the same statement. After any error other than a stale
+    /// epoch, it may have advanced, so claim the partition again. A power failure may undo the latest advances.
     /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/>: a later owner has claimed the partition;
     /// nothing was moved.</exception>
     ValueTask AdvanceAsync(PartitionId partition, Epoch epoch, JournalOffset from, JournalOffset next,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Records an event that an operator skipped, before the checkpoint moves past it; again has no further effect.
-    /// Default: records nothing.</summary>
+    /// <summary>
+    /// Records an event that an operator skipped, before the checkpoint moves past it. The call is idempotent. Default: records nothing.
+    /// </summary>
     ValueTask SkipAsync(RecordedEvent skipped, CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
 
     /// <summary>How many events were skipped on a partition. Default: 0.</summary>
     ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) => ValueTask.FromResult(0);
 
-    /// <summary>Makes every move so far safe from a power loss.</summary>
+    /// <summary>Makes all checkpoint updates so far survive a power failure.</summary>
     ValueTask FlushAsync(CancellationToken cancellationToken = default);
 }

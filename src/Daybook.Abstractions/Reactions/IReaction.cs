@@ -3,24 +3,39 @@ using Daybook.Projections;
 namespace Daybook.Reactions;
 
 /// <summary>
-/// Side effects that follow from events: a mail, a payment, a message, a command to another aggregate. Each event is reacted to at least
-/// once, in the order of its partition and one at a time; progress is recorded after each record of the journal that was reacted to, with
-/// the epoch of the partition's owner, so that an owner that was overtaken cannot record any (invariant F2). Never runs when a read model
-/// is rebuilt. Carries <see cref="ReactionAttribute"/>.
+/// Runs a side effect for events, such as sending an email, a payment, a message or another command. Mark the class with
+/// <see cref="ReactionAttribute"/>. Events are delivered at least once, in partition order and one at a time. Rebuilding a read model never
+/// runs a reaction.
 /// </summary>
 /// <remarks>
-/// After a crash or a lost owner, the last record is delivered again, with the same
-/// <see cref="ReactionContext.Id"/>. An owner that was overtaken may still have the effect it was at; the id is what makes it one. Called
-/// from one thread at a time for each partition, unless <see cref="Concurrency"/> is raised.
+/// Progress is recorded after each handled journal record, with the owner's epoch, so a former owner cannot record any (invariant F2).
+/// After a crash or takeover, the last record is redelivered with the same <see cref="ReactionContext.Id"/>. A former owner may still
+/// finish its current call, so use that id to deduplicate. Each partition calls from one thread at a time, unless <see cref="Concurrency"/>
+/// is raised.
 /// </remarks>
+/// <example>
+/// <code>
+/// [Reaction("shipping")]
+/// public sealed class Shipping : IReaction
+/// {
+///     public bool Concerns(ProjectedEvent e) =&gt; e.Body is Paid;
+///
+///     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =&gt;
+///         await context.SendAsync(new Ship(((Paid)context.Event).Order), cancellationToken: cancellationToken);
+/// }
+/// </code>
+/// </example>
 public interface IReaction
 {
-    /// <summary>Whether there is anything to do for an event. Pure and quick: it is asked for every event of the book.</summary>
+    /// <summary>
+    /// Returns whether the reaction handles an event. It must be pure and fast, because it is called for every event in the book.
+    /// </summary>
     bool Concerns(ProjectedEvent projected);
 
     /// <summary>
-    /// Has the effect. When it throws, <see cref="IsTransient"/> and <see cref="Retry"/> decide what follows. By default a transient
-    /// failure is retried without a limit, and any other parks the reaction at the event until an operator retries or skips it.
+    /// Performs the side effect for an event. When it throws, <see cref="IsTransient"/> and <see cref="Retry"/> decide what follows. By
+    /// default a transient failure is retried without a limit, and any other parks the reaction at the event until an operator retries or
+    /// skips it.
     /// </summary>
     /// <param name="context">The event, its idempotency id, and the way to send commands.</param>
     /// <param name="cancellationToken">Cancelled when the host stops, the partition is lost or the <see cref="Deadline"/> has passed; the
@@ -28,9 +43,9 @@ public interface IReaction
     ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken);
 
     /// <summary>
-    /// How long one attempt may take. Then its token is cancelled, and the event comes again after a pause, as after every error that
-    /// passes. An attempt that ignores its token may go on beside the next one. Default: without end,
-    /// so that an effect that hangs holds up its partition.
+    /// The timeout for one attempt. When it expires, the attempt's token is cancelled and the event is retried after a delay, as for any
+    /// transient error. An attempt that ignores its token may overlap the next. Default: infinite, so a hung attempt blocks the reaction on
+    /// its partition.
     /// </summary>
     TimeSpan Deadline => Timeout.InfiniteTimeSpan;
 
@@ -42,8 +57,8 @@ public interface IReaction
     int Concurrency => 1;
 
     /// <summary>
-    /// Whether an error may pass without anybody doing anything. Default: what Daybook calls transient or in doubt, timeouts, lost
-    /// connections, HTTP 408, 429 and 5xx, and the transient errors of common databases, brokers and client libraries, even if another
+    /// Returns whether an error is transient and should be retried. Default: true for Daybook's transient and in-doubt errors, timeouts,
+    /// lost connections, HTTP 408, 429 and 5xx, and the transient errors of common databases, brokers and client libraries, even if another
     /// exception wraps them.
     /// </summary>
     bool IsTransient(Exception error) => TransientErrors.Is(error);

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Daybook;
 
 /// <summary>
-/// The identity of one reaction to one event: the same whenever the event is delivered again, on every node. Pass it to the system that has
-/// the effect, such as the idempotency key of a payment or the message id of a broker, so that a second delivery has none.
+/// An idempotency key for one reaction and one event, the same for every delivery on every node. Pass it to the external system, for
+/// example as a payment's idempotency key or a message id, so that it can deduplicate.
 /// </summary>
 /// <param name="Value">The id.</param>
 public readonly record struct IdempotencyId(Guid Value)

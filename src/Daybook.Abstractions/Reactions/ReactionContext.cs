@@ -2,7 +2,7 @@ using Daybook.Projections;
 
 namespace Daybook.Reactions;
 
-/// <summary>One delivery of an event to a reaction. Not safe for several threads.</summary>
+/// <summary>One delivery of an event to a reaction. It is not thread-safe.</summary>
 /// <param name="projected">The event.</param>
 /// <param name="id">See <see cref="Id"/>.</param>
 /// <param name="book">Where commands are sent.</param>
@@ -16,7 +16,7 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     /// <summary>The event as stored, with stream, version, position and metadata.</summary>
     public RecordedEvent Recorded => projected.Recorded;
 
-    /// <summary>The identity of this reaction to this event, the same at each delivery.</summary>
+    /// <summary>The idempotency key for this reaction and event. It is the same for every delivery.</summary>
     public IdempotencyId Id => id;
 
     /// <summary>The number of this attempt, from 1. It starts again after an operator's retry. It continues after a restart or takeover
@@ -27,16 +27,16 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     public IDaybook Book => book;
 
     /// <summary>
-    /// Sends a command whose id follows from <see cref="Id"/> and the step, so that a second delivery of the event has no second effect at
-    /// any age (invariant J5). The event's correlation and tenant go on with it; its command is the cause.
-    /// If it is rejected as <c>not-found</c> and the attempt fails next, the retry sends it as a new command.
+    /// Sends a command whose id is derived from <see cref="Id"/> and the step, so that a second delivery of the event has no second effect
+    /// at any age (invariant J5). The command inherits the event's correlation id and tenant, and has the event's command as its cause. If
+    /// it is rejected as <c>not-found</c> and the attempt fails next, the retry sends it as a new command.
     /// </summary>
     /// <param name="command">A command that a registered handler takes.</param>
     /// <param name="step">Distinguishes several commands of one reaction; a step is sent once in a delivery.</param>
     /// <param name="options">Its options; null for those that the event carries.</param>
     /// <param name="cancellationToken">Honoured until the command is handed to its partition.</param>
-    /// <returns>Accepted, rejected or in conflict. A refusal is a value; it is for the reaction to act on.</returns>
-    /// <exception cref="InDoubtException">It is not known whether it took effect: let it through, and the delivery is repeated.</exception>
+    /// <returns>The outcome: accepted, rejected or conflict. A rejection does not throw, so the reaction must check for it.</returns>
+    /// <exception cref="InDoubtException">The outcome is unknown. Let the exception propagate, and the event is redelivered.</exception>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the step was sent already. Others: see
     /// <see cref="IDaybook.SendAsync{TCommand}"/>.</exception>
     public async ValueTask<Outcome> SendAsync<TCommand>(

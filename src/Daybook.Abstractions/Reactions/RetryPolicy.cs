@@ -1,12 +1,17 @@
 namespace Daybook.Reactions;
 
 /// <summary>How a reaction retries an event after a transient failure, and what happens when it gives up.</summary>
+/// <example>
+/// <code>
+/// public RetryPolicy Retry =&gt; new() { MaxAttempts = 10, Then = GiveUp.DeadLetter };
+/// </code>
+/// </example>
 public sealed record RetryPolicy
 {
     /// <summary>Retries without a limit, and parks after a permanent failure.</summary>
     public static RetryPolicy Default { get; } = new();
 
-    /// <summary>The most attempts for one event, including the first; from 1. Default: no limit.</summary>
+    /// <summary>The maximum number of attempts for one event, including the first. It must be at least 1. Default: no limit.</summary>
     public int? MaxAttempts { get; init; }
 
     /// <summary>The reaction gives up when an attempt fails this long after the first one began. Default: no limit.</summary>
@@ -18,7 +23,7 @@ public sealed record RetryPolicy
     /// <summary>The longest delay. Default: <c>ProjectionOptions.MaxRetryDelay</c>, or <see cref="FirstDelay"/> if that is more.</summary>
     public TimeSpan? MaxDelay { get; init; }
 
-    /// <summary>What follows a permanent failure, or a limit being reached. Default: <see cref="GiveUp.Park"/>.</summary>
+    /// <summary>What to do after a permanent failure, or when a limit is reached. Default: <see cref="GiveUp.Park"/>.</summary>
     public GiveUp Then { get; init; }
 }
 

@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>An event as a reader of all streams gets it.</summary>
+/// <summary>An event returned by a read of all streams, with the checkpoint to resume from.</summary>
 public readonly record struct BookEvent
 {
     private readonly BookPosition _before;
@@ -15,11 +15,12 @@ public readonly record struct BookEvent
     /// <summary>The place after it in its partition.</summary>
     internal ReadPlace After { get; }
 
-    /// <summary>Where to go on after this event. Store it together with what the event has led to,
-    /// and each event has its effect once.</summary>
+    /// <summary>
+    /// The position to resume from after this event. Store it atomically with the event's effects to process each event exactly once.
+    /// </summary>
     public BookPosition Checkpoint => _before.With(Recorded.Position.Partition, After);
 
-    /// <summary>Reads the body as projections get it: deserialized and upcast. Each call does it anew.</summary>
+    /// <summary>Deserializes and upcasts the event's body, as for projections. The result is not cached.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no event type of that name is registered.
     /// <see cref="ErrorCode.Corrupted"/>: the body is not a value of its type.</exception>
     public object Deserialize() => _decode(Recorded);

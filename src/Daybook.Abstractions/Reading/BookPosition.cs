@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Daybook;
 
 /// <summary>
-/// How far the partitions of a book were read: where a reader of all streams goes on. Its text can be stored and parsed; it names the book,
-/// so that a position of another one is refused.
+/// A position in every partition of a book, from which a read of all streams can resume. It can be stored as text and parsed. It includes
+/// the book's id, so other books reject it.
 /// </summary>
 public sealed class BookPosition : IEquatable<BookPosition>
 {
@@ -17,8 +17,8 @@ public sealed class BookPosition : IEquatable<BookPosition>
     /// <summary>One for each partition.</summary>
     internal ReadOnlySpan<ReadPlace> Places => _places;
 
-    /// <summary>Reads what <see cref="ToString"/> has written.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text is no position.</exception>
+    /// <summary>Parses a position that <see cref="ToString"/> formatted.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text is not a valid position.</exception>
     public static BookPosition Parse(string text)
     {
         var parts = (text ?? "").Split('-');

@@ -1,6 +1,9 @@
 namespace Daybook;
 
-/// <summary>An event as a subscriber of a name gets it. Asking for the next one acknowledges it, unless it was refused before.</summary>
+/// <summary>
+/// An event delivered by a named subscription. Requesting the next event acknowledges it, unless you first call <see cref="Nack"/> or
+/// <see cref="Park"/>.
+/// </summary>
 public sealed class DeliveredEvent
 {
     private readonly BookEvent _event;
@@ -13,8 +16,10 @@ public sealed class DeliveredEvent
     /// <inheritdoc cref="BookEvent.Recorded"/>
     public RecordedEvent Recorded => _event.Recorded;
 
-    /// <summary>1 at first, and one more after each refusal and each loop that ended with the event in hand, as by an exception. Repeated
-    /// crashes count from the third on.</summary>
+    /// <summary>
+    /// The number of this delivery attempt, from 1. It increases after each <see cref="Nack"/>, and when a subscriber's loop ends without
+    /// acknowledging the event, as after an exception. Repeated crashes count from the third on.
+    /// </summary>
     public int Attempt { get; }
 
     internal ReadPlace After => _event.After;
@@ -27,15 +32,16 @@ public sealed class DeliveredEvent
     public object Deserialize() => _event.Deserialize();
 
     /// <summary>
-    /// Refuses the event for now: it comes again after 1 s, then after 2, 4 and 8 s, and is parked after the fifth refusal. Meanwhile the
-    /// events after it in its partition wait; other partitions go on. Takes effect when the next event is asked for.
+    /// Reports that the event failed. It is redelivered after 1, 2, 4 and 8 s, and parked after the fifth failure. Later events in its
+    /// partition wait, and other partitions continue. The call takes effect when you request the next event.
     /// </summary>
-    /// <param name="reason">Is kept with a parked event; up to 200 characters of it.</param>
+    /// <param name="reason">The reason. Up to 200 characters are stored with a parked event.</param>
     /// <exception cref="InvalidOperationException">It is too late: the next event was asked for already.</exception>
     public void Nack(string reason) => Refuse(reason, parks: false);
 
-    /// <summary>Sets the event aside without further attempts; the events after it go on. See
-    /// <see cref="IEventStore.ParkedAsync"/>.</summary>
+    /// <summary>
+    /// Parks the event without further attempts, and continues with later events. See <see cref="IEventStore.ParkedAsync"/>.
+    /// </summary>
     /// <inheritdoc cref="Nack"/>
     public void Park(string reason) => Refuse(reason, parks: true);
 
@@ -68,9 +74,9 @@ public sealed class DeliveredEvent
 /// <param name="Position">Where the event is.</param>
 /// <param name="Stream">Its stream; <see cref="IEventStore.ReadAsync"/> reads it from there.</param>
 /// <param name="Version">Its version in the stream.</param>
-/// <param name="Reason">Why it was refused last.</param>
+/// <param name="Reason">The reason for its last failure.</param>
 /// <param name="ParkedAt">When it was parked.</param>
-/// <param name="IsReplaying">True when a subscriber is to get it again.</param>
+/// <param name="IsReplaying">Whether it is waiting to be redelivered.</param>
 public sealed record ParkedEvent(
     string Subscription, Position Position, StreamId Stream, StreamVersion Version, string Reason, DateTimeOffset ParkedAt,
     bool IsReplaying);

@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>Which events a reader of all streams wants: those that fulfil every condition given.</summary>
+/// <summary>Selects events in a read of all streams. An event must match every condition that is set.</summary>
 public sealed record EventFilter
 {
     /// <summary>Streams of this category: the part of their name before the first <c>/</c>, see <see cref="StreamId.For"/>. A tagged event
@@ -18,7 +18,7 @@ public sealed record EventFilter
     /// the name of a stream, such as <c>customer/17</c>.</remarks>
     public string? Group { get; init; }
 
-    /// <summary>One partition. Default: all of them.</summary>
+    /// <summary>The only partition to read. Default: all partitions.</summary>
     public PartitionId? Partition { get; init; }
 
     internal bool IncludesEngineEvents { get; init; }

@@ -1,7 +1,8 @@
 namespace Daybook.Scheduling;
 
-/// <summary>Lets one caller in at a time, or a few, in the order in which they came. Safe for many threads;
-/// the one inside must not enter again.</summary>
+/// <summary>
+/// An asynchronous lock that admits one caller, or a fixed number, in arrival order. It is thread-safe but not reentrant.
+/// </summary>
 /// <example><c>using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);</c></example>
 public sealed class AsyncLock
 {
@@ -9,9 +10,9 @@ public sealed class AsyncLock
     private readonly WaitList _waiting;
     private int _free;
 
-    /// <summary>Makes a lock that nobody holds.</summary>
-    /// <param name="scheduler">Runs what the waiting callers do next.</param>
-    /// <param name="places">How many callers may be inside at the same time.</param>
+    /// <summary>Creates an unheld lock.</summary>
+    /// <param name="scheduler">The scheduler that runs the waiters' continuations.</param>
+    /// <param name="places">The maximum number of concurrent holders.</param>
     public AsyncLock(Scheduler scheduler, int places = 1)
     {
         ArgumentNullException.ThrowIfNull(scheduler);
@@ -21,7 +22,7 @@ public sealed class AsyncLock
     }
 
     /// <summary>Waits for the lock.</summary>
-    /// <returns>Gives the lock back when disposed.</returns>
+    /// <returns>An object that releases the lock when disposed.</returns>
     public async ValueTask<IDisposable> EnterAsync(CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();

@@ -2,18 +2,15 @@
 
 namespace Daybook.Scheduling;
 
-/// <summary>
-/// A result that comes later. The caller that waits for it continues on a thread of the scheduler, never inside the call that settles the
-/// promise. Safe for many threads.
-/// </summary>
+/// <summary>A thread-safe task completion source whose continuation runs on a scheduler, never inside the call that completes it.</summary>
 /// <typeparam name="T">The type of the result.</typeparam>
 public class Promise<T> : TaskCompletionSource<T>
 {
     private readonly Scheduler? _scheduler;
     private int _settled;
 
-    /// <summary>Makes a promise that is not settled.</summary>
-    /// <param name="scheduler">Runs what the waiting caller does next.</param>
+    /// <summary>Creates an incomplete promise.</summary>
+    /// <param name="scheduler">The scheduler that runs the waiter's continuation.</param>
     public Promise(Scheduler scheduler)
         : base(IsThreadPool(scheduler) ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None) =>
         _scheduler = IsThreadPool(scheduler) ? null : scheduler; // tasks continue on the thread pool by themselves
@@ -25,7 +22,7 @@ public class Promise<T> : TaskCompletionSource<T>
     /// <returns>False when the promise was settled already.</returns>
     public new bool TrySetResult(T result) => _scheduler is null ? base.TrySetResult(result) : SettleLater(result, null);
 
-    /// <summary>Makes the wait fail. An <see cref="OperationCanceledException"/> cancels it.</summary>
+    /// <summary>Fails the task with an exception. An <see cref="OperationCanceledException"/> cancels it instead.</summary>
     /// <returns>False when the promise was settled already.</returns>
     public new bool TrySetException(Exception error)
     {

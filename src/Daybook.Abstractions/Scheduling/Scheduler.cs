@@ -3,19 +3,19 @@
 namespace Daybook.Scheduling;
 
 /// <summary>
-/// Decides on which thread work goes on, as <see cref="TimeProvider"/> decides what time it is. Everything that waits inside Daybook is
-/// completed by work that was queued here. Under a scheduler with one thread, a whole book therefore runs on that thread.
+/// Controls which threads run Daybook's work, as <see cref="TimeProvider"/> controls its time. Every wait inside Daybook is completed by
+/// work queued here, so a single-threaded scheduler runs a whole book on one thread.
 /// </summary>
 /// <remarks>
 /// An <c>await</c> with <c>ConfigureAwait(false)</c> continues on the thread that completes what it waits for. So wait for a
 /// <see cref="Promise{T}"/>, a <see cref="Signal"/>, an <see cref="AsyncLock"/> or a timer of the injected <see cref="TimeProvider"/>:
-/// these complete on a thread of the scheduler. What continues on the thread pool by itself would leave it: <c>Task.Run</c>,
-/// <c>Task.Yield</c>, <see cref="SemaphoreSlim"/>, <see cref="TaskCreationOptions.RunContinuationsAsynchronously"/>, and a
-/// <see cref="Task"/> that several callers await directly.
+/// these complete on a thread of the scheduler. Avoid anything that continues on the thread pool: <c>Task.Run</c>, <c>Task.Yield</c>,
+/// <see cref="SemaphoreSlim"/>, <see cref="TaskCreationOptions.RunContinuationsAsynchronously"/>, and a <see cref="Task"/> that several
+/// callers await directly.
 /// </remarks>
 public abstract class Scheduler
 {
-    /// <summary>The threads of the process's pool; the default everywhere.</summary>
+    /// <summary>The default scheduler, which uses the .NET thread pool.</summary>
     public static Scheduler ThreadPool { get; } = new PoolScheduler();
 
     /// <summary>Runs work soon, never inside this call.</summary>
@@ -31,8 +31,10 @@ public abstract class Scheduler
     /// scheduler, also advances that clock.</summary>
     internal TimeProvider RunningClock(TimeProvider time) => ReferenceEquals(this, ThreadPool) ? TimeProvider.System : time;
 
-    /// <summary>Makes a source of random numbers. They come from here, since a run repeats only if both its order and its numbers
-    /// do.</summary>
+    /// <summary>
+    /// Creates a random number generator. The scheduler supplies it because a repeatable run needs both the same order and the same
+    /// numbers.
+    /// </summary>
     public virtual Random NewRandom() => new();
 
     /// <summary>The same for options that have their own <see cref="Random"/>, which then provides the seed.</summary>
@@ -44,7 +46,7 @@ public abstract class Scheduler
             return new Random(seeds.Next());
     }
 
-    /// <summary>Makes an id that nothing else has, out of random numbers.</summary>
+    /// <summary>Creates a unique id from the scheduler's random numbers.</summary>
     public Guid NewId()
     {
         Span<byte> bytes = stackalloc byte[16];
@@ -52,7 +54,9 @@ public abstract class Scheduler
         return new Guid(bytes);
     }
 
-    /// <summary>Lets the caller go, and continues as work of its own. An async method that begins with it runs in the background.</summary>
+    /// <summary>
+    /// Yields to the caller, and continues as a separate work item. An async method that starts by awaiting it runs in the background.
+    /// </summary>
     public ValueTask YieldAsync() => new(new YieldSource(this, whenIdle: false), 0);
 
     /// <summary>The same, by <see cref="QueueWhenIdle"/>.</summary>
@@ -71,7 +75,7 @@ public abstract class Scheduler
         await over.Task.ConfigureAwait(false);
     }
 
-    /// <summary>Runs work that the caller must not wait for on its own thread, such as what blocks on a device.</summary>
+    /// <summary>Runs a function as a separate work item, so that blocking work such as disk I/O does not block the caller.</summary>
     /// <returns>What the work returns, or its error.</returns>
     public async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken = default)
     {
@@ -81,8 +85,10 @@ public abstract class Scheduler
         return work();
     }
 
-    /// <summary>Cancels a source. Its token is cancelled when this returns; the callbacks run on a thread of the scheduler,
-    /// and never hold up one that has others.</summary>
+    /// <summary>
+    /// Cancels a token source. The token is cancelled when this returns. Its callbacks run on a scheduler thread, and do not block the
+    /// caller if the scheduler has other threads.
+    /// </summary>
     /// <returns>Completes when the callbacks have run; fails with what they threw.</returns>
     public virtual Task CancelAsync(CancellationTokenSource source)
     {

@@ -1,8 +1,8 @@
 namespace Daybook.Scheduling;
 
 /// <summary>
-/// Wakes those that wait for a condition when it may have changed. It has no value of its own: each waiter looks for itself. Safe for many
-/// threads; raising it allocates nothing.
+/// Notifies waiters that a condition may have changed. It holds no value: each waiter rechecks its own condition. It is thread-safe, and
+/// raising it does not allocate.
 /// </summary>
 public sealed class Signal
 {
@@ -10,15 +10,15 @@ public sealed class Signal
     private readonly WaitList _waiting;
     private long _raised;
 
-    /// <summary>Makes a signal that nobody waits for.</summary>
-    /// <param name="scheduler">Runs what the waiting callers do next.</param>
+    /// <summary>Creates a signal with no waiters.</summary>
+    /// <param name="scheduler">The scheduler that runs the waiters' continuations.</param>
     public Signal(Scheduler scheduler)
     {
         ArgumentNullException.ThrowIfNull(scheduler);
         _waiting = new WaitList(scheduler, _mutex);
     }
 
-    /// <summary>Lets everyone who waits look again. Call it after the change.</summary>
+    /// <summary>Wakes all waiters to recheck their conditions. Call it after making the change.</summary>
     public void Raise()
     {
         lock (_mutex)
@@ -29,7 +29,7 @@ public sealed class Signal
         }
     }
 
-    /// <summary>Waits until a condition holds: looks now, and after each <see cref="Raise"/>.</summary>
+    /// <summary>Waits until a condition is true. It is checked immediately and after each <see cref="Raise"/>.</summary>
     /// <param name="condition">Quick, and safe to call from any thread.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async ValueTask WaitForAsync(Func<bool> condition, CancellationToken cancellationToken = default)

@@ -4,6 +4,6 @@ namespace Daybook;
 /// tests compare it as an event.</summary>
 public sealed record ScheduledCommand(object Command, DateTimeOffset At, string Name);
 
-/// <summary>The end of a timer before its time. <see cref="Decision.Cancel"/> emits it.</summary>
+/// <summary>The cancellation of a pending timer. <see cref="Decision.Cancel"/> emits it.</summary>
 [EventType("daybook.command-cancelled.v1", ChangesState = false)]
 public sealed record CancelledCommand(string Name);
