@@ -2,7 +2,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>A request that is not valid; nothing was changed. It is answered with <c>application/problem+json</c>.</summary>
+/// <summary>
+/// The exception thrown for an invalid HTTP request, which has changed nothing. It produces an <c>application/problem+json</c> response.
+/// </summary>
 /// <param name="status">The HTTP status.</param>
 /// <param name="title">What is wrong, in a few words.</param>
 /// <param name="detail">What is wrong, in a sentence that names the header or field.</param>
@@ -23,7 +25,7 @@ public sealed class HttpProblemException(int status, string title, string detail
 
     bool IAccessError.DeniesAccess => status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden;
 
-    /// <summary>404: what the address names does not exist.</summary>
-    /// <param name="detail">What does not, in a sentence.</param>
+    /// <summary>Creates a 404 Not Found exception.</summary>
+    /// <param name="detail">A sentence that says what was not found.</param>
     public static HttpProblemException NotFound(string detail) => new(StatusCodes.Status404NotFound, "Not found", detail);
 }

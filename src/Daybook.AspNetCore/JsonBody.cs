@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Reads the JSON body of a request, and refuses any other in the terms of its sender.</summary>
+/// <summary>Reads a JSON request body, and tells the client why it is invalid.</summary>
 public static class JsonBody
 {
     private const string MalformedTitle = "Malformed body";
@@ -15,13 +15,17 @@ public static class JsonBody
     /// <summary>How System.Text.Json reports too many levels when it writes, and when it reads.</summary>
     private static readonly string[] s_depthPhrases = ["maximum allowed depth", "maximum configured depth"];
 
-    /// <summary>The body as a value.</summary>
+    /// <summary>Deserializes a request's JSON body.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="json">How it is read. The stricter, the more mistakes of a sender are found. With
-    /// <c>RespectRequiredConstructorParameters</c>, properties without a default value are required too, and enum values must be defined.
-    /// With <c>RespectNullableAnnotations</c>, the elements of collections are checked too.</param>
-    /// <exception cref="HttpProblemException">400: the body is not JSON, or no such value; the message names the field. 413: it is larger
-    /// than the server allows. 415: it is not sent as <c>application/json</c> in UTF-8, without a content encoding.</exception>
+    /// <param name="json">
+    /// The serializer options. Stricter options catch more client mistakes. With <c>RespectRequiredConstructorParameters</c>, properties
+    /// without a default value are required too, and enum values must be defined. With <c>RespectNullableAnnotations</c>, the elements of
+    /// collections are checked too.
+    /// </param>
+    /// <exception cref="HttpProblemException">
+    /// 400: the body is not JSON, or does not match the type; the message names the field. 413: it is larger than the server allows. 415:
+    /// it is not sent as <c>application/json</c> in UTF-8, without a content encoding.
+    /// </exception>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Overloaded"/>: too many large bodies are in memory.</exception>
     public static async ValueTask<T> ReadAsync<T>(HttpRequest request, JsonSerializerOptions json)
         where T : notnull

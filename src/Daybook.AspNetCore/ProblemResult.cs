@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Exceptions as <c>application/problem+json</c>.</summary>
+/// <summary>Converts exceptions to <c>application/problem+json</c> responses.</summary>
 public static class ProblemResult
 {
     /// <summary>How many seconds a client waits before it sends again what has failed as transient.</summary>

@@ -26,7 +26,9 @@ public static class RouteKey
         return WithSlashes(sent) == WithSlashes(routed) ? sent : WithSlashes(routed); // they differ if the path was rewritten
     }
 
-    /// <summary>A key as the end of a path. Its slashes are escaped only where clients or proxies would change the path.</summary>
+    /// <summary>
+    /// Escapes a key for use at the end of a URL path. Its slashes are escaped only where clients or proxies would change the path.
+    /// </summary>
     /// <param name="key">The key. <c>.</c> and <c>..</c> cannot be in a path.</param>
     public static string Escape(string key)
     {
