@@ -11,13 +11,21 @@ using Daybook.ZooKeeper;
 namespace Daybook.BookKeeper;
 
 /// <summary>
-/// A client of Apache BookKeeper: speaks its protocol to bookies and keeps ledgers' metadata in ZooKeeper as Java clients do. Safe for many
-/// threads; one is enough for a process.
+/// A client for Apache BookKeeper. It uses the bookies' wire protocol and stores ledger metadata in ZooKeeper as the Java client does. It
+/// is thread-safe, and one instance is enough for a process.
 /// </summary>
 /// <remarks>
-/// Errors are <see cref="BookKeeperException"/>s that name ledger, entry and bookie. Lost ZooKeeper sessions are replaced and lost
-/// connections made anew; what was under way then fails, or is in doubt if it was an append (<see cref="InDoubtException"/>).
+/// Errors are thrown as <see cref="BookKeeperException"/>, which names the ledger, entry and bookie. The client replaces lost ZooKeeper
+/// sessions and connections. Operations that were in flight fail; an append fails with <see cref="InDoubtException"/>.
 /// </remarks>
+/// <example>
+/// <code>
+/// await using var client = await BookKeeperClient.ConnectAsync("zk1:2181");
+/// await using var writer = await client.CreateAsync();
+/// await writer.AppendAsync("hello"u8.ToArray());
+/// await writer.CloseAsync();
+/// </code>
+/// </example>
 public sealed class BookKeeperClient : IAsyncDisposable
 {
     private readonly ClientServices _services;
@@ -48,10 +56,13 @@ public sealed class BookKeeperClient : IAsyncDisposable
     private ClientServices OpenServices =>
         _closing.IsCancellationRequested ? throw new BookKeeperException(BookKeeperError.Closed, "the client was closed") : _services;
 
-    /// <summary>Connects to a cluster: a session with its ZooKeeper, the list of its bookies.
-    /// Connections to bookies are made when they are needed.</summary>
-    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/> for an option that makes no sense;
-    /// <see cref="BookKeeperError.MetadataUnavailable"/> when ZooKeeper gives no session or holds no cluster.</exception>
+    /// <summary>
+    /// Opens a session with the cluster's ZooKeeper and reads the list of bookies. Connections to bookies are opened on demand.
+    /// </summary>
+    /// <exception cref="BookKeeperException">
+    /// An option is invalid (<see cref="BookKeeperError.IncorrectParameter"/>), or ZooKeeper is unreachable or contains no BookKeeper
+    /// cluster (<see cref="BookKeeperError.MetadataUnavailable"/>).
+    /// </exception>
     public static Task<BookKeeperClient> ConnectAsync(BookKeeperOptions options, CancellationToken cancellationToken = default) =>
         ConnectAsync(options, route: null, cancellationToken);
 
@@ -91,12 +102,14 @@ public sealed class BookKeeperClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Creates a ledger and becomes its one writer.</summary>
-    /// <param name="options">How it is kept; null for the defaults (3 bookies, 3 copies, acknowledged with 2).</param>
+    /// <summary>Creates a ledger and returns its only writer.</summary>
+    /// <param name="options">The ledger's settings, or null for the defaults: ensemble 3, write quorum 3, ack quorum 2.</param>
     /// <param name="cancellationToken">Stops waiting; a ledger that was created already is deleted.</param>
-    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/> for sizes that make no sense,
-    /// <see cref="BookKeeperError.NotEnoughBookies"/>, <see cref="BookKeeperError.LedgerExists"/> for an id that is taken,
-    /// <see cref="BookKeeperError.MetadataUnavailable"/>: a ledger may have been created that nobody knows of.</exception>
+    /// <exception cref="BookKeeperException">
+    /// The quorum sizes are invalid (<see cref="BookKeeperError.IncorrectParameter"/>), too few bookies are available
+    /// (<see cref="BookKeeperError.NotEnoughBookies"/>), the id is taken (<see cref="BookKeeperError.LedgerExists"/>), or ZooKeeper is
+    /// unreachable (<see cref="BookKeeperError.MetadataUnavailable"/>). The last may leave an orphaned ledger.
+    /// </exception>
     public async Task<BookKeeperWriter> CreateAsync(CreateLedgerOptions? options = null, CancellationToken cancellationToken = default)
     {
         var writer = await NewLedger.CreateAsync(OpenServices, options ?? new CreateLedgerOptions(),
@@ -110,10 +123,11 @@ public sealed class BookKeeperClient : IAsyncDisposable
     internal ValueTask<bool> PassIdsAsync(LedgerId ledger, CancellationToken cancellationToken) =>
         OpenServices.Metadata.PassAsync(ledger, cancellationToken);
 
-    /// <summary>Opens a ledger to read it, without disturbing its writer. An open one can be followed with
-    /// <see cref="BookKeeperReader.WaitAsync"/>.</summary>
-    /// <param name="ledger">Which.</param>
-    /// <param name="password">What it was created with; compared with its metadata. Null takes theirs.</param>
+    /// <summary>
+    /// Opens a ledger for reading, without fencing its writer. Use <see cref="BookKeeperReader.WaitAsync"/> to tail an open ledger.
+    /// </summary>
+    /// <param name="ledger">The ledger's id.</param>
+    /// <param name="password">The ledger's password, which is checked against its metadata. Null uses the password in the metadata.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="BookKeeperException"><see cref="BookKeeperError.NoSuchLedgerMetadata"/>,
     /// <see cref="BookKeeperError.Unauthorized"/>; for an open ledger <see cref="BookKeeperError.NotEnoughBookies"/> when too few of its
@@ -127,15 +141,16 @@ public sealed class BookKeeperClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// Takes a ledger from its writer: fences it on its bookies, completes what may have been acknowledged, closes it. Afterwards the old
-    /// writer gets no append acknowledged (invariant F1), and the last entry never changes (L1, L10).
-    /// One that is closed already is only opened.
+    /// Recovers a ledger and opens it for reading: fences it on its bookies, replicates the entries that may have been acknowledged, and
+    /// closes it. No further append of the old writer is acknowledged (invariant F1), and the last entry never changes (L1, L10). A ledger
+    /// that is already closed is only opened.
     /// </summary>
-    /// <param name="ledger">Which.</param>
+    /// <param name="ledger">The ledger's id.</param>
     /// <param name="password">As for <see cref="OpenAsync"/>.</param>
-    /// <param name="cancellationToken">Stops waiting; the ledger may then be left in recovery, which another attempt ends.</param>
-    /// <exception cref="BookKeeperException">As for <see cref="OpenAsync"/>; or too few bookies answered: the ledger is not closed then,
-    /// and another try may succeed (L6).</exception>
+    /// <param name="cancellationToken">Stops waiting. The ledger may stay in recovery until another call completes it.</param>
+    /// <exception cref="BookKeeperException">
+    /// See <see cref="OpenAsync"/>. Also thrown if too few bookies respond: the ledger is not closed, and a retry may succeed (L6).
+    /// </exception>
     public async Task<BookKeeperReader> RecoverAsync(LedgerId ledger, ReadOnlyMemory<byte>? password = null,
         CancellationToken cancellationToken = default)
     {
@@ -147,18 +162,20 @@ public sealed class BookKeeperClient : IAsyncDisposable
         return await OpenAsync(ledger, password, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes a ledger; bookies give its space back some time after. One that does not exist is a no-op.
-    /// A writer that still has it fails (L22).</summary>
+    /// <summary>
+    /// Deletes a ledger, if it exists. Bookies reclaim its space later. A writer that still has it open fails (invariant L22).
+    /// </summary>
     public async Task DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
         await OpenServices.Metadata.DeleteAsync(ledger, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>The ledgers of the cluster, in no particular order; those of other programs too.</summary>
+    /// <summary>Lists all ledgers in the cluster, including those of other applications, in no particular order.</summary>
     public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default) =>
         OpenServices.Metadata.ListAsync(cancellationToken);
 
-    /// <summary>The metadata of a ledger; null when there is no such ledger.</summary>
-    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.BadMetadata"/>:
-    /// they are of an unknown version or make no sense.</exception>
+    /// <summary>Returns a ledger's metadata, or null if the ledger does not exist.</summary>
+    /// <exception cref="BookKeeperException">
+    /// <see cref="BookKeeperError.BadMetadata"/>: the metadata is invalid or has an unknown version.
+    /// </exception>
     public async Task<LedgerDescription?> DescribeAsync(LedgerId ledger, CancellationToken cancellationToken = default)
     {
         try
@@ -171,12 +188,14 @@ public sealed class BookKeeperClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Copies to other bookies what a bookie held that is gone for good, ledger by ledger,
-    /// and replaces it in their metadata.</summary>
-    /// <param name="lost">The bookie. It must not come back with these ledgers.</param>
-    /// <param name="options">How; null for the defaults.</param>
-    /// <param name="cancellationToken">Stops after the fragment that is being copied; what was done stays.</param>
-    /// <returns>What was done, and for which ledgers it could not be.</returns>
+    /// <summary>
+    /// Re-replicates the entries of a permanently lost bookie to other bookies, one ledger at a time, and replaces it in each ledger's
+    /// metadata.
+    /// </summary>
+    /// <param name="lost">The lost bookie. It must not rejoin the cluster with these ledgers.</param>
+    /// <param name="options">How to treat open ledgers, or null for the defaults.</param>
+    /// <param name="cancellationToken">Stops after the current fragment. Completed work is kept.</param>
+    /// <returns>A report of what was copied and which ledgers failed.</returns>
     public async Task<ReplicationReport> ReplicateAsync(BookieId lost, ReplicationOptions? options = null,
         CancellationToken cancellationToken = default)
     {
@@ -186,11 +205,11 @@ public sealed class BookKeeperClient : IAsyncDisposable
 
     /// <summary>
     /// Restores missing copies in all ledgers of the cluster. A running bookie gets the entries that it missed while it was down, or has
-    /// lost with its data. A ledger that a book created on too few bookies gets further ones. Writers and readers are not disturbed.
+    /// lost with its data. A ledger that a book created on too few bookies gets additional bookies. Writers and readers are not disturbed.
     /// </summary>
     /// <param name="bookie">The only bookie to check; null for all. For one that is gone, use <see cref="ReplicateAsync"/>.</param>
-    /// <param name="options">How; null for the defaults.</param>
-    /// <param name="cancellationToken">Stops it; what was copied stays.</param>
+    /// <param name="options">How to treat open ledgers, or null for the defaults.</param>
+    /// <param name="cancellationToken">Stops the repair. Completed copies are kept.</param>
     /// <returns>What was copied, and what is still missing.</returns>
     public async Task<RepairReport> RepairAsync(BookieId? bookie = null, ReplicationOptions? options = null,
         CancellationToken cancellationToken = default)
@@ -207,8 +226,10 @@ public sealed class BookKeeperClient : IAsyncDisposable
     internal Task<bool> HasCookieAsync(BookieId bookie, CancellationToken cancellationToken) =>
         ((ZooKeeperMetadataStore)OpenServices.Metadata).HasCookieAsync(bookie, cancellationToken);
 
-    /// <summary>Ends waiting and reading, lets go of connections and session. Writers that are open fail; their ledgers stay open,
-    /// to be recovered.</summary>
+    /// <summary>
+    /// Cancels pending waits and reads, and closes the connections and the ZooKeeper session. Open writers fail, and their ledgers stay
+    /// open until they are recovered.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (_closing.IsCancellationRequested)

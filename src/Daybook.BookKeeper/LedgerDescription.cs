@@ -5,37 +5,37 @@ namespace Daybook.BookKeeper;
 /// <summary>The metadata of a ledger at one moment.</summary>
 public sealed record LedgerDescription
 {
-    /// <summary>The ledger.</summary>
+    /// <summary>The ledger's id.</summary>
     public required LedgerId Ledger { get; init; }
 
-    /// <summary>Over how many bookies its entries are striped (E).</summary>
+    /// <summary>The ensemble size (E): the number of bookies that the entries are striped across.</summary>
     public required int Ensemble { get; init; }
 
-    /// <summary>To how many each entry is written (Qw).</summary>
+    /// <summary>The write quorum (Qw): the number of bookies that each entry is written to.</summary>
     public required int WriteQuorum { get; init; }
 
-    /// <summary>How many must have it before it is acknowledged (Qa).</summary>
+    /// <summary>The ack quorum (Qa): the number of bookies that must store an entry before it is acknowledged.</summary>
     public required int AckQuorum { get; init; }
 
-    /// <summary>Null in metadata of version 1, which lack it.</summary>
+    /// <summary>The checksum type of the entries, or null for version 1 metadata, which does not record it.</summary>
     public required DigestType? Digest { get; init; }
 
-    /// <summary>True once its end is fixed for ever.</summary>
+    /// <summary>Whether the ledger is closed. The last entry of a closed ledger never changes.</summary>
     public required bool IsClosed { get; init; }
 
-    /// <summary>True while a recovering client is at work, or has failed at it.</summary>
+    /// <summary>Whether a recovery has started but not completed. It may still be running, or it may have failed.</summary>
     public required bool IsInRecovery { get; init; }
 
-    /// <summary>The last entry of a closed ledger; <see cref="EntryId.None"/> of an empty one and while it is not closed.</summary>
+    /// <summary>The id of the last entry, or <see cref="EntryId.None"/> if the ledger is empty or not closed.</summary>
     public required EntryId LastEntry { get; init; }
 
-    /// <summary>The bytes of all entries of a closed ledger; 0 while it is not closed.</summary>
+    /// <summary>The total size of the entries in bytes, or 0 if the ledger is not closed.</summary>
     public required long Length { get; init; }
 
-    /// <summary>From which entry on which bookies hold it, in ascending order.</summary>
+    /// <summary>The ledger's fragments, ordered by first entry. Each names the bookies that store a range of entries.</summary>
     public required IReadOnlyList<LedgerFragment> Fragments { get; init; }
 
-    /// <summary>What its creator attached.</summary>
+    /// <summary>The application-defined metadata that the ledger was created with.</summary>
     public required IReadOnlyDictionary<string, ReadOnlyMemory<byte>> CustomMetadata { get; init; }
 
     internal static LedgerDescription Of(LedgerMetadata metadata) => new()
@@ -54,7 +54,7 @@ public sealed record LedgerDescription
     };
 }
 
-/// <summary>A run of entries on the same bookies.</summary>
-/// <param name="First">Its first entry; the next fragment begins where it ends.</param>
-/// <param name="Bookies">By position in the ensemble.</param>
+/// <summary>A range of consecutive entries that are stored on the same ensemble of bookies.</summary>
+/// <param name="First">The fragment's first entry. The fragment ends where the next one begins.</param>
+/// <param name="Bookies">The bookies, in ensemble order.</param>
 public sealed record LedgerFragment(EntryId First, IReadOnlyList<BookieId> Bookies);

@@ -1,9 +1,9 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>What went wrong, by the numbers of BookKeeper's own clients.</summary>
+/// <summary>The error codes of the BookKeeper client. The numeric values match Apache BookKeeper's, except where noted.</summary>
 public enum BookKeeperError
 {
-    /// <summary>A read failed on a bookie in a way of its own.</summary>
+    /// <summary>A read failed on a bookie for a reason that has no more specific code.</summary>
     ReadFailed = -1,
 
     /// <summary>The entry's digest, or the ledger's digest type, is not the expected one: damaged bytes, or the wrong password.</summary>
@@ -21,7 +21,7 @@ public enum BookKeeperError
     /// <summary>The ledger is closed.</summary>
     LedgerClosed = -11,
 
-    /// <summary>A write failed on a bookie in a way of its own. It may have been carried out.</summary>
+    /// <summary>A write failed on a bookie for a reason that has no more specific code. It may still have been stored.</summary>
     WriteFailed = -12,
 
     /// <summary>No bookie of the write set has the entry.</summary>
@@ -30,16 +30,16 @@ public enum BookKeeperError
     /// <summary>An argument is not acceptable; nothing was sent.</summary>
     IncorrectParameter = -14,
 
-    /// <summary>A bookie does not speak the version of the protocol that was asked of it.</summary>
+    /// <summary>A bookie does not support the requested protocol version.</summary>
     ProtocolVersion = -16,
 
-    /// <summary>The ledger's metadata were changed by somebody else.</summary>
+    /// <summary>Another client changed the ledger's metadata.</summary>
     MetadataVersion = -17,
 
-    /// <summary>A ledger of that id exists already, created by somebody else.</summary>
+    /// <summary>Another client has already created a ledger with this id.</summary>
     LedgerExists = -20,
 
-    /// <summary>No answer in time. A write may have been carried out.</summary>
+    /// <summary>The request timed out. A write may still have taken effect.</summary>
     Timeout = -23,
 
     /// <summary>ZooKeeper holds no metadata of that ledger: it never existed, or was deleted.</summary>
@@ -51,32 +51,35 @@ public enum BookKeeperError
     /// <summary>The password is wrong, or the connection is not authenticated.</summary>
     Unauthorized = -102,
 
-    /// <summary>The bookie takes no writes.</summary>
+    /// <summary>The bookie is read-only.</summary>
     ReadOnly = -104,
 
-    /// <summary>Too many requests wait on the bookie. Nothing was written by this one.</summary>
+    /// <summary>The bookie has too many pending requests. This request wrote nothing.</summary>
     TooManyRequests = -105,
 
-    /// <summary>The bookie has lost what it knew of the ledger; its denial of an entry means nothing.</summary>
+    /// <summary>The bookie has lost its data for the ledger, so it cannot tell whether the entry exists.</summary>
     UnknownLedgerState = -108,
 
-    /// <summary>The metadata in ZooKeeper are of an unknown version, or do not make sense. Daybook's own number.</summary>
+    /// <summary>The ledger metadata in ZooKeeper is invalid or has an unknown version. This code is specific to Daybook.</summary>
     BadMetadata = -1001,
 
-    /// <summary>A bookie sent bytes that are no answer, or an answer to something else. Daybook's own number.</summary>
+    /// <summary>A bookie's response was malformed or did not match the request. This code is specific to Daybook.</summary>
     ProtocolViolation = -1002,
 
-    /// <summary>ZooKeeper could not be reached or did not answer. A write of metadata may have been carried out.
-    /// Daybook's own number.</summary>
+    /// <summary>
+    /// ZooKeeper was unreachable or did not respond. A metadata write may still have taken effect. This code is specific to Daybook.
+    /// </summary>
     MetadataUnavailable = -1003,
 
-    /// <summary>The client or the handle was closed by its user. Daybook's own number.</summary>
+    /// <summary>The application has closed the client or the ledger handle. This code is specific to Daybook.</summary>
     Closed = -1004,
 
-    /// <summary>No bookie that has what was asked for could be reached; reading again may succeed. Daybook's own number.</summary>
+    /// <summary>No bookie that stores the requested entry was reachable. A retry may succeed. This code is specific to Daybook.</summary>
     EntryUnavailable = -1005,
 
-    /// <summary>The writer failed before, for a reason that may pass, and takes nothing more: recover the ledger and go on in a new one.
-    /// Daybook's own number.</summary>
+    /// <summary>
+    /// The writer accepts no more appends after an earlier, possibly transient, failure. Recover the ledger and continue in a new one. This
+    /// code is specific to Daybook.
+    /// </summary>
     WriterFailed = -1006,
 }

@@ -2,23 +2,23 @@ using System.Text;
 
 namespace Daybook.BookKeeper;
 
-/// <summary>The one exception of the client. Names the ledger, entry and bookie that it concerns, where there is one.</summary>
+/// <summary>The exception thrown when a BookKeeper operation fails. It names the affected ledger, entry and bookie, if any.</summary>
 public sealed class BookKeeperException : DaybookException
 {
-    /// <summary>States what went wrong.</summary>
-    /// <param name="error">The code.</param>
-    /// <param name="problem">A clause for people, without a full stop.</param>
+    /// <summary>Creates an exception with an error code and a description.</summary>
+    /// <param name="error">The error code.</param>
+    /// <param name="problem">A description of the problem, without a final period.</param>
     /// <param name="ledger">The ledger concerned, if any.</param>
     /// <param name="entry">The entry concerned, if any.</param>
     /// <param name="bookie">The bookie concerned, if any.</param>
-    /// <param name="inner">What lies behind it.</param>
+    /// <param name="inner">The exception that caused this one.</param>
     public BookKeeperException(
         BookKeeperError error, string problem, LedgerId? ledger = null, EntryId? entry = null, BookieId? bookie = null,
         Exception? inner = null)
         : base(CodeOf(error), Sentence(error, WithCause(problem, inner), ledger, entry, bookie), inner) =>
         (Error, Ledger, Entry, Bookie, TlsProblem) = (error, ledger, entry, bookie, (inner as BookKeeperException)?.TlsProblem);
 
-    /// <summary>The code; <see cref="DaybookException.Code"/> is the same in the words of the ledger contract.</summary>
+    /// <summary>The BookKeeper error code. <see cref="DaybookException.Code"/> has the equivalent store-independent code.</summary>
     public BookKeeperError Error { get; }
 
     /// <summary>The ledger concerned, or null.</summary>
@@ -27,7 +27,7 @@ public sealed class BookKeeperException : DaybookException
     /// <summary>The entry concerned, or null; <see cref="EntryId.None"/> where the last entry was asked for.</summary>
     public EntryId? Entry { get; }
 
-    /// <summary>The bookie concerned, or null when it is not one bookie's doing.</summary>
+    /// <summary>The affected bookie, or null if the error is not specific to one bookie.</summary>
     public BookieId? Bookie { get; }
 
     /// <summary>The TLS failure behind this error, if any. Every wrapping error repeats it, or it would read like an outage.</summary>

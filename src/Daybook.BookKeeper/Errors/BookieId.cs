@@ -1,7 +1,7 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>The name of a bookie, as it stands in ensembles and under <c>available</c> in ZooKeeper.</summary>
-/// <param name="Value">Often <c>host:port</c>, but any text; where the bookie listens stands in its registration.</param>
+/// <summary>A bookie's id, as it appears in ensembles and under <c>available</c> in ZooKeeper.</summary>
+/// <param name="Value">The id: often <c>host:port</c>, but any text is valid. The bookie's address comes from its registration.</param>
 public readonly record struct BookieId(string Value)
 {
     /// <inheritdoc/>

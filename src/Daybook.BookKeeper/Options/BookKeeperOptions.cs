@@ -6,69 +6,77 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.BookKeeper;
 
-/// <summary>How to reach a BookKeeper cluster and how its client behaves.</summary>
-/// <param name="ZooKeeper">Where the cluster's ZooKeeper is.</param>
+/// <summary>Options for the BookKeeper client.</summary>
+/// <param name="ZooKeeper">The connection options for the cluster's ZooKeeper.</param>
 public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
 {
-    /// <summary>Where the ledgers' metadata are in ZooKeeper. Default <c>/ledgers</c>.</summary>
+    /// <summary>The ZooKeeper path under which ledger metadata is stored. Default <c>/ledgers</c>.</summary>
     public string LedgersRoot { get; init; } = "/ledgers";
 
-    /// <summary>Which protocol connections for adds and reads speak. Default <see cref="BookieProtocol.V3"/>.</summary>
+    /// <summary>The wire protocol for appends and reads. Default <see cref="BookieProtocol.V3"/>.</summary>
     public BookieProtocol Protocol { get; init; } = BookieProtocol.V3;
 
-    /// <summary>How to encrypt connections to bookies that take START_TLS, v3 only. Default null: plain TCP.</summary>
+    /// <summary>The TLS options for bookies that support START_TLS. Requires protocol v3. Default null: plain TCP.</summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 
-    /// <summary>The largest frame in bytes, both ways; the bookies' <c>nettyMaxFrameSizeBytes</c>. Default 5 MiB.</summary>
+    /// <summary>
+    /// The maximum size of a sent or received frame, in bytes. Match the bookies' <c>nettyMaxFrameSizeBytes</c>. Default 5 MiB.
+    /// </summary>
     public int MaxFrameBytes { get; init; } = 5 * 1024 * 1024;
 
     /// <summary>How long to try to connect to a bookie. Default 10 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>After so long without an answer an add has failed on that bookie. Default 5 s.</summary>
+    /// <summary>How long to wait for a bookie's response before an append counts as failed on that bookie. Default 5 s.</summary>
     public TimeSpan AddTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>After so long without an answer a read has failed on that bookie. Default 5 s.</summary>
+    /// <summary>How long to wait for a bookie's response before a read counts as failed on that bookie. Default 5 s.</summary>
     public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>After so long without an answer a read is also sent to the next bookie. Default 2 s.</summary>
+    /// <summary>How long to wait for a bookie's response before also sending the read to the next bookie. Default 2 s.</summary>
     public TimeSpan SpeculativeReadAfter { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>How long one long poll of a tailing reader waits on a bookie. Default 1 s.</summary>
     public TimeSpan LongPollTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long after the last add its writer sends the LAC explicitly, so that tailing readers see the end of a burst;
-    /// zero for never. Default 100 ms.</summary>
+    /// <summary>
+    /// How long a writer waits after its last append before it sends the last add confirmed (LAC) explicitly, so that tailing readers see
+    /// the end of a burst. Zero disables this. Default 100 ms.
+    /// </summary>
     public TimeSpan ExplicitLacAfter { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The most bytes that wait for one bookie, sent or not; beyond that it counts as failed for further adds.
-    /// Default 256 MiB.</summary>
+    /// <summary>
+    /// The maximum bytes queued or in flight for one bookie. Above it, further appends treat the bookie as failed. Default 256 MiB.
+    /// </summary>
     public long MaxPendingBytesPerBookie { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>The most entries that a writer has in flight; further ones wait in the writer. Default 5,000.</summary>
+    /// <summary>The maximum number of entries that a writer has in flight. Further entries are queued. Default 5,000.</summary>
     public int MaxPendingAdds { get; init; } = 5000;
 
-    /// <summary>The most bytes that a writer has in flight (but always one entry); further ones wait in the writer.
-    /// Default 64 MiB.</summary>
+    /// <summary>
+    /// The maximum bytes that a writer has in flight. Further entries are queued, but one entry is always allowed. Default 64 MiB.
+    /// </summary>
     public long MaxPendingAddBytes { get; init; } = 64L * 1024 * 1024;
 
-    /// <summary>How long a bookie that failed a write is not chosen as long as others are there. Default 30 s.</summary>
+    /// <summary>How long placement avoids a bookie after a failed write, if other bookies are available. Default 30 s.</summary>
     public TimeSpan AvoidFor { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long to try to reach ZooKeeper before an operation on metadata fails. Default 30 s.</summary>
     public TimeSpan MetadataTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Chooses the bookies of ledgers. Default null: at random.</summary>
+    /// <summary>The policy that chooses each ledger's bookies. Default null: random placement.</summary>
     public IEnsemblePlacement? Placement { get; init; }
 
-    /// <summary>The clock; another one is for tests. Default: that of the system.</summary>
+    /// <summary>The time provider, which tests can replace. Default: the system clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Runs what waits for bookies, makes up creation tokens, spreads pauses. Default: the thread pool;
-    /// a book gives its own.</summary>
+    /// <summary>
+    /// The scheduler that runs continuations and supplies random numbers for placement, creation tokens and retry jitter. Default: the
+    /// thread pool, or the book's scheduler.
+    /// </summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
-    /// <summary>Where to log. Default: nowhere; a book gives its own.</summary>
+    /// <summary>The logger factory. Default: no logging, or the book's logger factory.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 
     /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/>,
@@ -119,13 +127,15 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
         FormattableString.Invariant($"the option {nameof(BookKeeperOptions)}.{option} is {value}; it must be {must}"));
 }
 
-/// <summary>The protocols of bookies.</summary>
+/// <summary>The versions of BookKeeper's wire protocol.</summary>
 public enum BookieProtocol
 {
-    /// <summary>Packed binary: less work a message, and batch reads. Explicit LACs,
-    /// long polls and the like go over a second connection that speaks v3.</summary>
+    /// <summary>
+    /// The packed binary protocol, which costs less per message and supports batch reads. Requests that it lacks, such as explicit LACs and
+    /// long polls, use a second connection with v3.
+    /// </summary>
     V2 = 2,
 
-    /// <summary>Protobuf: everything over one connection.</summary>
+    /// <summary>The Protobuf protocol. All requests to a bookie share one connection.</summary>
     V3 = 3,
 }

@@ -1,26 +1,28 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>Chooses the bookies of a ledger. Must be safe for many threads. The default spreads at random;
-/// <c>RackAwarePlacement</c> spreads over racks.</summary>
+/// <summary>
+/// A policy that chooses the bookies of a ledger. Implementations must be thread-safe. The default chooses at random, and
+/// <c>RackAwarePlacement</c> spreads copies across racks.
+/// </summary>
 public interface IEnsemblePlacement
 {
     /// <summary>Chooses the bookies of a new ledger, in the order of the ensemble's positions.</summary>
-    /// <param name="request">How many are needed and which may be taken.</param>
-    /// <returns>As many different bookies as <see cref="PlacementRequest.Count"/>; fewer, or none, when there are not enough.</returns>
+    /// <param name="request">The ensemble size and the candidate bookies.</param>
+    /// <returns><see cref="PlacementRequest.Count"/> distinct bookies. Return fewer, or none, if there are not enough.</returns>
     IReadOnlyList<BookieId> ChooseEnsemble(PlacementRequest request);
 
-    /// <summary>Chooses one bookie for the place of another.</summary>
-    /// <param name="request">The bookies that may be taken; none of <see cref="PlacementRequest.Ensemble"/> is.</param>
+    /// <summary>Chooses a bookie to replace a member of an ensemble.</summary>
+    /// <param name="request">The candidate bookies, which exclude the members of <see cref="PlacementRequest.Ensemble"/>.</param>
     /// <param name="position">The position that is replaced.</param>
-    /// <returns>Null when there is none.</returns>
+    /// <returns>The replacement, or null if no bookie is suitable.</returns>
     BookieId? ChooseReplacement(PlacementRequest request, int position);
 }
 
-/// <summary>What an <see cref="IEnsemblePlacement"/> chooses from.</summary>
+/// <summary>The quorum sizes and candidate bookies that are passed to an <see cref="IEnsemblePlacement"/>.</summary>
 /// <param name="Count">How many bookies the ensemble has (E).</param>
-/// <param name="WriteQuorum">Qw.</param>
-/// <param name="AckQuorum">Qa.</param>
-/// <param name="Candidates">The bookies that take writes and have not failed lately, in ordinal order of their names.</param>
-/// <param name="Ensemble">The present bookies by position when one of them is replaced; else empty.</param>
+/// <param name="WriteQuorum">The number of bookies that each entry is written to (Qw).</param>
+/// <param name="AckQuorum">The number of bookies that must store an entry before it is acknowledged (Qa).</param>
+/// <param name="Candidates">The writable bookies that have not failed recently, in ordinal order of their ids.</param>
+/// <param name="Ensemble">The current ensemble, in order, when a bookie is being replaced. Otherwise empty.</param>
 public sealed record PlacementRequest(int Count, int WriteQuorum, int AckQuorum, IReadOnlyList<BookieId> Candidates,
     IReadOnlyList<BookieId> Ensemble);

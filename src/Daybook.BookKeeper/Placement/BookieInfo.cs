@@ -1,9 +1,9 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>A bookie that is registered.</summary>
-/// <param name="Id">Its name.</param>
-/// <param name="Host">Where it listens.</param>
-/// <param name="Port">Where it listens.</param>
-/// <param name="IsReadOnly">Whether it only serves reads, for example as its disk is nearly full.</param>
+/// <summary>A bookie's registration in ZooKeeper.</summary>
+/// <param name="Id">The bookie's id.</param>
+/// <param name="Host">The host that the bookie listens on.</param>
+/// <param name="Port">The port that the bookie listens on.</param>
+/// <param name="IsReadOnly">Whether the bookie only serves reads, for example because its disk is nearly full.</param>
 /// <param name="Properties">Its other published fields, such as its version.</param>
 public sealed record BookieInfo(BookieId Id, string Host, int Port, bool IsReadOnly, IReadOnlyDictionary<string, string> Properties);

@@ -4,10 +4,10 @@ using Daybook.Scheduling;
 namespace Daybook.BookKeeper;
 
 /// <summary>
-/// Spreads over racks, or other units that fail together: each write set, the bookies that hold one entry, spans several. As far as there
-/// is a choice, neighbours in an ensemble are of different racks, and a bookie is replaced by one of its own rack.
+/// A placement policy that spreads each write set (the bookies that store one entry) across racks or other failure domains. Where possible,
+/// adjacent bookies in an ensemble are in different racks, and a replacement comes from the replaced bookie's rack.
 /// </summary>
-/// <param name="rackOf">The rack of a bookie. Asked at each choice, by many threads, so it should know without waiting.</param>
+/// <param name="rackOf">Returns a bookie's rack. It is called for every placement, from multiple threads, and should not block.</param>
 public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsemblePlacement
 {
     private readonly Func<BookieId, string> _rackOf = rackOf ?? throw new ArgumentNullException(nameof(rackOf));
@@ -17,7 +17,8 @@ public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsembl
     internal RackAwarePlacement(Func<BookieId, string> rackOf, Random random)
         : this(rackOf) => _shuffle = new SharedShuffle(random);
 
-    /// <summary>How many racks each write set spans, or as many as it has bookies if those are fewer. Default 2.</summary>
+    /// <summary>The minimum number of racks in each write set, capped at the write quorum. Default 2.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int MinRacks
     {
         get;
@@ -25,7 +26,9 @@ public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsembl
             : throw new ArgumentOutOfRangeException(nameof(value), value, "A write set must span at least one rack.");
     } = 2;
 
-    /// <summary>Whether to choose nobody rather than those that span too few racks. Default no: then as many as there are.</summary>
+    /// <summary>
+    /// Whether placement fails if it cannot satisfy <see cref="MinRacks"/>. Default false: it uses as many racks as are available.
+    /// </summary>
     public bool Strict { get; init; }
 
     /// <inheritdoc/>

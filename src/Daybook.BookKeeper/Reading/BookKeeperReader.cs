@@ -7,13 +7,15 @@ using Daybook.Ledgers;
 namespace Daybook.BookKeeper;
 
 /// <summary>
-/// Reads a ledger from its bookies. Every entry is checked, and read from another bookie if it is damaged (invariant L17); an open ledger
-/// is followed without disturbing its writer: nothing is read beyond what is known to be acknowledged (L19). Safe for many threads; there
-/// is nothing to dispose of.
+/// Reads a ledger from its bookies. It verifies every entry, and reads a corrupt one from another bookie (invariant L17). It can tail an
+/// open ledger without fencing the writer, and returns only entries known to be acknowledged (L19). It is thread-safe and needs no
+/// disposal.
 /// </summary>
-/// <remarks>Errors are <see cref="BookKeeperException"/>s. An entry that was acknowledged is never reported as missing: if its bookies lack
-/// it or have it damaged, the error reports that and the answer of each; if they cannot be reached it is
-/// <see cref="BookKeeperError.EntryUnavailable"/>, and reading it again may succeed.</remarks>
+/// <remarks>
+/// Errors are thrown as <see cref="BookKeeperException"/>. An acknowledged entry is never treated as nonexistent. If its copies are missing
+/// or corrupt, the error says so and lists each bookie's response. If its bookies are unreachable, the error is
+/// <see cref="BookKeeperError.EntryUnavailable"/>, and a retry may succeed.
+/// </remarks>
 public sealed class BookKeeperReader : ILedgerReader
 {
     /// <summary>Where the custom metadata of a ledger keep the metadata of an <see cref="ILedgerStore"/>.</summary>

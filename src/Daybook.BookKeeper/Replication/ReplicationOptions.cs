@@ -4,10 +4,9 @@ namespace Daybook.BookKeeper;
 public sealed record ReplicationOptions
 {
     /// <summary>
-    /// True recovers ledgers that are not closed and whose last bookies the lost one is among: their writers are fenced. For bookies that
-    /// are gone for good and writers that are known to be gone too. Default false:
-    /// a writer that lives replaces the bookie itself with its next add. A repair recovers the open ledgers that were created on too few
-    /// bookies, and those of a bookie that has lost its data.
+    /// Whether to recover open ledgers whose current ensemble includes the lost bookie, which fences their writers. Use it when both the
+    /// bookie and the writers are permanently gone. Default false: a live writer replaces the bookie on its next append. For a repair, it
+    /// recovers open ledgers that were created on too few bookies or are on a bookie that has lost its data.
     /// </summary>
     public bool RecoverOpenLedgers { get; init; }
 }

@@ -1,13 +1,14 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>What became of the copies that a lost bookie held.</summary>
-/// <param name="Lost">The bookie.</param>
-/// <param name="Ledgers">How many ledgers named it.</param>
-/// <param name="Fragments">How many runs of entries have another bookie in its place now.</param>
-/// <param name="Entries">How many entries were copied for them.</param>
-/// <param name="LeftToWriters">Ledgers that are not closed and still name it among their last bookies; see
-/// <see cref="ReplicationOptions.RecoverOpenLedgers"/>.</param>
-/// <param name="Failures">What could not be done and still names the lost bookie; another run tries it again.</param>
+/// <summary>The result of re-replicating a lost bookie's entries.</summary>
+/// <param name="Lost">The lost bookie.</param>
+/// <param name="Ledgers">The number of ledgers that used the lost bookie.</param>
+/// <param name="Fragments">The number of fragments in which the bookie was replaced.</param>
+/// <param name="Entries">The number of entries copied.</param>
+/// <param name="LeftToWriters">
+/// Open ledgers whose current ensemble still includes the bookie. See <see cref="ReplicationOptions.RecoverOpenLedgers"/>.
+/// </param>
+/// <param name="Failures">The ledgers and fragments that failed and still refer to the bookie. Another run retries them.</param>
 public sealed record ReplicationReport(
     BookieId Lost,
     int Ledgers,
@@ -20,8 +21,8 @@ public sealed record ReplicationReport(
     public bool IsComplete => LeftToWriters is { Count: 0 } && Failures is { Count: 0 };
 }
 
-/// <summary>Copies of one ledger that could not be made again.</summary>
+/// <summary>A ledger or fragment that could not be re-replicated.</summary>
 /// <param name="Ledger">The ledger.</param>
-/// <param name="FirstEntry">Where its fragment begins; null when it is the whole ledger that could not be handled.</param>
-/// <param name="Error">Why; names the entry that nobody gave, or the bookie that took none.</param>
+/// <param name="FirstEntry">The fragment's first entry, or null if the whole ledger failed.</param>
+/// <param name="Error">The cause. It names the entry that could not be read, or the bookie that could not be written to.</param>
 public sealed record ReplicationFailure(LedgerId Ledger, EntryId? FirstEntry, BookKeeperException Error);

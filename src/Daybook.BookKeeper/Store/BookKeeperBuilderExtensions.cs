@@ -3,18 +3,20 @@ using Daybook.ZooKeeper;
 
 namespace Daybook.BookKeeper;
 
-/// <summary>Chooses BookKeeper and ZooKeeper for a book: replicated ledgers, and leases and records that outlive a machine.</summary>
+/// <summary>
+/// Extension methods that store a book in BookKeeper and ZooKeeper, so that its ledgers, leases and records survive the loss of a machine.
+/// </summary>
 public static class BookKeeperBuilderExtensions
 {
     /// <summary>Keeps the book's ledgers on bookies, and its records and leases in the ZooKeeper of the same cluster.</summary>
     /// <param name="builder">The book.</param>
     /// <param name="zooKeeper"><c>host1:2181,host2:2181/chroot</c>.</param>
-    /// <param name="ensemble">Over how many bookies the entries of a ledger are striped (E).</param>
-    /// <param name="writeQuorum">To how many of them each entry is written (Qw).</param>
-    /// <param name="ackQuorum">How many must have an entry before it is acknowledged (Qa).</param>
+    /// <param name="ensemble">The number of bookies that a ledger's entries are striped across (E).</param>
+    /// <param name="writeQuorum">The number of bookies that each entry is written to (Qw).</param>
+    /// <param name="ackQuorum">The number of bookies that must store an entry before it is acknowledged (Qa).</param>
     /// <param name="root">The node of the book's records and leases in ZooKeeper, and the book's name in its ledgers' metadata;
     /// one for each book.</param>
-    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/>: the quorums make no sense.</exception>
+    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/>: the quorums are invalid.</exception>
     public static TBuilder UseBookKeeper<TBuilder>(
         this TBuilder builder, string zooKeeper, int ensemble = 3, int writeQuorum = 3, int ackQuorum = 2, string root = "/daybook")
         where TBuilder : IStorageBuilder
@@ -28,7 +30,7 @@ public static class BookKeeperBuilderExtensions
     /// <param name="client">How to reach the cluster.</param>
     /// <param name="root">The node of the book's records and leases in ZooKeeper, and the book's name in its ledgers' metadata;
     /// one for each book.</param>
-    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/>: an option makes no sense.</exception>
+    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/>: an option is invalid.</exception>
     public static TBuilder UseBookKeeper<TBuilder>(this TBuilder builder, BookKeeperOptions client, string root = "/daybook")
         where TBuilder : IStorageBuilder => builder.UseBookKeeper(client, new BookKeeperStoreOptions { Book = root }, root);
 
@@ -37,7 +39,7 @@ public static class BookKeeperBuilderExtensions
     /// <param name="client">How to reach the cluster.</param>
     /// <param name="store">How ledgers are replicated and named.</param>
     /// <param name="root">The node of the book's records and leases in ZooKeeper; one for each book.</param>
-    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/>: an option makes no sense.</exception>
+    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/>: an option is invalid.</exception>
     public static TBuilder UseBookKeeper<TBuilder>(
         this TBuilder builder, BookKeeperOptions client, BookKeeperStoreOptions store, string root = "/daybook")
         where TBuilder : IStorageBuilder

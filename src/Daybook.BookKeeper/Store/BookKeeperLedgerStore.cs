@@ -7,12 +7,12 @@ using Daybook.Ledgers;
 namespace Daybook.BookKeeper.Store;
 
 /// <summary>
-/// The ledger contract on BookKeeper: what a book runs on when it is to outlive a machine.
-/// Passes the same compliance suite as the embedded store.
+/// A ledger store on BookKeeper, for books that must survive the loss of a machine. It passes the same compliance suite as the embedded
+/// store.
 /// </summary>
 /// <remarks>
-/// An append is acknowledged once Qa bookies have it on their device. Errors are those of the contract; their messages name ledger,
-/// entry and bookie.
+/// An append is acknowledged when the ack quorum of bookies has it on disk. Errors follow <see cref="ILedgerStore"/>, and their messages
+/// name the ledger, entry and bookie.
 /// </remarks>
 public sealed partial class BookKeeperLedgerStore
     : ILedgerStore, IReplicatedLedgers, ICopyChecker, ISharedLedgerIds, INamedLedgers, IAsyncDisposable
@@ -30,12 +30,14 @@ public sealed partial class BookKeeperLedgerStore
         _name = Encoding.UTF8.GetBytes(options.Book);
     }
 
-    /// <summary>Opens the store with a client of its own.</summary>
+    /// <summary>Opens the store with a dedicated BookKeeper client.</summary>
     /// <param name="client">How to reach the cluster.</param>
     /// <param name="options">How ledgers are replicated.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/> for an option that makes no sense;
-    /// <see cref="BookKeeperError.MetadataUnavailable"/> when ZooKeeper gives no session.</exception>
+    /// <exception cref="BookKeeperException">
+    /// An option is invalid (<see cref="BookKeeperError.IncorrectParameter"/>), or no ZooKeeper session could be opened
+    /// (<see cref="BookKeeperError.MetadataUnavailable"/>).
+    /// </exception>
     public static async Task<BookKeeperLedgerStore> OpenAsync(
         BookKeeperOptions client, BookKeeperStoreOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -47,7 +49,7 @@ public sealed partial class BookKeeperLedgerStore
     /// <inheritdoc/>
     public int MaxEntryBytes => _client.MaxEntryBytes;
 
-    /// <summary>No: the order of appends to one ledger implies nothing about another.</summary>
+    /// <summary>Always false: appends to different ledgers can become durable in any order.</summary>
     public bool OrdersAcrossLedgers => false;
 
     /// <inheritdoc/>
@@ -82,8 +84,9 @@ public sealed partial class BookKeeperLedgerStore
     public async ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
         await _client.DeleteAsync(ledger, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>The ledgers of this book, in no particular order; others in the same cluster are left out.
-    /// Reads the metadata of all.</summary>
+    /// <summary>
+    /// Lists this book's ledgers, in no particular order. It reads the metadata of every ledger in the cluster to find them.
+    /// </summary>
     public async IAsyncEnumerable<LedgerId> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         await foreach (var ledger in _client.ListAsync(cancellationToken).ConfigureAwait(false))

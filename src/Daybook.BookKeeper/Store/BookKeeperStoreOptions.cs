@@ -8,31 +8,37 @@ namespace Daybook.BookKeeper.Store;
 /// </summary>
 public sealed record BookKeeperStoreOptions
 {
-    /// <summary>Over how many bookies the entries of a ledger are striped (E). Default 3.</summary>
+    /// <summary>The ensemble size (E): the number of bookies that a ledger's entries are striped across. Default 3.</summary>
     public int Ensemble { get; init; } = 3;
 
-    /// <summary>To how many of them each entry is written (Qw). Default 3.</summary>
+    /// <summary>The write quorum (Qw): the number of bookies that each entry is written to. Default 3.</summary>
     public int WriteQuorum { get; init; } = 3;
 
-    /// <summary>How many must have an entry on their device before it is acknowledged (Qa). Default 2.
-    /// One fewer than that may be lost at any time.</summary>
+    /// <summary>
+    /// The ack quorum (Qa): the number of bookies that must have an entry on disk before it is acknowledged. Default 2. Acknowledged
+    /// entries survive the loss of Qa - 1 bookies.
+    /// </summary>
     public int AckQuorum { get; init; } = 2;
 
     /// <summary>
-    /// Whether a new ledger may do with fewer bookies than <see cref="Ensemble"/> while fewer take writes, down to <see cref="AckQuorum"/>.
-    /// What is acknowledged has as many copies as ever; only fewer further bookies may fail while that ledger is written. Default true.
+    /// Whether a new ledger may use fewer bookies than <see cref="Ensemble"/>, down to <see cref="AckQuorum"/>, when too few are writable.
+    /// The ack quorum stays the same, but the ledger's writer tolerates fewer additional failures. Default true.
     /// </summary>
     public bool AllowSmallerEnsembles { get; init; } = true;
 
-    /// <summary>Protects entries against damage. Default <see cref="DigestType.Crc32C"/>.</summary>
+    /// <summary>The checksum that detects corrupt entries. Default <see cref="DigestType.Crc32C"/>.</summary>
     public DigestType Digest { get; init; } = DigestType.Crc32C;
 
-    /// <summary>The password of the ledgers; it keeps programs from taking each other's ledgers by mistake,
-    /// and stands in the clear in ZooKeeper. Default: none.</summary>
+    /// <summary>
+    /// The ledgers' password. It prevents applications from using each other's ledgers by mistake, and is stored in ZooKeeper as plain
+    /// text. Default: none.
+    /// </summary>
     public ReadOnlyMemory<byte> Password { get; init; }
 
-    /// <summary>Stands in each ledger's metadata, so that a cluster can be shared: only ledgers with this name are listed.
-    /// Default <c>daybook</c>.</summary>
+    /// <summary>
+    /// The book's name, stored in each ledger's metadata so that books can share a cluster. The store lists only ledgers with this name.
+    /// Default <c>daybook</c>.
+    /// </summary>
     public string Book { get; init; } = "daybook";
 
     internal QuorumSizes Sizes => new(Ensemble, WriteQuorum, AckQuorum);

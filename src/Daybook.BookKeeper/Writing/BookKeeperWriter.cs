@@ -5,12 +5,14 @@ using Daybook.Ledgers;
 namespace Daybook.BookKeeper;
 
 /// <summary>
-/// The one writer of an open ledger. Appends are sent immediately, to each entry's write quorum, and acknowledged in order once the ack
-/// quorum has them (invariants L2, L3). A bookie that fails is replaced; while nobody can replace it, the writer goes on as long as every
-/// entry still reaches its ack quorum.
+/// The only writer of an open ledger. It sends each entry to its write quorum immediately, and acknowledges entries in order once the ack
+/// quorum has them (invariants L2, L3). It replaces a failed bookie. If there is no replacement, it continues as long as every entry
+/// reaches its ack quorum.
 /// </summary>
-/// <remarks>After any failed append the writer is dead: recover the ledger, read on what was in doubt, and go on in a new one (L14,
-/// L15).</remarks>
+/// <remarks>
+/// A failed append makes the writer unusable. Recover the ledger, read it to see which in-doubt entries were stored, and continue in a new
+/// ledger (L14, L15).
+/// </remarks>
 public sealed class BookKeeperWriter : ILedgerWriter
 {
     private readonly WriterDriver _driver;
@@ -23,32 +25,34 @@ public sealed class BookKeeperWriter : ILedgerWriter
     /// <inheritdoc/>
     public EntryId LastAddConfirmed => _driver.LastAddConfirmed;
 
-    /// <summary>The bytes of all entries up to <see cref="LastAddConfirmed"/>.</summary>
+    /// <summary>The total size in bytes of the entries up to <see cref="LastAddConfirmed"/>.</summary>
     public long Length => _driver.Length;
 
-    /// <summary>
-    /// Appends an entry. Ids are given in the order of the calls, dense from 0, and acknowledged in that order. The call never blocks:
-    /// beyond <see cref="BookKeeperOptions.MaxPendingAdds"/> and <see cref="BookKeeperOptions.MaxPendingAddBytes"/> entries wait in the
-    /// writer, unsent (L23). How many wait is for the caller to bound, by awaiting appends: each costs its bytes, which stay the caller's,
-    /// and some 200 more.
-    /// </summary>
-    /// <param name="entry">The bytes. They belong to the writer until the task completes and must not change before.</param>
-    /// <exception cref="InDoubtException">The entry may have been written; recovering the ledger and reading it decides (L15).</exception>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.TooLarge"/>: nothing happened, and the writer goes on.
-    /// <see cref="ErrorCode.LedgerFenced"/>, <see cref="ErrorCode.NoSuchLedger"/>: a later owner has the ledger, or has deleted it; an
-    /// entry that was under way may have been written all the same. Any of these errors, or why the writer died, with "was not written" in
-    /// its message: the entry still waited and was sent to nobody. <see cref="ErrorCode.LedgerClosed"/>: this writer was closed or
-    /// disposed, or has failed (<see cref="BookKeeperError.WriterFailed"/>; the cause is the inner exception).
-    /// Trying again on this writer never helps.</exception>
+    /// <summary>Appends an entry. Entries get consecutive ids from 0 in call order, and are acknowledged in that order.</summary>
+    /// <param name="entry">The entry's data. Do not modify it until the task completes.</param>
+    /// <exception cref="InDoubtException">The entry may have been written. Recover and read the ledger to find out (L15).</exception>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.TooLarge"/>: nothing was written, and the writer is still usable. <see cref="ErrorCode.LedgerFenced"/> or
+    /// <see cref="ErrorCode.NoSuchLedger"/>: a later owner has fenced or deleted the ledger; an entry in flight may still have been
+    /// written. <see cref="ErrorCode.LedgerClosed"/>: the writer was closed or disposed, or has failed
+    /// (<see cref="BookKeeperError.WriterFailed"/>, with the cause as the inner exception). An entry that was still queued when the writer
+    /// failed was never sent, and its error says "was not written". Retrying on this writer never helps.
+    /// </exception>
+    /// <remarks>
+    /// The call never blocks. Entries beyond <see cref="BookKeeperOptions.MaxPendingAdds"/> or
+    /// <see cref="BookKeeperOptions.MaxPendingAddBytes"/> are queued (invariant L23). The queue is unbounded, so limit it by awaiting
+    /// appends. Each queued entry holds the caller's buffer and about 200 more bytes.
+    /// </remarks>
     public Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry) => _driver.Append(entry);
 
-    /// <summary>Waits for what is in flight, then closes the ledger at its last acknowledged entry.</summary>
+    /// <summary>Waits for pending appends, then closes the ledger at its last acknowledged entry.</summary>
     /// <param name="cancellationToken">Stops waiting; the close continues.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.LedgerFenced"/>: somebody else recovers the ledger or closed it elsewhere;
-    /// closed by somebody else at the very same entry is success (L11). <see cref="ErrorCode.Unavailable"/>: ZooKeeper does not answer,
-    /// call it again. <see cref="ErrorCode.LedgerClosed"/>
-    /// (<see cref="BookKeeperError.WriterFailed"/>), or why the writer died: the ledger is not closed, and its recovery decides where it
-    /// ends.</exception>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.LedgerFenced"/>: another client is recovering the ledger or closed it at a different entry (a close at the same
+    /// entry counts as success, L11). <see cref="ErrorCode.Unavailable"/>: ZooKeeper did not respond; retry the call.
+    /// <see cref="ErrorCode.LedgerClosed"/> (<see cref="BookKeeperError.WriterFailed"/>), or the error that failed the writer: the ledger
+    /// is not closed, and recovery determines its last entry.
+    /// </exception>
     public async ValueTask CloseAsync(CancellationToken cancellationToken = default)
     {
         var closing = _driver.CloseAsync();
@@ -56,8 +60,10 @@ public sealed class BookKeeperWriter : ILedgerWriter
         await closing.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Lets go of the ledger without closing it; call <see cref="CloseAsync"/> before, or have it recovered.
-    /// What is in flight goes on.</summary>
+    /// <summary>
+    /// Releases the writer without closing the ledger. Call <see cref="CloseAsync"/> first, or recover the ledger later. Appends in flight
+    /// continue.
+    /// </summary>
     public ValueTask DisposeAsync()
     {
         _driver.Dispose();

@@ -1,29 +1,36 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>How a new ledger of <see cref="BookKeeperClient.CreateAsync"/> is kept.
-/// The defaults survive the loss of one bookie of three.</summary>
+/// <summary>
+/// Options for <see cref="BookKeeperClient.CreateAsync"/>. With the defaults, a ledger survives the loss of one of its three bookies.
+/// </summary>
 public sealed record CreateLedgerOptions
 {
-    /// <summary>Over how many bookies the entries are striped (E). Default 3.</summary>
+    /// <summary>The ensemble size (E): the number of bookies that the entries are striped across. Default 3.</summary>
     public int Ensemble { get; init; } = 3;
 
-    /// <summary>To how many of them each entry is written (Qw), at most <see cref="Ensemble"/>. Default 3.</summary>
+    /// <summary>
+    /// The write quorum (Qw): the number of bookies that each entry is written to, at most <see cref="Ensemble"/>. Default 3.
+    /// </summary>
     public int WriteQuorum { get; init; } = 3;
 
-    /// <summary>How many must have an entry before it is acknowledged (Qa), at most <see cref="WriteQuorum"/>. Default 2.</summary>
+    /// <summary>
+    /// The ack quorum (Qa): the number of bookies that must store an entry before it is acknowledged, at most <see cref="WriteQuorum"/>.
+    /// Default 2.
+    /// </summary>
     public int AckQuorum { get; init; } = 2;
 
-    /// <summary>How entries are protected against damage. Default <see cref="DigestType.Crc32C"/>.</summary>
+    /// <summary>The checksum that detects corrupt entries. Default <see cref="DigestType.Crc32C"/>.</summary>
     public DigestType Digest { get; init; } = DigestType.Crc32C;
 
-    /// <summary>What a client must know to write, recover or read the ledger. It stands in the metadata in the clear,
-    /// as BookKeeper keeps it. Default: nothing.</summary>
+    /// <summary>
+    /// The password for writing, recovering and reading the ledger. BookKeeper stores it in the metadata as plain text. Default: none.
+    /// </summary>
     public ReadOnlyMemory<byte> Password { get; init; }
 
-    /// <summary>What is attached to the metadata. Default: nothing.</summary>
+    /// <summary>Application-defined values to store in the ledger's metadata. Default: none.</summary>
     public IReadOnlyDictionary<string, ReadOnlyMemory<byte>> CustomMetadata { get; init; } = new Dictionary<string, ReadOnlyMemory<byte>>();
 
-    /// <summary>The id of the ledger. Default null: the cluster makes one up.</summary>
+    /// <summary>The ledger's id. Default null: the cluster assigns one.</summary>
     public LedgerId? Ledger { get; init; }
 
     /// <summary>Whether the time of creation is stored in the metadata. Default false, as in BookKeeper.</summary>
