@@ -12,8 +12,8 @@ using Daybook.Scheduling;
 namespace Daybook;
 
 /// <summary>
-/// A book in this process, which owns all its partitions, or none and stands by while another process does; on a cluster of silos it owns
-/// some. Open it, use it as an <see cref="IDaybook"/>, dispose it.
+/// A book running in this process. Open it, use it as an <see cref="IDaybook"/>, and dispose it when done. The process owns all partitions,
+/// or stands by while another process does. In a cluster of silos, it owns some of them.
 /// </summary>
 public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsyncDisposable
 {
@@ -38,7 +38,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>What was registered.</summary>
     internal BookModel Model => _client.Models.Now;
 
-    /// <summary>The projections: their progress, and what is to be done with parked ones.</summary>
+    /// <summary>Reports the progress of the book's projections, and resumes parked ones.</summary>
     public IProjections Projections => field ??= new RoutedProjections(this);
 
     /// <summary>The events that reactions have given up on.</summary>
@@ -47,7 +47,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>The same, without access to the partitions of other processes.</summary>
     internal LocalDeadLetters LocalLetters => _engine.DeadLetters;
 
-    /// <summary>What its events have about whom, and how somebody is forgotten.</summary>
+    /// <summary>Finds and erases the personal data in the book's events.</summary>
     public IPersonalData PersonalData => field ??= new AmbientPersonalData(this);
 
     /// <summary>The same for all tenants, whatever the scope of the caller.</summary>
@@ -137,9 +137,9 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     }
 
     /// <summary>
-    /// Opens the committed events of a partition, in order. Any process of the book can read them, whichever owns the partition: also one
-    /// that stands by. The feed goes on when the owner changes. Its <see cref="IEventFeed.Head"/> is the end as far as this feed has read
-    /// or been told. There is nothing to dispose of.
+    /// Opens a feed of a partition's committed events, in order. It works in any process of the book, including a standby, and continues
+    /// when the owner changes. Its <see cref="IEventFeed.Head"/> is the latest end position that the feed knows of. The feed needs no
+    /// disposal.
     /// </summary>
     /// <param name="partition">The partition.</param>
     /// <param name="cancellationToken">Stops waiting for the store, or for the first owner.</param>
@@ -162,7 +162,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         }
     }
 
-    /// <summary>The documents of a projection.</summary>
+    /// <summary>Returns the read model for a document type.</summary>
     /// <exception cref="DaybookException">No projection of that document was added (<see cref="ErrorCode.UnknownType"/>), or the store of
     /// the read models is not open yet (<see cref="ErrorCode.Unavailable"/>).</exception>
     public IReadModel<TDocument> ReadModel<TDocument>()
@@ -201,9 +201,9 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     internal JournalOffset? HeadOf(PartitionId partition) => _engine.Router.HeadOf(partition);
 
     /// <summary>
-    /// Stops all partitions, then the projections; requests under way are answered or refused, and decided transactions are
-    /// completed. A handler, projection or reaction that does not return within a few seconds is left behind with its thread.
-    /// A concurrent call returns only when the book is closed.
+    /// Stops all partitions, then the projections; requests in flight complete or fail, and decided transactions are completed. A handler,
+    /// projection or reaction that does not return within a few seconds is abandoned with its thread. A concurrent call returns only when
+    /// the book is closed.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

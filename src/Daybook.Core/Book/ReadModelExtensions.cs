@@ -9,6 +9,14 @@ public static class ReadModelExtensions
     /// <param name="model">The read model.</param>
     /// <param name="keyPrefix">Limits the query to the keys that start with this text, compared ordinally.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no key can start with the prefix.</exception>
+    /// <example>
+    /// <code>
+    /// var query = balances.Query().Where(b =&gt; b.Amount &gt; 100).OrderByDescending(b =&gt; b.Amount);
+    /// var page = await query.PageAsync(20);
+    /// if (page.Next is not null)
+    ///     page = await query.PageAsync(20, page.Next);
+    /// </code>
+    /// </example>
     public static DocumentQuery<TDocument> Query<TDocument>(this IReadModel<TDocument> model, string keyPrefix = "")
         where TDocument : class
     {

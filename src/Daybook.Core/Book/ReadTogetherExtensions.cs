@@ -10,6 +10,11 @@ public static class ReadTogetherExtensions
     /// <param name="first">The key of the first aggregate.</param>
     /// <param name="second">The key of the second.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
+    /// <example>
+    /// <code>
+    /// var (alice, bob) = await book.ReadTogetherAsync&lt;Account, Account&gt;("alice", "bob");
+    /// </code>
+    /// </example>
     public static async ValueTask<(Aggregate<TFirst> First, Aggregate<TSecond> Second)> ReadTogetherAsync<TFirst, TSecond>(
         this IDaybook book, object first, object second, CancellationToken cancellationToken = default)
         where TFirst : class

@@ -10,6 +10,11 @@ public static class TenantExtensions
     /// <param name="tenant">1 to 64 ASCII letters, digits, <c>-</c>, <c>_</c> or <c>.</c>; case-sensitive.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid, <see cref="AllowReservedKeys"/> has
     /// taken its prefix, or the book is already limited to another tenant.</exception>
+    /// <example>
+    /// <code>
+    /// var account = await book.ForTenant("north").ReadAsync&lt;Account&gt;("alice");
+    /// </code>
+    /// </example>
     public static TenantBook ForTenant(this IDaybook book, string tenant)
     {
         ArgumentNullException.ThrowIfNull(book);
@@ -27,6 +32,12 @@ public static class TenantExtensions
     /// </summary>
     /// <remarks>The scope does not reach the caller of an async method. Work that outlives it fails when it uses the book.</remarks>
     /// <inheritdoc cref="ForTenant"/>
+    /// <example>
+    /// <code>
+    /// using var scope = book.EnterTenant("north");
+    /// var account = await book.ReadAsync&lt;Account&gt;("alice");
+    /// </code>
+    /// </example>
     public static IDisposable EnterTenant(this IDaybook book, string tenant)
     {
         var own = book.ForTenant(tenant);

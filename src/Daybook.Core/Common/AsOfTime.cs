@@ -2,7 +2,7 @@ using Daybook.Core.Common;
 
 namespace Daybook;
 
-/// <summary>Turns dates and text into the time of a read as of a time, as the gateway, the tool and the dashboard do.</summary>
+/// <summary>Converts dates and text to the time for an as-of read, in the same way as the gateway, the tool and the dashboard.</summary>
 public static class AsOfTime
 {
     /// <summary>The last instant of a day, so that a read includes all of that day.</summary>

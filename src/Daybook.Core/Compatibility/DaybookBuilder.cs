@@ -10,7 +10,7 @@ namespace Daybook;
 
 public sealed partial class DaybookBuilder
 {
-    /// <summary>Adds a reaction of which one object reacts to all events.</summary>
+    /// <summary>Adds a reaction with a singleton lifetime.</summary>
     [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
     public DaybookBuilder AddReaction<[DynamicallyAccessedMembers(InjectedClass.Needed)] TReaction>()
         where TReaction : class, IReaction => AddReaction<TReaction>(ServiceLifetime.Singleton);

@@ -45,8 +45,8 @@ public static class TenantAdminExtensions
         admin.CarryOutAsync(TenantOrder.Resume, Checked(tenant), null, cancellationToken);
 
     /// <summary>
-    /// Deletes all that the book has of a tenant, and closes its name for good. It cannot be undone. The book continues after a crash or a
-    /// change of owner. Calling it again joins a deletion in progress, and repeats a finished one.
+    /// Deletes all that the book has of a tenant, and closes its name permanently. It cannot be undone. The book continues after a crash or
+    /// a change of owner. Calling it again joins a deletion in progress, and repeats a finished one.
     /// </summary>
     /// <remarks>Backups, exports and tables that your own code writes keep their copies; see docs/build/tenants.md.</remarks>
     /// <param name="admin">The administration of the book.</param>

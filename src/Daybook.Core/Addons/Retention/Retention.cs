@@ -9,7 +9,7 @@ public sealed record Retention
     {
     }
 
-    /// <summary>For ever, which is what happens without a policy.</summary>
+    /// <summary>Keeps events forever. This is the default for a category without a policy.</summary>
     public static Retention Forever { get; } = new();
 
     /// <summary>How old an event must be before it expires; null when its age does not matter.</summary>
@@ -18,17 +18,17 @@ public sealed record Retention
     /// <summary>How many of its last events each aggregate keeps; null when their number does not matter.</summary>
     public int? Events { get; private init; }
 
-    /// <summary>Each event for a time, counted from when it was recorded.</summary>
-    /// <param name="age">The time; more than zero.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not.</exception>
+    /// <summary>Keeps each event for a period after it was recorded.</summary>
+    /// <param name="age">The period, which must be positive.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the period is zero or negative.</exception>
     public static Retention For(TimeSpan age) => age > TimeSpan.Zero
         ? new() { Age = age }
         : throw new DaybookException(ErrorCode.InvalidArgument,
             $"Events cannot be kept for {age}; give {nameof(Retention)}.{nameof(For)} a time of more than zero.");
 
-    /// <summary>The last events of each aggregate.</summary>
-    /// <param name="events">How many; at least 1.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is less.</exception>
+    /// <summary>Keeps the latest events of each aggregate.</summary>
+    /// <param name="events">The number of events to keep, at least 1.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the number is less than 1.</exception>
     public static Retention Last(int events) => events > 0
         ? new() { Events = events }
         : throw new DaybookException(ErrorCode.InvalidArgument,

@@ -15,7 +15,7 @@ public sealed class RetentionPolicies : IPeriodicSettings
 
     /// <summary>Chooses how long the events of one kind of aggregate are kept.</summary>
     /// <typeparam name="TState">The state of the aggregates.</typeparam>
-    /// <param name="keep">How long.</param>
+    /// <param name="keep">The retention policy.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the category has another policy already.</exception>
     public RetentionPolicies Category<TState>(Retention keep)
         where TState : class

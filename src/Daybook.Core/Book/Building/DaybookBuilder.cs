@@ -17,8 +17,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Daybook;
 
 /// <summary>
-/// Builds a book from its parts. <c>Use…</c> chooses one thing, <c>Add…</c> adds another. Nothing is opened before <see cref="OpenAsync"/>.
+/// Configures and opens a book. A <c>Use…</c> method selects one component, and an <c>Add…</c> method adds to a set. Nothing is opened
+/// before <see cref="OpenAsync"/>.
 /// </summary>
+/// <example>
+/// <code>
+/// await using var book = await new DaybookBuilder().UseEmbedded("data").AddHandlersFrom&lt;Transfer&gt;().OpenAsync();
+/// </code>
+/// </example>
 public sealed partial class DaybookBuilder : IStorageBuilder
 {
     private readonly BookModelBuilder _model = ModelFactory.NewBuilder();
@@ -29,13 +35,18 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     private KeyNaming? _keyNaming;
     private ILoggerFactory? _logging;
 
-    /// <summary>The documents of the projections that were added; for hosts that register read models elsewhere.</summary>
+    /// <summary>The document types of the added projections, for hosts that register read models themselves.</summary>
     public IReadOnlyList<Type> DocumentTypes => Projections.Documents;
 
-    /// <summary>The threads that the book runs on; the process's pool by default.</summary>
+    /// <summary>The scheduler that runs the book's work. Default: the thread pool.</summary>
     public Scheduler Scheduler { get; private set; } = Scheduler.ThreadPool;
 
-    /// <summary>Sets options.</summary>
+    /// <summary>Configures the book's options.</summary>
+    /// <example>
+    /// <code>
+    /// builder.Configure(options =&gt; options.Partitions = 8);
+    /// </code>
+    /// </example>
     public DaybookBuilder Configure(Action<DaybookOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
@@ -43,8 +54,10 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Registers all event types and handlers of the assembly that <typeparamref name="T"/> is in. What was registered before
-    /// counts once.</summary>
+    /// <summary>
+    /// Registers all event types and handlers of the assembly that <typeparamref name="T"/> is in. Types that are already registered are
+    /// not added twice.
+    /// </summary>
     /// <exception cref="DaybookException">One of them cannot be used; the message names it and the reason.</exception>
     [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
     public DaybookBuilder AddHandlersFrom<T>() =>
@@ -60,19 +73,27 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return Register(model => model.AddHandlers(handlers));
     }
 
-    /// <summary>Has a behaviour run around every command, inside of those that were added before. The container where there is one supplies
-    /// what its constructor needs.</summary>
-    /// <param name="lifetime">Whether one object serves them all (the default), or each command gets a new one in a scope of its own, for
-    /// services such as a <c>DbContext</c>.</param>
+    /// <summary>
+    /// Adds a behavior that runs around every command. Behaviors run in registration order; the first is outermost. Constructor arguments
+    /// come from the container, if there is one.
+    /// </summary>
+    /// <param name="lifetime">
+    /// Whether all commands share one instance (the default), or each gets a new instance in its own scope, for services such as a
+    /// <c>DbContext</c>.
+    /// </param>
     public DaybookBuilder AddBehavior<[DynamicallyAccessedMembers(InjectedClass.Needed)] TBehavior>(
         ServiceLifetime lifetime = ServiceLifetime.Singleton)
         where TBehavior : class, ICommandBehavior =>
         Register(model => model.AddBehavior(typeof(TBehavior), lifetime != ServiceLifetime.Singleton));
 
-    /// <summary>Adds a class that prepares commands: an <see cref="IPrepare{TCommand, TResult}"/>. <see cref="AddHandlersFrom"/> finds
-    /// those of its assembly. The container where there is one supplies what its constructor needs.</summary>
-    /// <param name="lifetime">Whether one object serves them all (the default), or each command gets a new one in a scope of its own, for
-    /// services such as a <c>DbContext</c>.</param>
+    /// <summary>
+    /// Adds a class that prepares commands: an <see cref="IPrepare{TCommand, TResult}"/>. <see cref="AddHandlersFrom"/> finds those of its
+    /// assembly. Constructor arguments come from the container, if there is one.
+    /// </summary>
+    /// <param name="lifetime">
+    /// Whether all commands share one instance (the default), or each gets a new instance in its own scope, for services such as a
+    /// <c>DbContext</c>.
+    /// </param>
     /// <exception cref="DaybookException">It implements no such interface, or another class prepares the same.</exception>
     public DaybookBuilder AddPreparation<[DynamicallyAccessedMembers(Preparations.Needed)] TPreparation>(
         ServiceLifetime lifetime = ServiceLifetime.Singleton)
@@ -96,8 +117,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         Register(BookModelBuilder.Upcast(upcast));
 
     /// <summary>
-    /// Has states, projections and reactions skip the stored events of a type that the program no longer has. Without it they fail at such
-    /// an event as <see cref="ErrorCode.UnknownType"/>. Streams still return it.
+    /// Makes states, projections and reactions skip the stored events of a type that the program no longer has. Without it they fail at
+    /// such an event as <see cref="ErrorCode.UnknownType"/>. Streams still return it.
     /// </summary>
     /// <param name="eventType">The stored name: what <see cref="EventTypeAttribute"/> had.</param>
     /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>:
@@ -108,21 +129,26 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return Register(model => model.Ignore(eventType));
     }
 
-    /// <summary>Gives the JSON codec a source-generated context.</summary>
+    /// <summary>Adds a source-generated context to the JSON serializer.</summary>
     public DaybookBuilder AddJson(JsonSerializerContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
         return Register(model => model.AddJson(context));
     }
 
-    /// <summary>Replaces the JSON codec.</summary>
+    /// <summary>Replaces the default JSON serializer.</summary>
     public DaybookBuilder UseSerializer(IEventSerializer serializer)
     {
         ArgumentNullException.ThrowIfNull(serializer);
         return Register(model => model.Serializer = serializer);
     }
 
-    /// <summary>Adds a read model. The container where there is one supplies what its constructor needs.</summary>
+    /// <summary>Adds a document projection and its read model. Constructor arguments come from the container, if there is one.</summary>
+    /// <example>
+    /// <code>
+    /// builder.AddProjection&lt;Balances, Balance&gt;();
+    /// </code>
+    /// </example>
     public DaybookBuilder AddProjection<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection, TDocument>()
         where TProjection : class, IDocumentProjection<TDocument>
         where TDocument : class
@@ -131,8 +157,9 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Adds a projection that only one kind of sink knows; see
-    /// <see cref="IStorageBuilder.AddProjectionWriter{TProjection}"/>.</summary>
+    /// <summary>
+    /// Adds a projection that requires a specific kind of sink; see <see cref="IStorageBuilder.AddProjectionWriter{TProjection}"/>.
+    /// </summary>
     public DaybookBuilder AddProjectionWriter<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection>(
         Func<IProjectionSink, TProjection, IProjectionWriter> open)
         where TProjection : class
@@ -142,7 +169,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     }
 
     /// <summary>Sets how projections and reactions are run.</summary>
-    /// <param name="with">Gets the options so far and returns what they shall be: <c>o => o with { BatchRecords = 1024 }</c>.</param>
+    /// <param name="with">Receives the current options and returns the new ones: <c>o => o with { BatchRecords = 1024 }</c>.</param>
     public DaybookBuilder ConfigureProjections(Func<ProjectionOptions, ProjectionOptions> with)
     {
         ArgumentNullException.ThrowIfNull(with);
@@ -151,13 +178,13 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     }
 
     /// <summary>
-    /// Adds a reaction: side effects that follow from events, at least once and in order. It runs on every partition that is owned here,
-    /// and is shown, waited for, retried and skipped as a projection is. The container where there is one supplies what its constructor
-    /// needs.
+    /// Adds a reaction, which runs a side effect for events, at least once and in order. It runs on every partition that this process owns.
+    /// Monitor, await, retry and skip it like a projection. Constructor arguments come from the container, if there is one.
     /// </summary>
-    /// <param name="lifetime">Whether one object reacts to all events (the default), or each event gets a new one in a scope of its own,
-    /// for services such as a <c>DbContext</c>. <see cref="IReaction.Concerns"/> and <see cref="IReaction.IsTransient"/> are then asked of
-    /// one object that does not react.</param>
+    /// <param name="lifetime">
+    /// Whether one object reacts to all events (the default), or each event gets a new one in a scope of its own, for services such as a
+    /// <c>DbContext</c>. <see cref="IReaction.Concerns"/> and <see cref="IReaction.IsTransient"/> are then called on one separate instance.
+    /// </param>
     /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ReactionAttribute"/> or cannot be made, or the sink of read models keeps no progress of reactions.</exception>
     public DaybookBuilder AddReaction<[DynamicallyAccessedMembers(InjectedClass.Needed)] TReaction>(
@@ -169,8 +196,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     }
 
     /// <summary>
-    /// Lets handlers schedule commands (<see cref="Decision.Schedule"/>), and has them sent at their time. Timers are kept beside the read
-    /// models, and are made anew from the events where those are in memory.
+    /// Enables timers, so that handlers can schedule commands for later (<see cref="Decision.Schedule"/>). Pending timers are kept with the
+    /// read models, and are rebuilt from the events if the read models are in memory.
     /// </summary>
     public DaybookBuilder AddTimers()
     {
@@ -237,8 +264,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             .UseSubjectKeysByDefault(new MemorySubjectKeyStore());
 
     /// <summary>
-    /// Chooses the stream of a key that may mean two, in a book that both 0.1.0-preview and 0.1.0 have written to. No other book needs
-    /// this. The book records the choice; stop all of its processes before you make or change it.
+    /// Selects the stream for a key that could refer to two streams, in a book that both 0.1.0-preview and 0.1.0 have written to. No other
+    /// book needs this. The book records the choice; stop all of its processes before you make or change it.
     /// </summary>
     /// <param name="naming">The naming to use where the existing streams do not decide.</param>
     public DaybookBuilder UseKeyNaming(KeyNaming naming)
@@ -247,7 +274,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Chooses the threads that the book runs on.</summary>
+    /// <summary>Sets the scheduler that runs the book's work.</summary>
     public DaybookBuilder UseScheduler(Scheduler scheduler)
     {
         ArgumentNullException.ThrowIfNull(scheduler);
@@ -256,9 +283,9 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     }
 
     /// <summary>
-    /// Opens the book for a program that works with it: checks everything, takes all partitions over, starts the projections. A store that
-    /// cannot be opened, such as a folder in use, is an error. A book that another process owns is waited for, for
-    /// <see cref="DaybookOptions.OwnershipTimeout"/>. Its own replay may take longer, as long as it advances.
+    /// Opens the book: validates its configuration, takes over all partitions, and starts the projections. It fails if a store cannot be
+    /// opened, such as a folder that is in use. If another process owns the book, it waits up to
+    /// <see cref="DaybookOptions.OwnershipTimeout"/>. Replaying the journals may take longer, as long as it makes progress.
     /// </summary>
     /// <param name="services">Supplies the dependencies of projections and stores; may be null.</param>
     /// <param name="time">The clock; the system's by default.</param>
@@ -287,9 +314,9 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     }
 
     /// <summary>
-    /// Starts the book for a program that runs on: returns immediately, opens everything in the background and tries again for as long as a
-    /// server is down, a folder is in use or another process owns the book. <see cref="Book.ReadyAsync"/> waits for the end of that. Until
-    /// then commands are refused as <see cref="ErrorCode.NotOwner"/>, and read models are served as soon as their store is open.
+    /// Starts opening the book in the background and returns immediately, for long-running services. It keeps retrying while a server is
+    /// down, a folder is in use or another process owns the book. Use <see cref="Book.ReadyAsync"/> to wait for it. Until then, commands
+    /// fail with <see cref="ErrorCode.NotOwner"/>, and read models are available as soon as their store is open.
     /// </summary>
     /// <param name="services">Supplies the dependencies of projections and stores; may be null.</param>
     /// <param name="time">The clock; the system's by default.</param>

@@ -9,16 +9,14 @@ namespace Daybook;
 /// </summary>
 public interface IBookModel
 {
-    /// <summary>Registers everything with a book.</summary>
+    /// <summary>Registers the project's handlers, states and events with a book.</summary>
     static abstract void Register(ModelRegistration model);
 }
 
 /// <summary>
-/// Has the source generator find the handlers, states, events and preparations of a project when it is built, so that a book examines none
-/// by reflection when it
-/// starts. The class is partial and a <see cref="System.Text.Json.Serialization.JsonSerializerContext"/>; it names each command, event,
-/// state and document by
-/// <see cref="System.Text.Json.Serialization.JsonSerializableAttribute"/>.
+/// Marks a class for which the source generator finds a project's handlers, states, events and preparations at build time, so that the book
+/// needs no reflection for them at startup. The class must be a partial <see cref="System.Text.Json.Serialization.JsonSerializerContext"/>
+/// that lists each command, event, state and document with <see cref="System.Text.Json.Serialization.JsonSerializableAttribute"/>.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class BookModelAttribute : Attribute;

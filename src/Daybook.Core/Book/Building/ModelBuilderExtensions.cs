@@ -2,7 +2,7 @@ using Daybook.Generated;
 
 namespace Daybook;
 
-/// <summary>Registers models that were found when a project was built.</summary>
+/// <summary>Extension methods that register source-generated models.</summary>
 public static class ModelBuilderExtensions
 {
     /// <summary>

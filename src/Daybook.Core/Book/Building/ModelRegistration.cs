@@ -7,8 +7,9 @@ using Daybook.Core.Serialization;
 
 namespace Daybook.Generated;
 
-/// <summary>Takes what the source generator has found in a project, in the place of reflection. Only generated code calls it: it may
-/// change with each version.</summary>
+/// <summary>
+/// Receives the source generator's registrations, which replace reflection. It is for generated code only, and may change in any version.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ModelRegistration
 {
@@ -23,7 +24,7 @@ public sealed class ModelRegistration
 
     internal ModelRegistration(BookModelBuilder model) => _model = model;
 
-    /// <summary>Takes how everything is written as JSON. It comes first.</summary>
+    /// <summary>Registers the model's JSON context. It must be called first.</summary>
     public void AddJson(JsonSerializerContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
@@ -32,7 +33,7 @@ public sealed class ModelRegistration
         _model.Types.Assemblies.Add(context.GetType().Assembly);
     }
 
-    /// <summary>Has the book log a warning when it opens.</summary>
+    /// <summary>Adds a warning that the book logs when it opens.</summary>
     /// <param name="text">The finding and its remedy.</param>
     /// <param name="unlessReflected">Whether it applies only to a program without reflection.</param>
     public void Warn(string text, bool unlessReflected = false)
@@ -45,7 +46,7 @@ public sealed class ModelRegistration
     /// <param name="name">Its stable name.</param>
     /// <param name="changesState">Whether a state must have a method for it.</param>
     /// <param name="isIdentity">Whether JSON gives back a value that equals the stored one, and neither can be changed.</param>
-    /// <param name="tags">What it belongs to beside the aggregate that it is emitted to.</param>
+    /// <param name="tags">The event's tags, which name additional aggregates that it belongs to.</param>
     public void AddEvent<TEvent>(string name, bool changesState, bool isIdentity, params ModelTag<TEvent>[] tags)
         where TEvent : notnull
     {
@@ -54,7 +55,7 @@ public sealed class ModelRegistration
         _model.AddEvent(typeof(TEvent), name, changesState);
     }
 
-    /// <summary>Adds a state type; its events are added apart. One that was added before changes nothing.</summary>
+    /// <summary>Adds a state type, unless it is already registered. Its events are added separately.</summary>
     /// <param name="category">The category of its streams.</param>
     /// <param name="isIdentity">Whether JSON gives back a value that equals the stored one, and neither can be changed.</param>
     /// <param name="creates">Its <c>Create</c> methods by the type of their parameter.</param>
@@ -75,13 +76,13 @@ public sealed class ModelRegistration
             new(typeof(TState), "Apply", applies)));
     }
 
-    /// <summary>Keeps the members of a type that states are made of.</summary>
+    /// <summary>Preserves the members of a type used in states when the program is trimmed.</summary>
     [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
     public void KeepShape<[DynamicallyAccessedMembers(Shape)] T>()
     {
     }
 
-    /// <summary>Adds a handler; one that was added before changes nothing.</summary>
+    /// <summary>Adds a handler, unless it is already registered.</summary>
     /// <param name="handler">Its declaration, for messages.</param>
     /// <param name="parameters">Describes its parameters beside the command.</param>
     /// <param name="decide">Calls it with the command and one argument for each parameter.</param>
@@ -97,7 +98,7 @@ public sealed class ModelRegistration
         _model.AddHandler(registration.Bind(decide), handler);
     }
 
-    /// <summary>What a handler with a result decided, as <see cref="AddHandler"/> takes it.</summary>
+    /// <summary>Converts a decision with a result to the form that <see cref="AddHandler"/> takes.</summary>
     public static Decision? Whole<TResult>(Decision<TResult> decision)
         where TResult : notnull => decision.Whole;
 
@@ -105,17 +106,17 @@ public sealed class ModelRegistration
     public void AddPreparation<[DynamicallyAccessedMembers(Preparations.Needed)] TPreparation>()
         where TPreparation : class => _model.AddPreparation(typeof(TPreparation));
 
-    /// <summary>The text of keys that is parsed back to an equal value.</summary>
+    /// <summary>Registers a key type whose text can be parsed back to an equal value.</summary>
     [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
     public void AddKey<TKey>()
         where TKey : IFormattable, IParsable<TKey> => KeyText.Add(KeyFormats.Checked<TKey>());
 
-    /// <summary>The text of keys that cannot be parsed back.</summary>
+    /// <summary>Registers a key type that can be formatted but not parsed.</summary>
     [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
     public void AddFormattableKey<TKey>()
         where TKey : IFormattable => KeyText.Add(KeyFormats.Unchecked<TKey>());
 
-    /// <summary>The text of keys that have one public property.</summary>
+    /// <summary>Registers a key type that wraps one public property.</summary>
     [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
     public void AddKey<TKey, TValue>(string property, Func<TKey, TValue?> read)
         where TKey : notnull => KeyText.Add(KeyText.Whole(property, read));

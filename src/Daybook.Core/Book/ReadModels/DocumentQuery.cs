@@ -54,7 +54,7 @@ public sealed class DocumentQuery<TDocument>
         Sorted(_order, property, true);
 
     /// <summary>
-    /// Reads one page, which sees one moment. A document that keeps matching and keeps its sort values appears on exactly one page,
+    /// Reads one page from a consistent snapshot. A document that keeps matching and keeps its sort values appears on exactly one page,
     /// whatever happens to other documents between the calls.
     /// </summary>
     /// <param name="size">The maximum number of documents, from 1 to 1,000.</param>

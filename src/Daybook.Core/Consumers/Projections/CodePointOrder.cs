@@ -6,7 +6,7 @@ namespace Daybook.Projections;
 /// </summary>
 public sealed class CodePointOrder : IComparer<string>
 {
-    /// <summary>The order.</summary>
+    /// <summary>The shared instance of the comparer.</summary>
     public static CodePointOrder Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -5,9 +5,9 @@ using Daybook.Core.Model;
 namespace Daybook.Projections;
 
 /// <summary>
-/// The fold that every sink shares. For each batch: <see cref="Plan"/>, then load the slots it returns, then <see cref="Apply"/>; after
-/// one or more batches write <see cref="Slots"/> back in one transaction. After any exception the fold is useless: <see cref="Clear"/> it.
-/// Not safe for several threads.
+/// Applies batches of events to documents on behalf of a sink. For each batch, call <see cref="Plan"/>, load the slots that it returns, and
+/// call <see cref="Apply"/>. After one or more batches, write <see cref="Slots"/> back in one transaction. After an exception, call
+/// <see cref="Clear"/> before reusing it. It is not thread-safe.
 /// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed partial class DocumentFold<TDocument>(
@@ -86,10 +86,10 @@ public sealed partial class DocumentFold<TDocument>(
         }
     }
 
-    /// <summary>Blames an event for a failure of the projection.</summary>
+    /// <summary>Creates an exception that attributes a projection's failure to an event.</summary>
     public PoisonEventException Poison(RecordedEvent recorded, Exception error) => new(id.Name, recorded, error);
 
-    /// <summary>Forgets everything.</summary>
+    /// <summary>Discards all slots and planned events.</summary>
     public void Clear()
     {
         _lastSlots = _slots.Count > 0 ? _slots.Count : _lastSlots;
@@ -102,7 +102,7 @@ public sealed partial class DocumentFold<TDocument>(
             (_events.Capacity, _touches.Capacity) = (0, 0);
     }
 
-    /// <summary>Whether an event changes any document. Safe for many threads.</summary>
+    /// <summary>Whether an event changes any document. It is thread-safe.</summary>
     [Experimental("DAYBOOK900")]
     public bool Concerns(ProjectedEvent projected)
     {

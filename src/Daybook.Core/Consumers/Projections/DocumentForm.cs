@@ -6,9 +6,8 @@ using Daybook.Core.Model;
 namespace Daybook.Projections;
 
 /// <summary>
-/// How documents of one type are handed from event to event and to readers: as they are when it is proved that their stored form equals
-/// them and cannot be changed, else as copies by way of their stored form. A document so depends on events alone,
-/// not on which of them shared a batch.
+/// Ensures that documents passed between events and to readers equal their stored form, so that results do not depend on batch boundaries.
+/// Documents are copied through JSON, unless their type is proven to be immutable and to round-trip unchanged.
 /// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class DocumentForm<TDocument>
@@ -21,10 +20,14 @@ public sealed class DocumentForm<TDocument>
 
     /// <summary>Examines the document type.</summary>
     /// <param name="json">How documents are written.</param>
-    /// <param name="kept">What the store makes of a written document, as one that orders members anew; null when it keeps the bytes. Such a
-    /// store may make 0 of a -0.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: JSON loses a member, or cannot read the type back; the
-    /// message names the member and the cure.</exception>
+    /// <param name="kept">
+    /// Reproduces the store's changes to written JSON, such as reordering members, or null if it keeps the bytes. Such a store may turn -0
+    /// into 0.
+    /// </param>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.InvalidArgument"/>: JSON loses a member, or cannot read the type back; the message names the member and the
+    /// remedy.
+    /// </exception>
     public DocumentForm(JsonSerializerOptions json, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? kept = null)
     {
         ArgumentNullException.ThrowIfNull(json);

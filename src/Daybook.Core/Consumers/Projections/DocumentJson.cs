@@ -6,13 +6,12 @@ namespace Daybook.Projections;
 /// <summary>How a sink of read models writes documents as JSON.</summary>
 public static class DocumentJson
 {
-    /// <summary>The defaults of System.Text.Json. In a trimmed program, they know no documents: there,
-    /// options need a source-generated context.</summary>
+    /// <summary>The default System.Text.Json options. A trimmed program must use options with a source-generated context instead.</summary>
     public static JsonSerializerOptions Default => TypeReflection.IsSupported ? JsonSerializerOptions.Default : new();
 
     /// <summary>
-    /// The same options for one sink alone. The usual ones are shared by the whole process, and keep the type of every document in memory
-    /// that was ever written with them, also when its plugin is gone.
+    /// Copies JSON options for one sink. The default options are shared by the whole process and keep every serialized document type in
+    /// memory, even after its plugin is unloaded.
     /// </summary>
     public static JsonSerializerOptions Own(JsonSerializerOptions given)
     {

@@ -1,6 +1,6 @@
 namespace Daybook.Projections;
 
-/// <summary>A document on its way through a fold: loaded once, changed by any number of events, written back once.</summary>
+/// <summary>Holds one document during a fold. It is loaded once, changed by any number of events, and written back once.</summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class DocumentSlot<TDocument>(string key)
     where TDocument : class
@@ -19,7 +19,7 @@ public sealed class DocumentSlot<TDocument>(string key)
 
     internal int PlannedFor { get; set; } = -1;
 
-    /// <summary>Called by the sink with what it holds, before any event is applied.</summary>
+    /// <summary>Sets the stored document, or null if there is none. The sink calls this before any event is applied.</summary>
     public void Load(TDocument? document)
     {
         Document = document;

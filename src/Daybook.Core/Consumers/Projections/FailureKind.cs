@@ -1,17 +1,19 @@
 namespace Daybook.Projections;
 
-/// <summary>What a failure means for a projection.</summary>
+/// <summary>How a projection responds to a failure.</summary>
 public enum FailureKind
 {
-    /// <summary>It passes by itself: retried with pauses until it has.</summary>
+    /// <summary>The failure is transient, and is retried with delays until it ends.</summary>
     Retry,
 
-    /// <summary>It may pass: retried <see cref="ProjectionOptions.AttemptsBeforeParking"/> times, then parked.</summary>
+    /// <summary>
+    /// The failure may be transient. The projection parks after <see cref="ProjectionOptions.AttemptsBeforeParking"/> attempts.
+    /// </summary>
     RetryThenPark,
 
-    /// <summary>It stays until somebody does something: parked.</summary>
+    /// <summary>The failure needs an operator, so the projection parks.</summary>
     Park,
 
-    /// <summary>This runner has nothing more to do here: stopped.</summary>
+    /// <summary>The projection can no longer run on this partition in this process, so it stops.</summary>
     Stop,
 }

@@ -4,9 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Daybook.Projections;
 
 /// <summary>
-/// A read model in tables of its own, written through ADO.NET inside the transaction that moves the checkpoint: both are committed, or
-/// neither. Carries <see cref="ProjectionAttribute"/>. This is what integrations with other libraries implement, such as the one with
-/// Entity Framework Core.
+/// A projection that writes its own tables through ADO.NET, in the transaction that advances its checkpoint, so both commit atomically.
+/// Mark the class with <see cref="ProjectionAttribute"/>. Integrations such as the one for Entity Framework Core implement it.
 /// </summary>
 public interface IRelationalProjection
 {
@@ -37,7 +36,7 @@ public interface IRelationalProjection
 /// <summary>A sink in a relational database, which lets projections write through the connection of its transaction.</summary>
 public interface IRelationalSink
 {
-    /// <summary>The writing side of a relational projection, for its runner. Does no I/O.</summary>
+    /// <summary>Creates the writer through which the runner applies a relational projection's events. It does no I/O.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     IProjectionWriter Writer(IRelationalProjection projection);

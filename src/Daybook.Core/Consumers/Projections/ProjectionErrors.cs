@@ -1,20 +1,20 @@
 namespace Daybook.Projections;
 
-/// <summary>The errors of the projection contract, worded once for every sink.</summary>
+/// <summary>Creates the standard exceptions of the projection contract, so that all sinks use the same messages.</summary>
 public static class ProjectionErrors
 {
     private const string ForeignMark = "Daybook.ForeignReadModel";
 
-    /// <summary>A later owner claimed the partition, or this one never did.</summary>
+    /// <summary>Creates the exception for a writer that has lost its claim to a later owner, or never had one.</summary>
     public static DaybookException Stale(ProjectionId projection, PartitionId partition, Epoch epoch, Epoch claimed) =>
         new CheckpointRules(projection).Stale(partition, epoch, claimed);
 
-    /// <summary>The checkpoint of the read model belongs to another book.</summary>
+    /// <summary>Creates the exception for a checkpoint that belongs to another book.</summary>
     /// <param name="projection">The projection.</param>
-    /// <param name="place">Where the read model is, for people.</param>
+    /// <param name="place">A description of the read model's location.</param>
     /// <param name="found">The id of the book that its checkpoints belong to.</param>
     /// <param name="book">The id of this book.</param>
-    /// <param name="cure">How to have it rebuilt there.</param>
+    /// <param name="cure">Instructions for rebuilding the read model.</param>
     public static DaybookException OtherBook(ProjectionId projection, string place, string? found, string? book, string cure) =>
         new(ErrorCode.OtherBook,
         $"The read model of projection {projection} in {place} was folded from book {found}, but this is book {book}: the data folder or " +
@@ -24,9 +24,11 @@ public static class ProjectionErrors
             Data = { [ForeignMark] = book is not null && found?.StartsWith(book, StringComparison.Ordinal) == false },
         };
 
-    /// <summary>What a sink keeps as the book of a checkpoint that counts records which the book's journal has lost.</summary>
+    /// <summary>
+    /// Returns the marker that a sink stores instead of the book's id when a checkpoint covers records that the journal has lost.
+    /// </summary>
     /// <param name="book">The id of the book; null where the sink does not know it.</param>
-    /// <param name="head">The offset from which on the journal had no records.</param>
+    /// <param name="head">The first offset that the journal lacks.</param>
     public static string LostFrom(string? book, JournalOffset head) => $"{book} with records from offset {head} on that this book's " +
         "journal has lost";
 
@@ -40,7 +42,7 @@ public static class ProjectionErrors
     /// <summary>Whether an error is about a different book, and not about records that this book has lost.</summary>
     internal static bool IsForeign(Exception? error) => error is DaybookException && error.Data[ForeignMark] is true;
 
-    /// <summary>A batch starts behind the checkpoint; applying it would skip what lies between.</summary>
+    /// <summary>Creates the exception for a batch that starts after the checkpoint, and would skip records.</summary>
     public static DaybookException Gap(ProjectionId projection, ProjectionBatch batch, JournalOffset checkpoint)
     {
         ArgumentNullException.ThrowIfNull(batch);

@@ -1,7 +1,7 @@
 namespace Daybook.Projections;
 
-/// <summary>One row of the table of failures.</summary>
-/// <param name="Cause">What fails, in words.</param>
+/// <summary>A rule that says how a projection responds to a kind of failure.</summary>
+/// <param name="Cause">A description of the failure.</param>
 /// <param name="Names">
 /// What it is recognised by: an <see cref="ErrorCode"/>, the type of an exception, an SQLSTATE or the first two characters of one,
 /// or the name of an SQLite result.
@@ -15,7 +15,7 @@ public sealed record ProjectionFailure(string Cause, IReadOnlyList<string> Names
 /// </summary>
 public static class ProjectionFailures
 {
-    /// <summary>The table, as docs/reference/projections.md shows it.</summary>
+    /// <summary>The rules that classify failures, as listed in docs/reference/projections.md.</summary>
     public static IReadOnlyList<ProjectionFailure> Table { get; } =
     [
         new("a service is unavailable or overloaded; a failover lost a claim", ["Unavailable", "Overloaded", "VersionMismatch"],
@@ -44,7 +44,7 @@ public static class ProjectionFailures
     private static readonly Dictionary<string, FailureKind> s_kinds =
         Table.SelectMany(row => row.Names.Select(name => (name, row.Kind))).ToDictionary(p => p.name, p => p.Kind, StringComparer.Ordinal);
 
-    /// <summary>What an error means. Of several in one, the first that does not pass by itself decides.</summary>
+    /// <summary>Classifies an exception. For an aggregate exception, the first non-transient inner exception decides.</summary>
     public static FailureKind Of(Exception error) => error switch
     {
         null => throw new ArgumentNullException(nameof(error)),
@@ -54,6 +54,8 @@ public static class ProjectionFailures
         _ => FailureKind.RetryThenPark,
     };
 
-    /// <summary>What a name of the table means; <see cref="FailureKind.RetryThenPark"/> when no row has it.</summary>
+    /// <summary>
+    /// Classifies an error by its name in <see cref="Table"/>. An unlisted name gives <see cref="FailureKind.RetryThenPark"/>.
+    /// </summary>
     public static FailureKind Of(string name) => s_kinds.GetValueOrDefault(name, FailureKind.RetryThenPark);
 }

@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Projections;
 
 /// <summary>
-/// Runs every projection on every partition that is owned here, each pair by itself: one that is parked or slow holds up no other
-/// (invariant J8). The owner of a partition attaches its feed after takeover and detaches it when it steps down.
+/// Runs every projection on every partition that this process owns. Each pair runs independently, so a parked or slow one does not block
+/// the others (invariant J8). The owner of a partition attaches its feed after takeover and detaches it when it steps down.
 /// </summary>
 /// <param name="writers">The projections; their names must differ.</param>
 /// <param name="decoder">Reads event bodies.</param>
 /// <param name="options">How they are run; null for the defaults.</param>
 /// <param name="time">Drives the pauses between attempts.</param>
-/// <param name="random">Spreads the pauses; used under a lock and only while attaching.</param>
+/// <param name="random">The source of retry jitter. It is used under a lock, and only while attaching.</param>
 /// <param name="logger">Logs every change of state; null for no log.</param>
 /// <param name="scheduler">Runs the projections; null for the thread pool.</param>
 public sealed partial class ProjectionHost(
@@ -90,7 +90,7 @@ public sealed partial class ProjectionHost(
     public ValueTask AttachAsync(IEventFeed feed, CancellationToken cancellationToken = default) =>
         AttachAsync(feed, null, null, CancellationToken.None, cancellationToken);
 
-    /// <summary>Stops every projection on a partition and waits until the last one has; nothing happens when none runs there.</summary>
+    /// <summary>Stops all projections on a partition and waits for them to finish. It does nothing if none is running.</summary>
     public async ValueTask DetachAsync(PartitionId partition, CancellationToken cancellationToken = default)
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
@@ -98,8 +98,8 @@ public sealed partial class ProjectionHost(
     }
 
     /// <summary>
-    /// Runs these builds of a projection and no others, here and now and on every partition that is attached later. Builds that run already
-    /// go on undisturbed; those that are not named are ended first to last. Without this, the host runs the writers that it was made with.
+    /// Sets which builds of a projection run, on attached partitions and on those attached later. Listed builds that are already running
+    /// continue, and unlisted ones are stopped in order. By default, the host runs the writers passed to its constructor.
     /// </summary>
     /// <param name="projection">One of the projections that the host was made with.</param>
     /// <param name="builds">Its builds, at most one of them current.</param>
@@ -149,7 +149,7 @@ public sealed partial class ProjectionHost(
         }
     }
 
-    /// <summary>Sets one build going that is parked, as <see cref="Retry"/> and <see cref="Skip"/> do with all.</summary>
+    /// <summary>Resumes one parked build. <see cref="Retry"/> and <see cref="Skip"/> do the same for all builds.</summary>
     /// <param name="projection">The name of the projection.</param>
     /// <param name="build">The build's number, see <see cref="IProjectionWriter.Build"/>.</param>
     /// <param name="partition">The partition.</param>

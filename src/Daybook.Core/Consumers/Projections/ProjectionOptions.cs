@@ -7,9 +7,9 @@ public sealed record ProjectionOptions
     public int BatchRecords { get; init; } = 8192;
 
     /// <summary>
-    /// About how many records are applied in one transaction while a projection is that far behind: the more, the fewer times each document
-    /// is written. Batches are smaller when the memory budget has no room for them. From 1;
-    /// <see cref="BatchRecords"/> when that is more. Default 32,768.
+    /// The approximate number of records per transaction while a projection is at least that far behind. Larger batches write each document
+    /// less often, but shrink to fit the memory budget. It must be at least 1, and <see cref="BatchRecords"/> applies if that is larger.
+    /// Default 32,768.
     /// </summary>
     public int CatchUpRecords { get; init; } = 32_768;
 
@@ -23,8 +23,10 @@ public sealed record ProjectionOptions
     /// <summary>The longest pause between two attempts. Default 30 s.</summary>
     public TimeSpan MaxRetryDelay { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How many times in a row a failure that is not known to pass is tried before the projection is parked; from 1. Default 10,
-    /// about 45 s.</summary>
+    /// <summary>
+    /// The maximum number of consecutive attempts after an unclassified error, before the projection is parked. It must be at least 1.
+    /// Default 10, about 45 s.
+    /// </summary>
     public int AttemptsBeforeParking { get; init; } = 10;
 
     /// <summary>How many times a parked projection, reaction or outlet is tried again without an operator. It never exceeds the limits of a
@@ -60,7 +62,7 @@ public sealed record ProjectionOptions
     /// Default 7 d.</summary>
     public TimeSpan ReplayedLetterRetention { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>Checks the values.</summary>
+    /// <summary>Validates the options.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public void Validate()
     {

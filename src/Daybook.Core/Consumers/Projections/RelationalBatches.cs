@@ -1,6 +1,6 @@
 namespace Daybook.Projections;
 
-/// <summary>What all sinks do with the batches of a relational projection.</summary>
+/// <summary>Helpers that sinks use to apply the batches of relational projections.</summary>
 public static class RelationalBatches
 {
     /// <summary>The part of a batch that is not applied yet.</summary>
@@ -19,7 +19,7 @@ public static class RelationalBatches
     /// <param name="batch">The batch that failed.</param>
     /// <param name="projection">The projection.</param>
     /// <param name="apply">Applies a batch of one event.</param>
-    /// <param name="isOfTheCode">Whether an error is the projection's, and not one of the database that passes.</param>
+    /// <param name="isOfTheCode">Returns whether an error comes from the projection, rather than from a transient database failure.</param>
     /// <returns>The first event that fails; null when none does.</returns>
     public static async ValueTask<PoisonEventException?> FindPoisonAsync(
         this ProjectionBatch batch, ProjectionId projection, Func<ProjectionBatch, ValueTask> apply, Func<Exception, bool> isOfTheCode)

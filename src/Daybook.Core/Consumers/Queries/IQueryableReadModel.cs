@@ -31,7 +31,7 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
     ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         new QueryScan<TDocument>(this, Json, plan).CountAsync(cancellationToken);
 
-    /// <summary>Adds up a number of the matching documents, and skips nulls.</summary>
+    /// <summary>Sums a numeric property of the matching documents, skipping nulls.</summary>
     /// <returns>Null to let the caller add them up. That is required if <see cref="decimal"/> could round a partial sum.</returns>
     [Experimental("DAYBOOK900")]
     ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default) => default;

@@ -47,15 +47,15 @@ public sealed record QueryPosition(string Key, IReadOnlyList<string?> Values);
 /// <summary>How the values of a property are compared.</summary>
 public enum QueryValueKind
 {
-    /// <summary>By Unicode code point.</summary>
+    /// <summary>Values are compared as text, by Unicode code point.</summary>
     Text,
 
-    /// <summary>As exact decimal numbers of any length. NaN is the greatest.</summary>
+    /// <summary>Values are compared as exact decimal numbers of any length. NaN is the greatest.</summary>
     Number,
 
-    /// <summary>As ISO 8601 times with their offsets applied, exact to 100 nanoseconds.</summary>
+    /// <summary>Values are compared as ISO 8601 times with their offsets applied, exact to 100 nanoseconds.</summary>
     Instant,
 
-    /// <summary>As ISO 8601 times with their offsets ignored, exact to 100 nanoseconds.</summary>
+    /// <summary>Values are compared as ISO 8601 times with their offsets ignored, exact to 100 nanoseconds.</summary>
     ClockTime,
 }

@@ -20,7 +20,9 @@ public sealed class BookTransaction
     /// <summary>False if the command may have had further events, which expired or were truncated.</summary>
     public bool IsComplete => !_run.Units[_index].LacksEvents;
 
-    /// <summary>Where to continue after this transaction. Store it together with its effect, and each transaction has its effect once.
+    /// <summary>
+    /// The position to resume from after this transaction. Store it atomically with the transaction's effects to process each one exactly
+    /// once.
     /// </summary>
     public TransactionPosition Checkpoint => field ??= _run.PositionAfter(_index);
 }

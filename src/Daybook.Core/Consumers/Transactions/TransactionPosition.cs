@@ -6,8 +6,9 @@ using Daybook.Core.Consumers;
 namespace Daybook;
 
 /// <summary>
-/// Where a reader by transaction continues. Its text can be stored and parsed. It names the book, and has for each partition an offset and
-/// the records before it whose transactions were not delivered yet. A checksum at its end reveals text that was cut short or changed.
+/// The position from which a read of transactions resumes. Its text can be stored and parsed. It names the book, and has for each partition
+/// an offset and the records before it whose transactions were not delivered yet. A checksum at its end reveals text that was cut short or
+/// changed.
 /// </summary>
 public sealed class TransactionPosition : IEquatable<TransactionPosition>
 {
@@ -23,7 +24,7 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
 
     internal int Partitions => _next.Length;
 
-    /// <summary>Reads what <see cref="ToString"/> has written.</summary>
+    /// <summary>Parses a position that <see cref="ToString"/> formatted.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text is not such a position.</exception>
     public static TransactionPosition Parse(string text)
     {
@@ -66,7 +67,7 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
     /// <inheritdoc/>
     public override int GetHashCode() => ToString().GetHashCode(StringComparison.Ordinal);
 
-    /// <summary>44 characters, and a few for each partition and each open transaction. All are safe in a URL.</summary>
+    /// <summary>Formats the position as URL-safe text: 44 characters, plus a few for each partition and each open transaction.</summary>
     public override string ToString()
     {
         var text = new StringBuilder().Append(CultureInfo.InvariantCulture, $"{Format}-{Book:N}");

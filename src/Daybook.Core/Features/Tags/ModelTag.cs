@@ -11,7 +11,7 @@ public sealed class ModelTag<TEvent>
 {
     /// <summary>Describes a tag.</summary>
     /// <param name="category">The category of the aggregate.</param>
-    /// <param name="key">Names it.</param>
+    /// <param name="key">Reads the aggregate's key from the event.</param>
     /// <param name="isRequired">Whether an event without the key is refused.</param>
     public ModelTag(string category, ModelKey<TEvent> key, bool isRequired)
     {
@@ -24,7 +24,9 @@ public sealed class ModelTag<TEvent>
 
     internal DeclaredTag Declared { get; }
 
-    /// <summary>The same tag, marked in a base type or on a constructor. If it cannot be used, the book opens with a warning.</summary>
+    /// <summary>
+    /// Returns a copy for a tag that is declared in a base type or on a constructor. If it cannot be used, the book opens with a warning.
+    /// </summary>
     public ModelTag<TEvent> Indirect() => new(Declared with { IsIndirect = true });
 }
 
@@ -47,6 +49,6 @@ public sealed class ModelUnique<TState>
 
     internal UniqueProperty Declared { get; }
 
-    /// <summary>The same property, for the state that its type derives from.</summary>
+    /// <summary>Returns this unique property for a base type of the state.</summary>
     public ModelUnique<TBase> Of<TBase>() => new(Declared);
 }

@@ -14,7 +14,7 @@ public static class BookSeparation
     /// </summary>
     /// <param name="coordinator">The records of the copy.</param>
     /// <param name="changeId">Gives the book a new id, in its records and read models. Gets one to use, the same on a retry.</param>
-    /// <param name="cancellationToken">Stops it; call it again.</param>
+    /// <param name="cancellationToken">Cancels the operation. Call the method again to finish it.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no book, or it is too old.</exception>
     public static async ValueTask RunAsync(
         ICoordinator coordinator, Func<Guid, Task> changeId, CancellationToken cancellationToken = default)

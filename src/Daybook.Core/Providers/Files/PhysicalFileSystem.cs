@@ -5,8 +5,10 @@ namespace Daybook.Files;
 
 #pragma warning disable RS0030 // implements IFileSystem, whose callers retry
 
-/// <summary>The files of this machine. On Linux a sync is fdatasync and folders are synced by fsync;
-/// macOS uses F_FULLFSYNC, and Windows FlushFileBuffers.</summary>
+/// <summary>
+/// The local file system. On Linux a sync is fdatasync and folders are synced by fsync; macOS uses F_FULLFSYNC, and Windows
+/// FlushFileBuffers.
+/// </summary>
 public sealed class PhysicalFileSystem : IFileSystem
 {
     /// <summary>The same files for a program that only reads them: its locks are shared, and every change fails.</summary>

@@ -3,7 +3,7 @@ using Daybook.Scheduling;
 
 namespace Daybook.Memory;
 
-/// <summary>Records and leases in memory: the reference for what the contract means, and the coordinator of tests.</summary>
+/// <summary>An in-memory coordination store, used in tests and as the contract's reference implementation.</summary>
 public sealed class MemoryCoordinator : ICoordinator, IProcessList
 {
     private readonly Lock _lock = new();
@@ -11,7 +11,7 @@ public sealed class MemoryCoordinator : ICoordinator, IProcessList
     private readonly Dictionary<string, MemoryLeaseQueue> _leases = new(StringComparer.Ordinal);
     private long _lastVersion;
 
-    /// <summary>Runs those who waited for a lease; the thread pool by default.</summary>
+    /// <summary>The scheduler that resumes callers waiting for a lease. Default: the thread pool.</summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <summary>These leases end with their process.</summary>
@@ -79,7 +79,9 @@ public sealed class MemoryCoordinator : ICoordinator, IProcessList
 
     /// <summary>Takes a lease from its holder, as an expired session would, and gives it to the next in line.</summary>
     /// <param name="name">The lease; one that nobody holds is left alone.</param>
-    /// <param name="tellHolder">False for a holder that does not notice, such as one whose process is paused: it goes on believing.</param>
+    /// <param name="tellHolder">
+    /// Whether the holder is notified. Pass false to simulate a paused process that still believes it holds the lease.
+    /// </param>
     public void Expire(string name, bool tellHolder = true) => Queue(name).Expire(tellHolder);
 
     private ValueTask<CoordinationRecord> Write(

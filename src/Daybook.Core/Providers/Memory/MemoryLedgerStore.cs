@@ -5,10 +5,12 @@ using Daybook.Scheduling;
 namespace Daybook.Memory;
 
 /// <summary>
-/// Ledgers in memory: the reference for what the contract means, and the store of tests. "Durable" is as long as this object lives; every
-/// append is acknowledged before its call returns.
+/// An in-memory ledger store, used in tests and as the contract's reference implementation. Data lasts as long as this object, and appends
+/// complete synchronously.
 /// </summary>
-/// <param name="ordersAcrossLedgers">What the store reports; holding it costs memory nothing.</param>
+/// <param name="ordersAcrossLedgers">
+/// Whether the store reports that it orders appends across ledgers. In memory, that order costs nothing.
+/// </param>
 public sealed partial class MemoryLedgerStore(bool ordersAcrossLedgers = false) : ILedgerStore
 {
     private readonly ConcurrentDictionary<LedgerId, MemoryLedger> _ledgers = new();
@@ -23,7 +25,7 @@ public sealed partial class MemoryLedgerStore(bool ordersAcrossLedgers = false) 
     /// <inheritdoc/>
     public int MaxEntryBytes { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>Runs those who waited for entries; the thread pool by default.</summary>
+    /// <summary>The scheduler that resumes readers waiting for entries. Default: the thread pool.</summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <inheritdoc/>

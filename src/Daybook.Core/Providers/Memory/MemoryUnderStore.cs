@@ -4,7 +4,7 @@ using Daybook.Tiering;
 
 namespace Daybook.Memory;
 
-/// <summary>An under-store in memory: the reference for what the contract means, and the one of tests.</summary>
+/// <summary>An in-memory under-store, used in tests and as the contract's reference implementation.</summary>
 public sealed class MemoryUnderStore : IUnderStore
 {
     private readonly ConcurrentDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);

@@ -1,24 +1,24 @@
 namespace Daybook.Tiering;
 
 /// <summary>
-/// Cheap storage for what no longer changes: a folder on another disk, a bucket, a container. It holds objects by name, each written once
-/// and as a whole. Every provider passes the same compliance suite (<c>Daybook.Testing</c>).
+/// Inexpensive storage for immutable data, such as a folder on another disk, a bucket or a container. It holds objects by name, each
+/// written once and as a whole. Every provider passes the same compliance suite (<c>Daybook.Testing</c>).
 /// </summary>
 /// <remarks>
-/// Names have the form of a <see cref="Coordination.CoordinationKey"/>. Callers put an id that nothing else has into each name, so that no
-/// two of them ever write different content under one. They never put an object below another, such as <c>a/1/2</c> below <c>a/1</c>:
-/// some services list only one of the two. Nothing is concluded from a listing but what may be deleted: what exists stands in the
-/// coordinator's records. Callers verify what they read.
-/// <para>Failure model. <see cref="ErrorCode.Unavailable"/>: the service is away, has no room, or refuses the credentials; the message
-/// names the place and what to do. A put that failed in any way may have stored the object, whole. Repeat it with the same content,
-/// or delete the object.</para>
+/// Names have the form of a <see cref="Coordination.CoordinationKey"/>. Callers put a unique id into each name, so that no two of them ever
+/// write different content under one. They never put an object below another, such as <c>a/1/2</c> below <c>a/1</c>: some services list
+/// only one of the two. Listings are used only to find objects to delete; the coordinator's records say which objects exist. Callers verify
+/// what they read.
+/// <para>Failure model. <see cref="ErrorCode.Unavailable"/>: the service is unreachable or full, or rejects the credentials; the message
+/// names the place and what to do. A put that failed in any way may have stored the object, whole. Repeat it with the same content, or
+/// delete the object.</para>
 /// </remarks>
 public interface IUnderStore
 {
     /// <summary>The largest object, in bytes: 64 MiB. It fits into one request, so that no upload is ever half done.</summary>
     const int MaxObjectBytes = 64 * 1024 * 1024;
 
-    /// <summary>Where it is, for messages: <c>folder '/mnt/history'</c>.</summary>
+    /// <summary>A description of the store's location for messages, such as <c>folder '/mnt/history'</c>.</summary>
     string Place { get; }
 
     /// <summary>Stores an object; it is durable when the task completes. Storing the same content again changes nothing.</summary>
@@ -33,15 +33,18 @@ public interface IUnderStore
     /// <summary>Reads a part of an object.</summary>
     /// <param name="name">The object.</param>
     /// <param name="offset">Where to begin; at or beyond the end there is nothing to read.</param>
-    /// <param name="destination">Is filled, unless the object ends before. Nothing is written to it once the task has ended,
-    /// however it ended.</param>
+    /// <param name="destination">
+    /// The buffer, which is filled unless the object ends first. It is never written to after the task completes, fails or is cancelled.
+    /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The number of bytes read.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchObject"/>, <see cref="ErrorCode.Unavailable"/>.</exception>
     ValueTask<int> ReadAsync(string name, long offset, Memory<byte> destination, CancellationToken cancellationToken = default);
 
-    /// <summary>The names that begin with <paramref name="prefix"/> and a slash, in no particular order; all for the empty prefix. What a
-    /// failed put left behind may be among them, under a name of its own.</summary>
+    /// <summary>
+    /// Lists the object names that start with <paramref name="prefix"/> and a slash, in no particular order. An empty prefix lists all
+    /// objects. Leftovers of failed writes may appear under separate names.
+    /// </summary>
     IAsyncEnumerable<string> ListAsync(string prefix, CancellationToken cancellationToken = default);
 
     /// <summary>Deletes an object. One that does not exist is a no-op.</summary>

@@ -1,22 +1,22 @@
 namespace Daybook.Tiering;
 
-/// <summary>The errors of the under-store contract, worded once for every provider.</summary>
+/// <summary>Creates the standard exceptions of the under-store contract, so that all providers use the same messages.</summary>
 public static class UnderStoreErrors
 {
-    /// <summary>No object has that name, or no longer.</summary>
+    /// <summary>Creates the exception for an object that does not exist or was deleted.</summary>
     /// <param name="place"><see cref="IUnderStore.Place"/>.</param>
     /// <param name="name">The object.</param>
     public static DaybookException NoSuchObject(string place, string name) => new(
         ErrorCode.NoSuchObject,
         $"Object '{name}' does not exist in {place}. If the right place is mounted or configured, restore the object from a copy.");
 
-    /// <summary>The name is taken by other content.</summary>
+    /// <summary>Creates the exception for a name that already holds different content.</summary>
     /// <param name="place"><see cref="IUnderStore.Place"/>.</param>
     /// <param name="name">The object.</param>
     public static DaybookException OtherContent(string place, string name) =>
         new(ErrorCode.VersionMismatch, $"Object '{name}' exists in {place} with other content. Objects never change; choose another name.");
 
-    /// <summary>An object has not the bytes that were put.</summary>
+    /// <summary>Creates the exception for an object whose bytes differ from those written.</summary>
     /// <param name="place"><see cref="IUnderStore.Place"/>.</param>
     /// <param name="name">The object.</param>
     public static DaybookException Damaged(string place, string name) => new(
@@ -24,7 +24,7 @@ public static class UnderStoreErrors
         $"Object '{name}' in {place} has other bytes than were written, or it is encrypted. Restore it from a copy, or read it " +
         "with its keys.");
 
-    /// <summary>The service did not do what it was asked for.</summary>
+    /// <summary>Creates the exception for a failed request to the storage service.</summary>
     /// <param name="place"><see cref="IUnderStore.Place"/>.</param>
     /// <param name="name">The object.</param>
     /// <param name="cause">What the service answered.</param>
@@ -35,7 +35,7 @@ public static class UnderStoreErrors
         return new(ErrorCode.Unavailable, $"Object '{name}' in {place} could not be reached: {reason ?? cause.Message}", cause);
     }
 
-    /// <summary>Checks what is to be put.</summary>
+    /// <summary>Validates an object's name and size before it is written.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/> for the name,
     /// <see cref="ErrorCode.TooLarge"/> for the content.</exception>
     public static void CheckObject(string name, ReadOnlyMemory<byte> content)

@@ -1,18 +1,18 @@
 namespace Daybook.Projections;
 
-/// <summary>One build of a version of a projection: a read model with checkpoints of its own.
-/// A host may run several beside each other.</summary>
-/// <param name="Writer">What its runners write; it distinguishes builds of a version.</param>
+/// <summary>One build of a projection version: a read model with its own checkpoints. A host can run several concurrently.</summary>
+/// <param name="Writer">The build's writer, which distinguishes it from other builds of the version.</param>
 public sealed record ProjectionBuild(IProjectionWriter Writer)
 {
-    /// <summary>Whether it is the one that readers of the version see. One of the builds of a version is. Default true.</summary>
+    /// <summary>Whether readers of this version see this build. Each version has one current build. Default true.</summary>
     public bool IsCurrent { get; init; } = true;
 
-    /// <summary>What slows it down until it has caught up; null for nothing. Share one among all that shall not hinder others
-    /// together.</summary>
+    /// <summary>
+    /// The throttle that applies until the build has caught up, or null for none. Builds that share an instance share its limit.
+    /// </summary>
     public ProjectionPace? Pace { get; init; }
 
-    /// <summary>What it reads in the place of a partition's feed; null for the feed itself.</summary>
+    /// <summary>A function that replaces a partition's feed for this build, or null to read the feed directly.</summary>
     public Func<IEventFeed, IEventFeed>? Feed { get; init; }
 
     internal bool IsAtomic => Writer is IAtomicWriter { IsAtomic: true };

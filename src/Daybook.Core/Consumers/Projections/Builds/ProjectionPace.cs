@@ -3,12 +3,11 @@ using Daybook.Scheduling;
 namespace Daybook.Projections;
 
 /// <summary>
-/// Keeps work in the background from hindering other work: one piece at a time, and after each a pause, so that over time no more than a
-/// share of one processor's time is spent. Safe for many threads.
+/// Throttles background work to a share of one processor's time, by running one item at a time and pausing after each. It is thread-safe.
 /// </summary>
 /// <param name="share">The share of the time that is spent working; more than 0, at most 1.</param>
 /// <param name="time">Measures the work and drives the pauses.</param>
-/// <param name="scheduler">Runs those who waited for their turn; null for the thread pool.</param>
+/// <param name="scheduler">The scheduler that resumes waiting callers, or null for the thread pool.</param>
 public sealed partial class ProjectionPace(double share, TimeProvider time, Scheduler? scheduler = null)
 {
     private static readonly TimeSpan s_longestSilence = TimeSpan.FromSeconds(30);

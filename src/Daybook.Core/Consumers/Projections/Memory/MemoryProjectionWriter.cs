@@ -5,7 +5,7 @@ using Daybook.Projections.Queries;
 
 namespace Daybook.Projections.Memory;
 
-/// <summary>One projection in memory, both sides of it: the reference that other sinks are compared with.</summary>
+/// <summary>The in-memory writer and read model of one projection. It is the reference implementation for other sinks.</summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryableReadModel<TDocument>
     where TDocument : class

@@ -4,7 +4,7 @@ using Daybook.Reactions;
 
 namespace Daybook.Projections.Memory;
 
-/// <summary>Read models in memory, for tests and for what may be rebuilt at each start. Lost with the object.</summary>
+/// <summary>An in-memory projection sink, for tests and for read models that can be rebuilt at every start. Nothing is persisted.</summary>
 public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink, IRollbackAwareSink
 {
     private readonly ConcurrentDictionary<ProjectionId, object> _writers = new();

@@ -17,6 +17,6 @@ public interface IIndexSnapshot<TDocument>
     /// <summary>Whether a range has at most that many entries. It reads no more than those, and no documents.</summary>
     bool HasAtMost(IndexRange range, int count);
 
-    /// <summary>The same for the keys with a prefix.</summary>
+    /// <summary>Whether at most the given number of document keys start with a prefix.</summary>
     bool HasAtMost(string keyPrefix, int count);
 }

@@ -27,13 +27,13 @@ public sealed class IndexRange
             StartAfter(after);
     }
 
-    /// <summary>The index.</summary>
+    /// <summary>The index to read.</summary>
     public QueryIndex Index => _use.Index;
 
-    /// <summary>Documents whose keys do not start with it may be left out.</summary>
+    /// <summary>The query's key prefix, or null. The sink may omit documents whose keys do not start with it.</summary>
     public string? KeyPrefix => _use.Plan.KeyPrefix;
 
-    /// <summary>The least entry; never empty.</summary>
+    /// <summary>The lowest index entry of the range. It is never empty.</summary>
     public ReadOnlySpan<byte> From => _from;
 
     /// <summary>Of the documents whose entry is <see cref="From"/>, only those with a greater key are in the range.</summary>

@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Daybook.Projections.Queries;
 
 /// <summary>
-/// Runs a plan in this process, and reads only what the indexes leave. They only choose the documents: each is checked against the whole
-/// plan. Without a useful index, it scans the read model.
+/// Runs a query plan in this process. Indexes select the candidate documents, and each is checked against the whole plan. Without a useful
+/// index, it scans the read model.
 /// </summary>
 /// <param name="model">The read model.</param>
 /// <param name="snapshot">Its indexes; null if it has none.</param>

@@ -3,7 +3,7 @@ using System.Linq.Expressions;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>What an index does for a plan.</summary>
+/// <summary>Describes how an index can filter or sort for a query plan.</summary>
 [Experimental("DAYBOOK900")]
 public sealed class IndexUse
 {
@@ -22,10 +22,10 @@ public sealed class IndexUse
         Bounds = rest.Length == 0 ? [] : [.. plan.Filters.Where(filter => IsBound(filter) && filter.Property.IsSame(rest[0].Property))];
     }
 
-    /// <summary>The plan.</summary>
+    /// <summary>The query plan.</summary>
     public QueryPlan Plan { get; }
 
-    /// <summary>The index.</summary>
+    /// <summary>The index that the plan can use.</summary>
     public QueryIndex Index { get; }
 
     /// <summary>How many of the first columns the plan compares for equality.</summary>
@@ -58,8 +58,10 @@ public sealed class IndexUse
             .OrderByDescending(use => (use.Equal, use.IsExact, use.Ordered, use.Narrowing)),
     ];
 
-    /// <summary>One plan for each alternative of a choice, if indexes narrow each more than the whole. Otherwise the plan itself. A
-    /// document can match several.</summary>
+    /// <summary>
+    /// Splits a plan into one plan per alternative of a choice, if indexes narrow each part more than the whole. Otherwise it returns the
+    /// original plan. A document can match several parts.
+    /// </summary>
     public static IReadOnlyList<QueryPlan> Split(QueryPlan plan, IReadOnlyList<QueryIndex> indexes)
     {
         ArgumentNullException.ThrowIfNull(plan);

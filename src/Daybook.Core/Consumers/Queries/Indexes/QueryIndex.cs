@@ -47,8 +47,8 @@ public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
         TenantScope.IsMarked(key) && key!.IndexOf('/', StringComparison.Ordinal) is var end and > 0 ? key[..end] : null;
 
     /// <summary>
-    /// Bytes that sort as the index sorts a document; null if a value is not of its column's kind. The first byte is never 0. Sinks store
-    /// these bytes, so a change needs a new <see cref="ToString"/>.
+    /// Encodes a document's index entry as bytes that sort in index order. Returns null if a value does not match its column's kind. The
+    /// first byte is never 0. Sinks store these bytes, so a change to the encoding must also change <see cref="ToString"/>.
     /// </summary>
     public byte[]? EntryOf(JsonElement document)
     {
