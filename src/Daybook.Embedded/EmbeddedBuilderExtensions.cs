@@ -9,15 +9,22 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Embedded;
 
-/// <summary>Chooses one machine and no server: a folder holds the ledgers, the coordination records and the read models.</summary>
+/// <summary>
+/// Extension methods that store a book's ledgers, coordination records and read models in a local folder, without a server.
+/// </summary>
 public static class EmbeddedBuilderExtensions
 {
     private static readonly EmbeddedLedgerStoreOptions s_small = new() { SegmentBytes = 16 * 1024 * 1024, MaxEntryBytes = 4 * 1024 * 1024 };
 
-    /// <summary>Keeps everything in a folder. One process at a time; the folder is made if it does not exist.</summary>
+    /// <summary>Stores the whole book in a folder, which is created if missing. Only one process can open it at a time.</summary>
     /// <param name="builder">The book.</param>
-    /// <param name="folder">The folder; a relative one is taken from the directory that is current now.</param>
-    /// <param name="options">How the ledger store behaves; null for the defaults.</param>
+    /// <param name="folder">The folder. A relative path is resolved against the current directory during this call.</param>
+    /// <param name="options">The ledger store's options, or null for the defaults.</param>
+    /// <example>
+    /// <code>
+    /// var builder = new DaybookBuilder().UseEmbedded("data");
+    /// </code>
+    /// </example>
     public static DaybookBuilder UseEmbedded(this DaybookBuilder builder, string folder, EmbeddedLedgerStoreOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -37,10 +44,12 @@ public static class EmbeddedBuilderExtensions
         ILogger? Logger() => ((IStorageBuilder)builder).Logging?.CreateSafeLogger(JobSupervisor.LogCategory);
     }
 
-    /// <summary>Keeps read models in an SQLite file; the file is opened, and checked, with the book.</summary>
+    /// <summary>Stores read models in an SQLite file, which is opened and checked when the book opens.</summary>
     /// <param name="builder">The book.</param>
-    /// <param name="path">The file; it and its folder are made when they do not exist.
-    /// A relative one is taken from the directory that is current now.</param>
+    /// <param name="path">
+    /// The database file. It and its folder are created if missing. A relative path is resolved against the current directory during this
+    /// call.
+    /// </param>
     public static DaybookBuilder UseSqliteProjections(this DaybookBuilder builder, string path)
     {
         ArgumentNullException.ThrowIfNull(builder);

@@ -14,7 +14,7 @@ public static class FolderCopy
     /// timers stay off until <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called.
     /// </summary>
     /// <param name="folder">The copy. Daybook cannot check that it is not the original.</param>
-    /// <param name="cancellationToken">Stops it; call it again.</param>
+    /// <param name="cancellationToken">Cancels the operation. Call the method again to finish it.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>: the book is running.
     /// <see cref="ErrorCode.InvalidArgument"/>: the folder has no book. After any other error, call it again.</exception>
     public static Task SeparateAsync(string folder, CancellationToken cancellationToken = default) =>

@@ -8,11 +8,13 @@ using Daybook.Scheduling;
 namespace Daybook.Embedded.Coordination;
 
 /// <summary>
-/// Records and leases in a folder, for one process at a time. Every write is durable when it returns; after a kill at any instruction the
-/// folder holds the state before or after a write, never between.
+/// A coordination store that keeps records and leases in a folder, for one process at a time. Every write is durable when it returns, and
+/// atomic even if the process is killed.
 /// </summary>
-/// <remarks>All records are in one file. After a failed write it reads the file and writes it once more before it does anything else,
-/// because what is in the folder is unknown.</remarks>
+/// <remarks>
+/// All records are in one file. A failed write leaves its content unknown, so the coordinator rereads and rewrites it before the next
+/// operation.
+/// </remarks>
 public sealed partial class LocalCoordinator
     : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, ILevelAwareCoordinator, IPurgingStore, IAsyncDisposable
 {
@@ -29,9 +31,9 @@ public sealed partial class LocalCoordinator
     }
 
     /// <summary>Opens the coordinator in a folder, creating it if need be.</summary>
-    /// <param name="folder">Belongs to the coordinator alone.</param>
-    /// <param name="files">Null for the files of this machine.</param>
-    /// <param name="scheduler">Runs its work; null for the thread pool.</param>
+    /// <param name="folder">A folder that only this coordinator uses.</param>
+    /// <param name="files">The file system, or null for the local one.</param>
+    /// <param name="scheduler">The scheduler for its work, or null for the thread pool.</param>
     /// <param name="cancellationToken">Observed only before the start.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>, <see cref="ErrorCode.NewerFormat"/>,
     /// <see cref="ErrorCode.Corrupted"/>, or <see cref="ErrorCode.InvalidArgument"/> for a folder that cannot be written.</exception>
@@ -112,7 +114,7 @@ public sealed partial class LocalCoordinator
     void ILevelAwareCoordinator.Follow(string key, Func<CoordinationRecord, Version> levelOf) =>
         _store.File.MayAppend = state => state.Records.GetValueOrDefault(key) is { } record && levelOf(record) >= BookLevels.V03;
 
-    /// <summary>Ends every lease, waits for the write that runs, and lets go of the folder.</summary>
+    /// <summary>Ends all leases, waits for the current write, and unlocks the folder.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (var lease in _held.Keys)

@@ -4,28 +4,30 @@ using Daybook.Scheduling;
 
 namespace Daybook.Embedded.Sqlite;
 
-/// <summary>Where and how read models are kept in SQLite. Copied when the sink is made.</summary>
+/// <summary>Options for read models in SQLite. They are copied when the sink is created.</summary>
 public sealed record SqliteProjectionOptions
 {
     /// <summary>The database file; it and its folder are made when they do not exist. Required.</summary>
     public required string Path { get; init; }
 
     /// <summary>
-    /// How documents are written as JSON; decimals are exact in any case. Default: as System.Text.Json does. Other options may
-    /// make documents unreadable that were written before; then the projection needs a new version.
+    /// The JSON options for documents. Decimals are always exact. Default: System.Text.Json's defaults. Changing them may make existing
+    /// documents unreadable, in which case the projection needs a new version.
     /// </summary>
     public JsonSerializerOptions Json { get; init; } = DocumentJson.Default;
 
     /// <summary>How long to wait for another process that writes to the file before a call fails. Default 5 s.</summary>
     public TimeSpan BusyTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The most batches, of any projections and partitions, that share one transaction; from 1. Default 64.</summary>
+    /// <summary>
+    /// The maximum number of batches, from any projections and partitions, in one transaction. It must be at least 1. Default 64.
+    /// </summary>
     public int MaxGroup { get; init; } = 64;
 
-    /// <summary>Runs those who waited for the file's writer. Default: the thread pool.</summary>
+    /// <summary>The scheduler that runs continuations after a write. Default: the thread pool.</summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
-    /// <summary>Checks the values.</summary>
+    /// <summary>Validates the options.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public void Validate()
     {

@@ -8,11 +8,13 @@ using Microsoft.Data.Sqlite;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>
-/// Read models in one SQLite file: a table of documents for each version of a projection, and its checkpoints beside it. Rows,
-/// checkpoint and epoch are written in one transaction, so each event has its effect exactly once and an overtaken projector has none
-/// (invariants F2, F8). After a power loss the last transactions may be gone as a whole; the projection then does them again. A higher
-/// version of a projection fills tables of its own from the first event, and the lower one's are dropped when it has caught up.
+/// A projection sink that stores read models in one SQLite file, with checkpoints and a document table for each version of a projection.
 /// </summary>
+/// <remarks>
+/// Rows, checkpoint and epoch are written in one transaction, so each event is applied exactly once and a former owner cannot write
+/// (invariants F2, F8). A power failure may lose the latest transactions, whose events are then applied again. A higher version of a
+/// projection fills new tables from the first event, and the old tables are dropped when it has caught up.
+/// </remarks>
 public sealed class SqliteProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IPurgingStore, ITenantSink,
         IEventsTableSink, IHasJobs, IAsyncDisposable
@@ -21,7 +23,7 @@ public sealed class SqliteProjections
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<ProjectionId, string> _missing = new();
 
-    /// <summary>Names the file; it is opened by the first call that needs it.</summary>
+    /// <summary>Creates the sink. The file is opened on first use.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public SqliteProjections(SqliteProjectionOptions options)
     {
@@ -50,10 +52,9 @@ public sealed class SqliteProjections
         await Database.Writes.RunAsync(static _ => true, cancellationToken).ConfigureAwait(false);
 
     /// <summary>
-    /// Checks the whole file: its structure, and the checksum of every document and checkpoint. Reads while projections go on.
+    /// Verifies the file's structure and the checksum of every document and checkpoint. Projections keep running meanwhile.
     /// </summary>
-    /// <returns>What is wrong, a sentence each, at most 100; nothing when all is sound.
-    /// Move a damaged file away to have it rebuilt.</returns>
+    /// <returns>Descriptions of up to 100 problems, or an empty list. Move a damaged file away to have it rebuilt.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.StoreFailed"/> or
     /// <see cref="ErrorCode.Unavailable"/>: the file cannot be opened.</exception>
     public async ValueTask<IReadOnlyList<string>> VerifyAsync(CancellationToken cancellationToken = default)
@@ -128,8 +129,9 @@ public sealed class SqliteProjections
         : await ReadAsync(session => projections.SelectMany(each => VersionsOf(session, each)), cancellationToken)
             .ConfigureAwait(false);
 
-    /// <summary>Waits for the transaction under way, if any, and closes the file. Every later call fails with
-    /// <see cref="ErrorCode.Closed"/>.</summary>
+    /// <summary>
+    /// Waits for the current transaction, if any, and closes the file. Every later call fails with <see cref="ErrorCode.Closed"/>.
+    /// </summary>
     public ValueTask DisposeAsync() => Database.DisposeAsync();
 
     private IEnumerable<VersionCheckpoint> VersionsOf(SqliteSession session, ProjectionId projection)

@@ -10,12 +10,12 @@ using Daybook.Scheduling;
 namespace Daybook.Embedded.Store;
 
 /// <summary>
-/// Ledgers in the files of one folder, for one process at a time: one log for all ledgers, one flush of the device for everything in flight
-/// (docs/internals/ledger-format.md).
+/// A ledger store in a local folder, for one process at a time. All ledgers share one log, and concurrent appends share one disk flush (see
+/// docs/internals/ledger-format.md).
 /// </summary>
 /// <remarks>
-/// After a failed write or flush the store has stopped: what was in flight fails with <see cref="InDoubtException"/>, every later change
-/// with <see cref="ErrorCode.StoreFailed"/>, and only opening the folder again shows what is there. What was acknowledged stays readable.
+/// The store stops after a failed write or flush. Operations in flight fail with <see cref="InDoubtException"/>, and later changes with
+/// <see cref="ErrorCode.StoreFailed"/>. Reopen the folder to find out what was stored. Acknowledged entries stay readable.
 /// </remarks>
 public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IAsyncDisposable
 {
@@ -68,16 +68,18 @@ public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, I
     /// <inheritdoc/>
     public long? FreeBytes => _folder.Files.FreeBytes(_folder.Path);
 
-    /// <summary>Why space of deleted ledgers could last not be given back, for a health check; null when nothing went wrong.
-    /// Costs space only.</summary>
+    /// <summary>
+    /// The last error from reclaiming the disk space of deleted ledgers, or null if there is none. It is meant for health checks: such an
+    /// error wastes space but loses no data.
+    /// </summary>
     public Exception? SpaceFailure => _space.LastFailure;
 
     JobSupervisor IHasJobs.Jobs => _jobs;
 
-    /// <summary>Opens the store in a folder, creating it if need be, and recovers what is there.</summary>
-    /// <param name="folder">Belongs to the store alone.</param>
+    /// <summary>Opens the store in a folder, which is created if missing, and recovers existing data.</summary>
+    /// <param name="folder">A folder that only this store uses.</param>
     /// <param name="options">Null for the defaults.</param>
-    /// <param name="files">Null for the files of this machine.</param>
+    /// <param name="files">The file system, or null for the local one.</param>
     /// <param name="cancellationToken">Observed only before the start.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>, <see cref="ErrorCode.NewerFormat"/>,
     /// <see cref="ErrorCode.Corrupted"/>, <see cref="ErrorCode.StoreFailed"/> when the disk is full, or
@@ -152,7 +154,7 @@ public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, I
         await _space.PurgeAsync(cancellationToken);
     }
 
-    /// <summary>Writes and acknowledges what was accepted, then closes the files and lets go of the folder.</summary>
+    /// <summary>Writes and acknowledges the accepted appends, then closes the files and unlocks the folder.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_disposed)

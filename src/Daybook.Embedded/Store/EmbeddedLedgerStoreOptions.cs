@@ -3,8 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Embedded.Store;
 
-/// <summary>How an <see cref="EmbeddedLedgerStore"/> lays out its log. A book takes them by
-/// <see cref="EmbeddedBuilderExtensions.UseEmbedded"/>.</summary>
+/// <summary>
+/// Options for the log files of an <see cref="EmbeddedLedgerStore"/>. Pass them to <see cref="EmbeddedBuilderExtensions.UseEmbedded"/>.
+/// </summary>
 public sealed record EmbeddedLedgerStoreOptions
 {
     /// <summary>Space reserved for each segment file, in bytes, from 64 KiB to 1 GiB. Default 64 MiB.</summary>
@@ -13,12 +14,16 @@ public sealed record EmbeddedLedgerStoreOptions
     /// <summary>The largest entry, in bytes, at most a quarter of <see cref="SegmentBytes"/>. Default 8 MiB.</summary>
     public int MaxEntryBytes { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>A sealed segment whose live share falls below this is rewritten without what is dead; 0 never rewrites. A segment with
-    /// nothing live is removed in any case. Default 0.5.</summary>
+    /// <summary>
+    /// The fraction of live data below which a sealed segment is compacted, from 0 to less than 1. Zero disables compaction. A segment
+    /// without live data is always deleted. Default 0.5.
+    /// </summary>
     public double CompactBelow { get; init; } = 0.5;
 
-    /// <summary>Runs reads, the work beside the log, and those who waited for the store; the log has a thread of its own. Default:
-    /// the thread pool.</summary>
+    /// <summary>
+    /// The scheduler that runs reads, background work and continuations. The log is written on a dedicated thread. Default: the thread
+    /// pool.
+    /// </summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <summary>Whether the folder must hold a store already: one that was there a moment ago may have been moved away meanwhile.</summary>
