@@ -14,16 +14,18 @@ public static class MartenExtensions
         where TProjection : MartenProjection => builder.AddSchemaProjection<TProjection>();
 
     /// <summary>
-    /// Lets a Marten store read the documents of a projection: always those of the build that is shown, so readers follow a rebuild without
-    /// a change. Call it for several projections of one book to query them together. The store must not write: it creates nothing
-    /// (<see cref="AutoCreate.None"/>), and what it changed the next event or rebuild would overwrite. Keep documents of your own in
-    /// another store.
+    /// Configures a Marten store to read a projection's documents. It always reads the current build, so readers need no change after a
+    /// rebuild. Call it for several projections of one book to query them together.
     /// </summary>
     /// <param name="options">The options of the store; the connection is set by you.</param>
     /// <param name="projection">The projection, of which only the configuration of documents is used.</param>
     /// <param name="schema">The schema of the book's read models, <see cref="PostgresProjectionOptions.Schema"/>.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the projection has no valid attribute, or configures no
     /// document type.</exception>
+    /// <remarks>
+    /// Do not write through this store. It creates no schema objects (<see cref="AutoCreate.None"/>), and the next event or rebuild would
+    /// overwrite its changes. Keep your own documents in another store.
+    /// </remarks>
     public static StoreOptions ReadProjection(this StoreOptions options, MartenProjection projection, string schema = "daybook")
     {
         ArgumentNullException.ThrowIfNull(options);

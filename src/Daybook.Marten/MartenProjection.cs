@@ -8,15 +8,18 @@ using Npgsql;
 namespace Daybook.Marten;
 
 /// <summary>
-/// A read model of Marten documents, for sinks in PostgreSQL. Documents, checkpoint and epoch are committed together, so each event has its
-/// effect exactly once. Carries <see cref="ProjectionAttribute"/>; rebuilt, verified and dropped as other projections are. Applications
-/// read the documents through a store of their own, see <see cref="MartenExtensions.ReadProjection"/>.
+/// The base class for a projection that writes Marten documents to a PostgreSQL sink. Mark the derived class with
+/// <see cref="ProjectionAttribute"/>.
 /// </summary>
+/// <remarks>
+/// Documents, checkpoint and epoch are committed together, so each event is applied exactly once. The projection is rebuilt, verified and
+/// dropped like any other. Read its documents through a separate store: see <see cref="MartenExtensions.ReadProjection"/>.
+/// </remarks>
 public abstract class MartenProjection : ISchemaProjection
 {
     private readonly BuildStores _stores;
 
-    /// <summary>Makes the projection.</summary>
+    /// <summary>Initializes the projection.</summary>
     protected MartenProjection() => _stores = new BuildStores(Configure);
 
     IReadOnlyCollection<Type> ISchemaProjection.Stored => DocumentTypes;
@@ -28,16 +31,15 @@ public abstract class MartenProjection : ISchemaProjection
         "options.Schema.For<Customer>().");
 
     /// <summary>
-    /// Names every document type that the projection stores, with indexes and all else that Marten knows about it:
+    /// Registers every document type that the projection stores, with its indexes and other Marten settings:
     /// <c>options.Schema.For&lt;Customer&gt;().Index(c => c.City)</c>. Readers use the same configuration. Schema names and the connection
     /// are set by Daybook.
     /// </summary>
     protected internal abstract void Configure(StoreOptions options);
 
     /// <summary>
-    /// Changes documents by one event. What it loads and queries includes the changes by all earlier events. An exception parks the
-    /// projection at the event. It must have no other effect than on the documents, and every document needs an id that comes from the
-    /// event.
+    /// Applies one event to the documents. Loads and queries see the changes of all earlier events. An exception parks the projection at
+    /// the event. The method must have no other side effects, and must derive document ids from the event.
     /// </summary>
     /// <param name="operations">Marten's session, in the transaction of the checkpoint.</param>
     /// <param name="projected">The event.</param>
@@ -45,8 +47,8 @@ public abstract class MartenProjection : ISchemaProjection
     protected abstract Task ApplyAsync(IDocumentOperations operations, ProjectedEvent projected, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Changes documents by a batch of events of one partition, and saves them. By default each event is applied and saved alone. Override
-    /// it to load and save the documents of many events together, which is faster.
+    /// Applies a batch of events from one partition, and saves the documents. By default each event is applied and saved separately.
+    /// Override it to load and save the documents of many events together, which is faster.
     /// </summary>
     /// <param name="session">Marten's session, in the transaction of the checkpoint. Saving it does not commit.</param>
     /// <param name="events">The events, in order; at least one.</param>
