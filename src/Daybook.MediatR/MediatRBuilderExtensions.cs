@@ -6,19 +6,22 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Daybook.MediatR;
 
-/// <summary>Puts the handlers of a MediatR application on a book.</summary>
+/// <summary>Extension methods that run a MediatR application's handlers in a book.</summary>
 public static class MediatRBuilderExtensions
 {
     /// <summary>
-    /// Takes over what the container has of MediatR so far, so call it after <c>AddMediatR</c>. Each
-    /// <see cref="IRequestHandler{TRequest, TResponse}"/> that returns a <see cref="Decision"/> or a <see cref="Decision{TResult}"/>
-    /// decides commands of the book, and <c>IMediator.Send</c> brings them there, through the pipeline behaviours. Committed events that
-    /// are an <see cref="INotification"/> go to their handlers, at least once and in order. Other requests stay as they are.
+    /// Adds the MediatR handlers that are already in the container to the book. Call it after MediatR's own <c>AddMediatR</c>.
     /// </summary>
     /// <param name="book">The book.</param>
     /// <param name="services">The services of the host that the book is added to.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such handler, or one cannot be used; the
     /// message names it. Or this version of MediatR is not supported.</exception>
+    /// <remarks>
+    /// Each <see cref="IRequestHandler{TRequest, TResponse}"/> that returns a <see cref="Decision"/> or <see cref="Decision{TResult}"/>
+    /// becomes a command handler, and <c>IMediator.Send</c> sends its commands through the pipeline behaviors to the book. Committed events
+    /// that implement <see cref="INotification"/> are published to their handlers at least once and in order. Other requests are
+    /// unaffected.
+    /// </remarks>
     [RequiresUnreferencedCode("The handlers are found by reflection.")]
     [RequiresDynamicCode("The handlers are found by reflection.")]
     public static DaybookBuilder AddMediatR(this DaybookBuilder book, IServiceCollection services)
