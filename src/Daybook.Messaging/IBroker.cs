@@ -1,26 +1,28 @@
 namespace Daybook.Messaging;
 
 /// <summary>
-/// A place in a message broker that committed events are published to: a topic, or a subject. It keeps one log for each partition of the
-/// book, and only the outlet writes there: the last message of the log shows how far the outlet has come.
+/// A destination in a message broker, such as a topic or subject, that an outlet publishes committed events to. It has one log for each
+/// partition of the book. Only the outlet writes to it, so a log's last message shows the outlet's progress.
 /// </summary>
 public interface IBroker
 {
     /// <summary>
-    /// Claims the log of one partition and reads its last message. From then on earlier publishers of the same <see cref="Producer.Name"/>
-    /// are refused: immediately where the broker fences producers, else as soon as this one has published.
+    /// Claims a partition's log and reads its last message. Earlier publishers with the same <see cref="Producer.Name"/> are then rejected:
+    /// immediately if the broker fences producers, and otherwise once this one has published.
     /// </summary>
-    /// <param name="producer">The publisher.</param>
+    /// <param name="producer">The publisher's identity.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the broker does not answer; tried again without end.
-    /// <see cref="ErrorCode.InvalidArgument"/>: the place cannot be used; the outlet parks. Any other error is tried a number of times and
-    /// then parks.</exception>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.Unavailable"/>: the broker does not respond, and the outlet retries indefinitely.
+    /// <see cref="ErrorCode.InvalidArgument"/>: the destination is unusable, and the outlet parks. After other errors, it retries a limited
+    /// number of times and then parks.
+    /// </exception>
     ValueTask<IPublisher> ClaimAsync(Producer producer, CancellationToken cancellationToken = default);
 }
 
 /// <summary>
-/// Publishes the events of one partition, for one owner of it. After any error it is spent: nothing more is published with it, and some of
-/// the messages may be in the log. Dispose of it and claim the log again, which shows which.
+/// Publishes one partition's events on behalf of its owner. After any error the publisher is unusable, and some of the messages may have
+/// been stored. Dispose it and claim the log again to find out which.
 /// </summary>
 public interface IPublisher : IAsyncDisposable
 {
@@ -28,11 +30,11 @@ public interface IPublisher : IAsyncDisposable
     LastMessage? Last { get; }
 
     /// <summary>
-    /// Appends messages to the log, in their order and without a gap: none is there before all that precede it. Completes when the broker
-    /// has stored all of them as safely as it is set up to.
+    /// Appends messages to the log in order and without gaps. The task completes when the broker has stored them all with its configured
+    /// durability. Calls do not overlap.
     /// </summary>
-    /// <param name="messages">At least one; their bodies are not changed before this completes. Called again only after it has.</param>
-    /// <param name="cancellationToken">Stops waiting; the publisher is then spent.</param>
+    /// <param name="messages">One or more messages. Their bodies do not change until the task completes.</param>
+    /// <param name="cancellationToken">Stops waiting, and makes the publisher unusable.</param>
     /// <exception cref="MessageRefusedException">The broker will never take one of them, such as one that is too large; the outlet parks at
     /// its event.</exception>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the broker does not answer, or another publisher has claimed

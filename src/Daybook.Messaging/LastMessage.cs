@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Daybook.Messaging;
 
-/// <summary>What the last message in the log of a partition shows of what was published.</summary>
+/// <summary>Identifies the last message in a partition's log, which shows how far the outlet has published.</summary>
 /// <param name="Id">The id of the message.</param>
 /// <param name="Book">The book whose event it is.</param>
 /// <param name="Outlet">The outlet that published it.</param>
@@ -11,8 +11,8 @@ namespace Daybook.Messaging;
 /// <param name="Offset">The journal record of the event.</param>
 public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId Partition, Epoch Epoch, JournalOffset Offset)
 {
-    /// <summary>Reads it from the headers of the message.</summary>
-    /// <param name="place">The log, for error messages.</param>
+    /// <summary>Creates an instance from a message's headers.</summary>
+    /// <param name="place">The log's name, for error messages.</param>
     /// <param name="header">Returns the value of a header; null where the message lacks it.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no outlet published it.</exception>
     public static LastMessage Read(string place, Func<string, string?> header)

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Daybook.Messaging;
 
-/// <summary>The headers of every message: where its event comes from. A consumer reads them by these names.</summary>
+/// <summary>The names of the headers that Daybook adds to published messages to identify their events.</summary>
 public static class MessageHeaders
 {
     /// <summary>The idempotency id: the same if the event is published again.</summary>
@@ -14,28 +14,28 @@ public static class MessageHeaders
     /// <summary>The name of the outlet.</summary>
     public const string Outlet = "daybook-outlet";
 
-    /// <summary>The partition of the book; each is published in order.</summary>
+    /// <summary>The event's partition. Each partition is published in order.</summary>
     public const string Partition = "daybook-partition";
 
-    /// <summary>The epoch of the owner that published it; never falls in the log of a partition.</summary>
+    /// <summary>The epoch of the owner that published the message. It never decreases within a partition's log.</summary>
     public const string Epoch = "daybook-epoch";
 
     /// <summary>The offset of the event's record in the journal of the partition; the events of one record share it.</summary>
     public const string Offset = "daybook-offset";
 
-    /// <summary>The stream.</summary>
+    /// <summary>The name of the event's stream.</summary>
     public const string Stream = "daybook-stream";
 
-    /// <summary>The version of the stream that the event made; counts up by 1 from 1.</summary>
+    /// <summary>The event's version in its stream. Versions are consecutive and start at 1.</summary>
     public const string Version = "daybook-version";
 
     /// <summary>The stored type name.</summary>
     public const string Type = "daybook-type";
 
-    /// <summary>When it was decided: UTC, ISO 8601.</summary>
+    /// <summary>The time at which the event's command was decided, in UTC and ISO 8601 format.</summary>
     public const string Time = "daybook-time";
 
-    /// <summary>The id of the command behind it.</summary>
+    /// <summary>The id of the command that produced the event.</summary>
     public const string Command = "daybook-command";
 
     /// <summary>The id of the transaction: the same for all events of a command, in every partition. It is the command's id.</summary>

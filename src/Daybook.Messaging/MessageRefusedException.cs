@@ -1,12 +1,12 @@
 namespace Daybook.Messaging;
 
-/// <summary>A broker will never take a message as it is. The outlet parks at its event.</summary>
-/// <param name="refused">The message.</param>
+/// <summary>The exception thrown when a broker permanently rejects a message. The outlet parks at the message's event.</summary>
+/// <param name="refused">The rejected message.</param>
 /// <param name="why">The reason, with the limit or setting of the broker.</param>
-/// <param name="inner">What the client of the broker threw; may be null.</param>
+/// <param name="inner">The exception from the broker's client, or null.</param>
 public sealed class MessageRefusedException(OutgoingMessage refused, string why, Exception? inner = null)
     : DaybookException(ErrorCode.TooLarge, why, inner)
 {
-    /// <summary>The message.</summary>
+    /// <summary>The rejected message.</summary>
     public OutgoingMessage Refused { get; } = refused;
 }

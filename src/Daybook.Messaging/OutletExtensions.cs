@@ -7,19 +7,20 @@ namespace Daybook.Messaging;
 public static class OutletExtensions
 {
     /// <summary>
-    /// Publishes committed events to a broker: in the order of each partition, at least once, and exactly once for consumers of a broker
-    /// that reports what it has. An outlet is shown, waited for, retried and skipped as a reaction is, by the name <c>reaction:NAME</c>.
+    /// Adds an outlet, which publishes committed events to a broker in partition order. Delivery is at least once, or exactly once if the
+    /// broker reports what it has stored. Monitor, await, retry and skip an outlet like a reaction, under the name <c>reaction:NAME</c>.
     /// </summary>
     /// <param name="book">The book.</param>
-    /// <param name="name">Letters, digits and underscores, starting with a letter; at most 40 characters. An outlet of another name is a
-    /// new one.</param>
-    /// <param name="broker">Where to: a place that no other outlet or program writes to.</param>
-    /// <param name="select">
-    /// What to publish of an event, null for nothing. Pure and quick: it is asked for every event of the book, and again after an error.
-    /// When it throws, the outlet parks at the event. Default: every event as it is stored, <see cref="Message.Of"/>.
+    /// <param name="name">
+    /// Letters, digits and underscores, starting with a letter; at most 40 characters. Changing the name creates a new outlet.
     /// </param>
-    /// <param name="start">Where the outlet starts while it has no progress. Default: with what is recorded from now on.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is not allowed or taken.</exception>
+    /// <param name="broker">The destination. No other outlet or program may write to it.</param>
+    /// <param name="select">
+    /// Maps an event to a message, or to null to skip it. It must be pure and fast, because it runs for every event and again after errors.
+    /// If it throws, the outlet parks at the event. Default: <see cref="Message.Of"/>, which publishes every event as stored.
+    /// </param>
+    /// <param name="start">Where the outlet starts if it has no recorded progress. Default: with new events only.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid or already in use.</exception>
     public static DaybookBuilder AddOutlet(
         this DaybookBuilder book, string name, IBroker broker, Func<ProjectedEvent, Message?>? select = null,
         ReactionStart start = ReactionStart.Now)
