@@ -4,20 +4,20 @@ using Daybook.Scheduling;
 namespace Daybook.Messaging.Kafka;
 
 /// <summary>
-/// Publishes to a topic: the events of partition 3 of the book to partition 3 of the topic, with the stream as key. The topic must exist,
-/// with at least as many partitions as the book.
+/// Publishes events to a Kafka topic. Each partition of the book goes to the topic partition with the same number, with the stream as the
+/// message key. The topic must exist and have at least as many partitions as the book.
 /// </summary>
 /// <remarks>
-/// Each batch is a transaction, so consumers with the isolation level <c>read_committed</c> see each event once. Each partition has a
-/// transactional id of its own (<see cref="Producer.Name"/>), by which Kafka refuses an owner as soon as its successor has started. A
-/// partition owned here takes one producer with a few threads.
+/// Each batch is a transaction, so consumers with the isolation level <c>read_committed</c> see each event once. Each partition has its own
+/// transactional id (<see cref="Producer.Name"/>), so Kafka fences an owner as soon as its successor has started. Each locally owned
+/// partition uses one producer with a few threads.
 /// </remarks>
 public sealed class KafkaBroker : IBroker
 {
     private readonly ClientConfig _config;
     private readonly string _topic;
 
-    /// <summary>Names servers and a topic.</summary>
+    /// <summary>Creates a broker for the given bootstrap servers and topic.</summary>
     /// <param name="servers">One or more servers: <c>a:9092,b:9092</c>.</param>
     /// <param name="topic">The topic.</param>
     public KafkaBroker(string servers, string topic)
@@ -25,11 +25,11 @@ public sealed class KafkaBroker : IBroker
     {
     }
 
-    /// <summary>Connects with settings, such as credentials and certificates.</summary>
+    /// <summary>Creates a broker with client settings, such as credentials and certificates.</summary>
     /// <param name="config">
-    /// The settings; a <see cref="ProducerConfig"/> for those of producers. If the topic has a smaller <c>max.message.bytes</c> than
-    /// 1,000,000, set
-    /// <see cref="ClientConfig.MessageMaxBytes"/> to it, so that only the event that is too large parks the outlet.
+    /// The client settings. Pass a <see cref="ProducerConfig"/> to include producer settings. If the topic has a smaller
+    /// <c>max.message.bytes</c> than 1,000,000, set <see cref="ClientConfig.MessageMaxBytes"/> to it, so that only the event that is too
+    /// large parks the outlet.
     /// </param>
     /// <param name="topic">The topic.</param>
     public KafkaBroker(ClientConfig config, string topic)
@@ -39,10 +39,13 @@ public sealed class KafkaBroker : IBroker
         (_config, _topic) = (config, topic);
     }
 
-    /// <summary>How long an answer is waited for, before the outlet begins again. Default 10 s.</summary>
+    /// <summary>How long to wait for a response from Kafka before the outlet retries. Default 10 s.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Gets what the client logs, on threads of its own. Default: nothing; errors are shown by the outlet.</summary>
+    /// <summary>
+    /// A callback that receives the Kafka client's log messages, on the client's threads. By default they are discarded; the outlet still
+    /// reports errors.
+    /// </summary>
     public Action<LogMessage> Log { get; init; } = static _ => { };
 
     /// <inheritdoc/>
