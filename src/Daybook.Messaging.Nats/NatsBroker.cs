@@ -6,30 +6,30 @@ using NATS.Client.JetStream.Models;
 namespace Daybook.Messaging.Nats;
 
 /// <summary>
-/// Publishes to JetStream: the events of partition 3 to the subject <c>SUBJECT.3</c>. All partitions share one stream, and each has one
-/// connection.
+/// Publishes events to NATS JetStream. Partition N of the book goes to the subject <c>SUBJECT.N</c>. All partitions share one stream, and
+/// each has its own connection.
 /// </summary>
 /// <remarks>
-/// Each message states the sequence number of the one before it on its subject, and the server refuses it if another has come between. So
-/// nothing is there twice, however long an outlet was away, and an overtaken owner can publish no more once its successor has. The stream
-/// needs the retention policy <c>limits</c>. A work queue can have it as a source only on server 2.10.14 or later.
+/// Each message states the sequence number of the one before it on its subject, and the server rejects it if another has come between. This
+/// prevents duplicates after an outage of any length, and fences a former owner once its successor has published. The stream needs the
+/// retention policy <c>limits</c>. A work queue can have it as a source only on server 2.10.14 or later.
 /// </remarks>
 public sealed class NatsBroker : IBroker
 {
     private readonly NatsOpts _options;
     private readonly string _subject;
 
-    /// <summary>Names a server and a subject.</summary>
+    /// <summary>Creates a broker for the given servers and subject prefix.</summary>
     /// <param name="url">One or more servers: <c>nats://a:4222,nats://b:4222</c>.</param>
-    /// <param name="subject">What the subjects begin with, such as <c>shop.events</c>.</param>
+    /// <param name="subject">The subject prefix, such as <c>shop.events</c>.</param>
     public NatsBroker(string url, string subject)
         : this(new NatsOpts { Url = url }, subject)
     {
     }
 
-    /// <summary>Connects with options, such as credentials and certificates.</summary>
+    /// <summary>Creates a broker with connection options, such as credentials and certificates.</summary>
     /// <param name="options">The options; headers are always UTF-8.</param>
-    /// <param name="subject">What the subjects begin with, such as <c>shop.events</c>.</param>
+    /// <param name="subject">The subject prefix, such as <c>shop.events</c>.</param>
     /// <exception cref="ArgumentException">The subject is empty, or has a wildcard or a space.</exception>
     public NatsBroker(NatsOpts options, string subject)
     {
@@ -44,8 +44,8 @@ public sealed class NatsBroker : IBroker
     }
 
     /// <summary>
-    /// The stream. Default: the subject with underscores for dots. If there is none of that name, it is made: for <c>SUBJECT.*</c>, on
-    /// files, one replica, no limits.
+    /// The name of the JetStream stream. Default: the subject prefix, with underscores instead of dots. A missing stream is created for
+    /// <c>SUBJECT.*</c>, with file storage, one replica and no limits.
     /// </summary>
     public string Stream { get; init; }
 
