@@ -5,13 +5,13 @@ using DotPulsar.Extensions;
 namespace Daybook.Messaging.Pulsar;
 
 /// <summary>
-/// Publishes to a partitioned topic: the events of partition 3 of the book to partition 3 of the topic, with the stream as key. Create the
-/// topic with as many partitions as the book, in a namespace with deduplication.
+/// Publishes events to a partitioned Pulsar topic. Each partition of the book goes to the topic partition with the same number, with the
+/// stream as the message key. Create the topic with as many partitions as the book, in a namespace with deduplication.
 /// </summary>
 /// <remarks>
-/// Each partition has an exclusive producer, so Pulsar refuses an owner as soon as its successor has started. The client sends again what
-/// was not answered when it lost a connection; only a namespace with deduplication drops what it has already. The outlet parks if
-/// partitions are missing or deduplication is off.
+/// Each partition has an exclusive producer, so Pulsar fences an owner as soon as its successor has started. The client resends
+/// unacknowledged messages after a lost connection, and relies on deduplication to drop repeats. The outlet parks if partitions are missing
+/// or deduplication is off.
 /// </remarks>
 public sealed class PulsarBroker : IBroker
 {
@@ -21,7 +21,7 @@ public sealed class PulsarBroker : IBroker
     private readonly string _topic;
     private volatile int _checkedPartitions;
 
-    /// <summary>Names a service and a topic.</summary>
+    /// <summary>Creates a broker for the given service URL and topic.</summary>
     /// <param name="url">The service: <c>pulsar://localhost:6650</c>.</param>
     /// <param name="topic">The topic: <c>persistent://public/default/shop-events</c>.</param>
     public PulsarBroker(Uri url, string topic)
@@ -29,7 +29,7 @@ public sealed class PulsarBroker : IBroker
     {
     }
 
-    /// <summary>Connects with settings, such as credentials and certificates.</summary>
+    /// <summary>Creates a broker with a client factory, which can set credentials and certificates.</summary>
     /// <param name="connect">Makes a client, which is disposed of when the partition is lost.</param>
     /// <param name="topic">The topic: <c>persistent://public/default/shop-events</c>.</param>
     public PulsarBroker(Func<IPulsarClient> connect, string topic)
@@ -39,10 +39,10 @@ public sealed class PulsarBroker : IBroker
         (_connect, _topic) = (connect, topic);
     }
 
-    /// <summary>How long an answer is waited for, before the outlet begins again. Default 10 s.</summary>
+    /// <summary>How long to wait for a response from Pulsar before the outlet retries. Default 10 s.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The greatest message that the service takes, headers included (<c>maxMessageSize</c>). Default 5 MiB.</summary>
+    /// <summary>The service's maximum message size (<c>maxMessageSize</c>) in bytes, including headers. Default 5 MiB.</summary>
     public int MaxMessageBytes { get; init; } = 5 * 1024 * 1024;
 
     /// <inheritdoc/>
