@@ -16,9 +16,9 @@ public static class ClientExtensions
     private const int RequestsInFlight = 10_000;
 
     /// <summary>
-    /// Adds the book of a cluster to a host that is a client of it (<c>UseOrleansClient</c>), such as a web front end, or to a silo that
-    /// does not host the book. Injects <see cref="IDaybook"/>, <see cref="IEventStore"/>, <see cref="IProjections"/> and the read model
-    /// of every projection added, which mean the same as in a silo.
+    /// Connects an Orleans client (<c>UseOrleansClient</c>), such as a web front end, or a silo that does not host the book, to a cluster's
+    /// book. Registers <see cref="IDaybook"/>, <see cref="IEventStore"/>, <see cref="IProjections"/> and the read model of each added
+    /// projection, which behave as they do in a silo.
     /// </summary>
     /// <remarks>Adds health checks tagged <c>ready</c>, <c>live</c> and <c>progress</c>. If the book is repartitioned or restored, calls
     /// and reads fail with <see cref="ErrorCode.OtherBook"/>, and <c>live</c> fails until the client is restarted.</remarks>

@@ -27,6 +27,11 @@ public static class ReplicaExtensions
     /// or waits for an operator.
     /// From level 0.3.0 on, replicas authenticate each other with a certificate that is kept in the book. Below that level, keep their
     /// port on a private network.</remarks>
+    /// <example>
+    /// <code>
+    /// host.AddDaybook(book =&gt; book.UsePostgres(connectionString).OnReplicas());
+    /// </code>
+    /// </example>
     public static DaybookBuilder OnReplicas(this DaybookBuilder book) => book.OnReplicas(static _ => { });
 
     /// <inheritdoc cref="OnReplicas(DaybookBuilder)"/>

@@ -14,17 +14,24 @@ using Orleans.Metadata;
 
 namespace Daybook.Orleans;
 
-/// <summary>Puts a book on a cluster of silos.</summary>
+/// <summary>Extension methods that run a book on a cluster of Orleans silos.</summary>
 public static class SiloExtensions
 {
     /// <summary>
-    /// Spreads the partitions of the book over the silos of the cluster that the host belongs to (<c>UseOrleans</c>). Each silo owns some;
-    /// any of them takes any command, and sends it to the owner. The store must be one that several machines reach, such as that of
-    /// <c>UseBookKeeper</c>, and all silos that call this must register the same handlers. Other silos of the cluster get no
-    /// partitions.
+    /// Distributes the book's partitions across the silos of the host's cluster (<c>UseOrleans</c>). Any silo accepts any command and
+    /// forwards it to the partition's owner. The book needs a shared store, such as <c>UseBookKeeper</c>. All silos that call this method
+    /// must register the same handlers; other silos get no partitions.
     /// </summary>
-    /// <remarks>A partition moves when silos come and go. What is sent meanwhile is sent again under the same id, for as long as
-    /// <see cref="DaybookOptions.RequestTimeout"/> allows.</remarks>
+    /// <remarks>
+    /// Partitions move when silos join or leave. Commands sent during a move are retried with the same id, up to
+    /// <see cref="DaybookOptions.RequestTimeout"/>.
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// host.UseOrleans(silo =&gt; silo.UseDaybookClustering("zk1:2181,zk2:2181,zk3:2181"));
+    /// host.AddDaybook(book =&gt; book.UseBookKeeper("zk1:2181,zk2:2181,zk3:2181").OnSilos());
+    /// </code>
+    /// </example>
     public static DaybookBuilder OnSilos(this DaybookBuilder book)
     {
         ArgumentNullException.ThrowIfNull(book);

@@ -13,10 +13,10 @@ namespace Daybook.Orleans;
 /// needs silos whose book was added with <see cref="SiloExtensions.OnSilos"/>, and runs on the silo that owns the aggregate's partition.
 /// </summary>
 /// <remarks>
-/// <para>Each call begins with the present state: it includes everything that was acknowledged before the call, by any process. After a
-/// command of the book within a call, <see cref="RefreshAsync"/> brings the state up to date.</para>
-/// <para>In a grain that interleaves calls, look at <see cref="State"/> and raise events without an <c>await</c> in between.</para>
-/// <para>A derived class must not implement <see cref="IIncomingGrainCallFilter"/>: this one does.</para>
+/// <para>Each call begins with the current state: it includes everything that was acknowledged before the call, by any process. If a call
+/// sends a command to the book, <see cref="RefreshAsync"/> brings the state up to date.</para>
+/// <para>In a grain that interleaves calls, read <see cref="State"/> and raise events without an <c>await</c> in between.</para>
+/// <para>A derived class must not implement <see cref="IIncomingGrainCallFilter"/>, because this class does.</para>
 /// </remarks>
 /// <typeparam name="TState">The state of the aggregate, as a handler takes it or <see cref="DaybookBuilder.AddAggregate{TState}"/>
 /// registered it. Do not change it; raise events.</typeparam>
@@ -29,7 +29,7 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
     private readonly GrainAggregate<TState> _aggregate;
     private Stay? _stay; // since the first call
 
-    /// <summary>Makes the grain. Its state is read before <see cref="Grain.OnActivateAsync"/> is called.</summary>
+    /// <summary>Initializes the grain. Its state is read before <see cref="Grain.OnActivateAsync"/> is called.</summary>
     protected LedgerGrain()
     {
         _silo = ServiceProvider.GetRequiredService<SiloPartitions>();
@@ -40,18 +40,22 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
     /// <summary>The state; null while the aggregate has no events.</summary>
     protected TState? State => _aggregate.Known.State;
 
-    /// <summary>How many events the state folds.</summary>
+    /// <summary>The aggregate's version: the number of events applied to the state.</summary>
     protected StreamVersion Version => _aggregate.Known.Version;
 
     /// <inheritdoc cref="RaiseAsync(IEnumerable{object}, CancellationToken)"/>
     protected Task RaiseAsync(object @event, CancellationToken cancellationToken = default) => RaiseAsync([@event], cancellationToken);
 
-    /// <summary>Appends events to the aggregate, all or none, if it is at <see cref="Version"/>. They are durable, and part of
-    /// <see cref="State"/>, when this returns.</summary>
+    /// <summary>
+    /// Appends events to the aggregate, atomically, if it is still at <see cref="Version"/>. They are durable, and part of
+    /// <see cref="State"/>, when this returns.
+    /// </summary>
     /// <param name="events">Values of registered event types.</param>
     /// <param name="cancellationToken">Honoured until the events are handed to the partition; after that point it has no effect.</param>
-    /// <exception cref="InconsistentStateException">Somebody else has written to the aggregate since this call began. Nothing was written.
-    /// The grain deactivates; its next activation has the present state.</exception>
+    /// <exception cref="InconsistentStateException">
+    /// Another writer has changed the aggregate since this call began. Nothing was written. The grain deactivates; its next activation has
+    /// the current state.
+    /// </exception>
     /// <exception cref="InDoubtException">It is not known whether the events were written, though they were sent repeatedly under one id.
     /// The grain deactivates; its next activation shows what became of them.</exception>
     /// <exception cref="DaybookException">Nothing was written. <see cref="ErrorCode.VersionMismatch"/>: another call of this grain has
@@ -69,19 +73,21 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
         }
     }
 
-    /// <summary>Reads the present state. Needed after a command of the book that this call has sent; each call begins with it.</summary>
+    /// <summary>
+    /// Reloads the aggregate's state. Every grain call starts with a reload, so you need this only after sending a command to the book
+    /// within the call.
+    /// </summary>
     /// <param name="cancellationToken">Stops waiting; the state stays as it is.</param>
     protected Task RefreshAsync(CancellationToken cancellationToken = default) => _aggregate.RefreshAsync(cancellationToken);
 
-    /// <summary>Reads the state as it was.</summary>
+    /// <summary>Reads the aggregate's state at an earlier version.</summary>
     /// <param name="at">The version; 0 to <see cref="Version"/>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     protected Task<TState?> ReadStateAsync(StreamVersion at, CancellationToken cancellationToken = default) =>
         _aggregate.ReadStateAsync(at, cancellationToken);
 
     /// <summary>Reads the events of the aggregate.</summary>
-    /// <param name="from">The first version to yield: forwards from it up, backwards from it down. Null: from the first,
-    /// or from the last.</param>
+    /// <param name="from">The first version to return. Null starts at the first event, or at the last when reading backwards.</param>
     /// <param name="direction">Forwards by default.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     protected IAsyncEnumerable<ProjectedEvent> ReadAsync(
@@ -104,12 +110,14 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
     }
 }
 
-/// <summary>Names the grains of aggregates.</summary>
+/// <summary>Converts aggregate keys to grain keys.</summary>
 public static class LedgerGrain
 {
-    /// <summary>The key of the grain whose state is the aggregate with that key:
-    /// <c>grains.GetGrain&lt;IAccountGrain&gt;(LedgerGrain.KeyOf(accountId))</c>. A string is its own text.</summary>
-    /// <param name="key">The aggregate's key, as it stands in commands.</param>
+    /// <summary>
+    /// Returns the grain key for an aggregate key: <c>grains.GetGrain&lt;IAccountGrain&gt;(LedgerGrain.KeyOf(accountId))</c>. A string key
+    /// is returned unchanged.
+    /// </summary>
+    /// <param name="key">The aggregate's key, as it appears in commands.</param>
     /// <exception cref="DaybookException">It cannot be the key of an aggregate (<see cref="ErrorCode.InvalidArgument"/>).</exception>
     public static string KeyOf(object key) => AggregateInfo.FormatKey(key);
 }

@@ -10,7 +10,7 @@ using Orleans.Messaging;
 
 namespace Daybook.Orleans;
 
-/// <summary>Has Orleans keep the members of a cluster in ZooKeeper.</summary>
+/// <summary>Extension methods that store Orleans cluster membership in ZooKeeper.</summary>
 public static class ClusteringExtensions
 {
     private static readonly TimeSpan s_gatewayRefresh = TimeSpan.FromSeconds(1);
@@ -23,16 +23,18 @@ public static class ClusteringExtensions
 
     /// <summary>
     /// Joins the cluster that <c>ClusterOptions.ClusterId</c> names, in ZooKeeper. Every silo learns of a change as soon as ZooKeeper
-    /// reports it. A silo whose session ends without its having stopped is declared dead by the others a few seconds later;
-    /// one that cannot reach ZooKeeper for that long is, too.
+    /// reports it. If a silo's session ends without a clean shutdown, including because it cannot reach ZooKeeper, the other silos declare
+    /// it dead a few seconds later.
     /// </summary>
     /// <remarks>
     /// The silo's session comes from the service <see cref="SessionKeeper"/>. Code that must stop with the session registers with the
-    /// session's <see cref="ZooKeeperClient.Ended"/>, which is also cancelled when no server reports that it has ended.
+    /// session's <see cref="ZooKeeperClient.Ended"/>, which is cancelled even if no server can report the expiry.
     /// </remarks>
     /// <param name="silo">The silo. It does not start while no server answers.</param>
-    /// <param name="options">How to reach ZooKeeper. <see cref="ZooKeeperOptions.SessionTimeout"/> decides how soon a killed silo is
-    /// noticed, and how long a silo may pause. The options of the log are not used; the silo has its own.</param>
+    /// <param name="options">
+    /// How to reach ZooKeeper. <see cref="ZooKeeperOptions.SessionTimeout"/> decides how soon a killed silo is noticed, and how long a silo
+    /// may pause. The silo's logging replaces the logging in these options.
+    /// </param>
     public static ISiloBuilder UseDaybookClustering(this ISiloBuilder silo, ZooKeeperOptions options)
     {
         ArgumentNullException.ThrowIfNull(silo);
@@ -59,7 +61,7 @@ public static class ClusteringExtensions
     /// the last list stays.
     /// </summary>
     /// <param name="client">The client. It does not start while no server answers.</param>
-    /// <param name="options">How to reach ZooKeeper. The options of the log are not used; the client has its own.</param>
+    /// <param name="options">How to reach ZooKeeper. The client's logging replaces the logging in these options.</param>
     public static IClientBuilder UseDaybookClustering(this IClientBuilder client, ZooKeeperOptions options)
     {
         ArgumentNullException.ThrowIfNull(client);

@@ -10,8 +10,8 @@ public sealed class GrainStreamOptions
     public bool ComparesValues { get; set; } = true;
 
     /// <summary>
-    /// Snapshots of a <c>JournaledGrain</c> that were taken under another number are ignored. Change it after a change to how events are
-    /// applied that Daybook cannot detect, such as one in configuration. Default 0.
+    /// The generation number of <c>JournaledGrain</c> snapshots. Snapshots from another generation are ignored. Change it after a change to
+    /// how events are applied that Daybook cannot detect, such as one in configuration. Default 0.
     /// </summary>
     public int SnapshotGeneration { get; set; }
 }
