@@ -1,35 +1,38 @@
 namespace Daybook.Plugins;
 
 /// <summary>
-/// The plugins of a book. Each change replaces the handlers of all partitions together: a command that comes later is decided by the new
-/// ones, one that is under way ends on those that it began with, and none fails because of the change. A change that is refused changes
-/// nothing.
+/// Manages a book's plugins. Each change replaces the handlers in all partitions together. New commands use the new handlers, commands in
+/// flight finish on the old ones, and none fails because of the change. A rejected change has no effect.
 /// </summary>
 public interface IPlugins
 {
-    /// <summary>The plugins that serve, by name.</summary>
+    /// <summary>The active plugins, ordered by name.</summary>
     IReadOnlyList<PluginStatus> List { get; }
 
-    /// <summary>Loads the plugin in the folder of that name, beside the version that serves, and lets it take over.</summary>
+    /// <summary>Loads a plugin from its folder and activates it. A previous version keeps running until the new one takes over.</summary>
     /// <param name="name">The name of the plugin, and of its folder.</param>
     /// <param name="cancellationToken">Stops waiting for other changes, and reading the files.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is refused; the message names the folder and the
-    /// reason.</exception>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.InvalidArgument"/>: the plugin was rejected; the message names the folder and the reason.
+    /// </exception>
     ValueTask<PluginStatus> LoadAsync(string name, CancellationToken cancellationToken = default);
 
-    /// <summary>Lets the version serve again that served before the present one. Its files are still in memory; those in the folder stay as
-    /// they are, and are loaded when the book is opened next.</summary>
+    /// <summary>
+    /// Reactivates a plugin's previous version, which is kept in memory. The files in the plugin's folder do not change, and are loaded
+    /// when the book is next opened.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such plugin or no earlier
     /// version.</exception>
     ValueTask<PluginStatus> RollBackAsync(string name, CancellationToken cancellationToken = default);
 
-    /// <summary>Ends a plugin: its commands are unknown from now on. Its folder stays, and is loaded when the book is opened
-    /// next.</summary>
+    /// <summary>
+    /// Unloads a plugin, so that its commands become unknown. Its folder is kept, and is loaded when the book is next opened.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such plugin, or another one requires
     /// it.</exception>
     ValueTask RemoveAsync(string name, CancellationToken cancellationToken = default);
 
-    /// <summary>Lets the handlers of a plugin that are quarantined be tried again.</summary>
+    /// <summary>Releases a plugin's handlers from quarantine, so that they receive commands again.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such plugin.</exception>
     void Release(string name);
 }

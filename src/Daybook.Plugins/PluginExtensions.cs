@@ -7,13 +7,14 @@ namespace Daybook.Plugins;
 public static class PluginExtensions
 {
     /// <summary>
-    /// Adds the handlers of all plugins in a folder, which has one folder with a <c>plugin.json</c> for each. They are loaded when the book
-    /// is opened, and can be replaced while it runs: by the <see cref="IPlugins"/> that a host injects, or that <see cref="GetPlugins"/>
-    /// returns.
+    /// Adds the handlers of all plugins in a folder. Each plugin is a subfolder with a <c>plugin.json</c>, and is loaded when the book
+    /// opens. To replace plugins at run time, inject <see cref="IPlugins"/> or call <see cref="GetPlugins"/>.
     /// </summary>
-    /// <remarks>A plugin that is refused keeps the book from opening: the error names the folder and the reason. A silo serves what the
-    /// silos have agreed on, and its folder is where <see cref="IPlugins.LoadAsync"/> reads from. A plugin is code with all rights of the
-    /// process; load only what you trust.</remarks>
+    /// <remarks>
+    /// An invalid plugin prevents the book from opening, and the error names the folder and the reason. A silo runs the plugins that the
+    /// cluster has agreed on, and reads its own folder for <see cref="IPlugins.LoadAsync"/>. Plugins run with the full rights of the
+    /// process, so load only code that you trust.
+    /// </remarks>
     /// <param name="book">The book.</param>
     /// <param name="folder">The folder of plugins.</param>
     /// <param name="configure">Sets options.</param>

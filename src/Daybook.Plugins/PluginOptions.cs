@@ -4,8 +4,9 @@ namespace Daybook.Plugins;
 public sealed class PluginOptions
 {
     /// <summary>
-    /// The names of further assemblies, beside <c>Daybook.Abstractions</c> and those of .NET, that plugins get from the host, so that both
-    /// have the same types. Contracts belong here: records of commands and events that host and plugins exchange. Default: no further ones.
+    /// The names of assemblies that plugins load from the host, so that both use the same types. <c>Daybook.Abstractions</c> and .NET's
+    /// assemblies are already shared. Add the assemblies with the commands and events that the host and plugins exchange. Default: no
+    /// additional assemblies.
     /// </summary>
     public ISet<string> SharedAssemblies { get; } =
         new HashSet<string>(StringComparer.OrdinalIgnoreCase)
@@ -14,8 +15,10 @@ public sealed class PluginOptions
                 .Name!, "Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Logging.Abstractions",
         };
 
-    /// <summary>The host's services that plugins may use beside <see cref="IDaybook"/>, loggers and the clock. Name their assemblies in
-    /// <see cref="SharedAssemblies"/>, unless .NET has them. Default: none.</summary>
+    /// <summary>
+    /// The host's services that plugins may use in addition to <see cref="IDaybook"/>, loggers and the clock. Name their assemblies in
+    /// <see cref="SharedAssemblies"/>, unless they are part of .NET. Default: none.
+    /// </summary>
     public ISet<Type> SharedServices { get; } = new HashSet<Type>();
 
     /// <summary>The number of failures in a row after which a handler is quarantined. Default 10.</summary>
@@ -24,11 +27,10 @@ public sealed class PluginOptions
     internal List<string> PublicKeys { get; } = [];
 
     /// <summary>
-    /// Refuses every plugin that is not signed by the owner of this key, or of another one that was given so. By default plugins need no
-    /// signature.
+    /// Requires plugins to be signed, and trusts the given key. Call it once for each trusted key. Without it, plugins need no signature.
     /// </summary>
     /// <param name="publicKey">The public half of the EC key that <see cref="PluginSignature.Sign"/> signs with, as PEM.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is no such key.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text is not an EC key in PEM format.</exception>
     public void RequireSignature(string publicKey)
     {
         PluginSignature.KeyOf(publicKey).Dispose();

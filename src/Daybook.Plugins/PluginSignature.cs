@@ -14,8 +14,9 @@ public static class PluginSignature
     internal const string ListName = "plugin.sha256";
     private const string SignatureName = ListName + ".sig";
 
-    /// <summary>Signs all files that are in the folder now. Sign last: a file that is changed, added or deleted later makes the plugin
-    /// refused.</summary>
+    /// <summary>
+    /// Signs all files that are in the folder now. Sign last: changing, adding or deleting a file later invalidates the signature.
+    /// </summary>
     /// <param name="folder">The folder of the plugin.</param>
     /// <param name="privateKey">An EC key as PEM, not encrypted.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the folder has no manifest or cannot be read or written,

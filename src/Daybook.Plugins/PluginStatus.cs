@@ -1,14 +1,15 @@
 namespace Daybook.Plugins;
 
-/// <summary>A plugin that serves.</summary>
-/// <param name="Name">Its name, and that of its folder.</param>
-/// <param name="Version">Its version, as the manifest has it.</param>
+/// <summary>The status of an active plugin.</summary>
+/// <param name="Name">The plugin's name, which is also its folder's name.</param>
+/// <param name="Version">The version in the plugin's manifest.</param>
 /// <param name="Commands">The names of the commands that it handles.</param>
-/// <param name="Quarantined">Those of them that are refused because their handler kept failing, each with the last failure.</param>
-/// <param name="PreviousVersion">What <see cref="IPlugins.RollBackAsync"/> goes back to; null when there is none.</param>
-/// <param name="IsReplacedInMemory">True while an earlier version has not left memory yet.</param>
-/// <param name="Capabilities">What its manifest declares that its code does beside deciding commands. For reviewers; nothing enforces
-/// it.</param>
+/// <param name="Quarantined">The commands that are blocked because their handler kept failing, each with its last error.</param>
+/// <param name="PreviousVersion">The version that <see cref="IPlugins.RollBackAsync"/> restores, or null if there is none.</param>
+/// <param name="IsReplacedInMemory">Whether a replaced version has not been unloaded from memory yet.</param>
+/// <param name="Capabilities">
+/// What the plugin does besides handling commands, as declared in its manifest. It informs reviewers and is not enforced.
+/// </param>
 public sealed record PluginStatus(
     string Name, string Version, IReadOnlyList<string> Commands, IReadOnlyDictionary<string, string> Quarantined, string? PreviousVersion,
     bool IsReplacedInMemory, IReadOnlyList<string> Capabilities);
