@@ -18,6 +18,11 @@ public static partial class PostgresBuilderExtensions
     /// <param name="connectionString">The Npgsql connection string.</param>
     /// <param name="with">Sets further options; null for the defaults.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
+    /// <example>
+    /// <code>
+    /// host.AddDaybook(book =&gt; book.UsePostgres(connectionString).AddHandlersFrom&lt;Transfer&gt;());
+    /// </code>
+    /// </example>
     public static DaybookBuilder UsePostgres(
         this DaybookBuilder builder, string connectionString, Func<PostgresOptions, PostgresOptions>? with = null) =>
         builder.UsePostgres(Apply(with, new PostgresOptions { ConnectionString = connectionString }));

@@ -19,10 +19,10 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Postgres;
 
 /// <summary>
-/// Read models in PostgreSQL: a table for each version of a projection, in a dedicated schema that this class creates and migrates. Rows,
-/// checkpoint and epoch are written in one transaction, and the statement that moves the checkpoint checks the epoch, so each event has
-/// its effect exactly once and an overtaken projector has none (invariants F2, F8). A crash of the server may undo the last
-/// transactions completely (<see cref="PostgresProjectionOptions.SynchronousCommit"/>); the projection then repeats them.
+/// A projection sink that stores read models in PostgreSQL, with a table for each version of a projection, in a dedicated schema that this
+/// class creates and migrates. Rows, checkpoint and epoch are written in one transaction, and the statement that moves the checkpoint
+/// checks the epoch, so each event is applied exactly once and a former owner cannot write (invariants F2, F8). A crash of the server may
+/// undo the last transactions completely (<see cref="PostgresProjectionOptions.SynchronousCommit"/>); the projection then repeats them.
 /// Versions are kept until an operator drops them. Many nodes can use one schema concurrently.
 /// </summary>
 public sealed class PostgresProjections
@@ -35,7 +35,7 @@ public sealed class PostgresProjections
     private readonly SharedWrites _shared;
     private readonly AsyncLock _sweeping;
 
-    /// <summary>Names the database; the first call that needs it connects, and creates or migrates the schema.</summary>
+    /// <summary>Creates the sink. On first use, it connects and creates or migrates the schema.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public PostgresProjections(PostgresProjectionOptions options)
     {
@@ -103,13 +103,13 @@ public sealed class PostgresProjections
     public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => new PostgresReadModel<TDocument>(Database, (DocumentTarget<TDocument>)Of(projection).Target);
 
-    /// <summary>The writing side of a table projection, for its runner.</summary>
+    /// <summary>Creates the writer through which the runner applies a table projection's events.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>, or its row type no key or a property that no column can hold.</exception>
     public IProjectionWriter Writer<TRow>(ITableProjection<TRow> projection)
         where TRow : class => Of(projection, typeof(TRow), id => new TableTarget<TRow>(Database, new BuildKey(id), projection));
 
-    /// <summary>The writing side of a raw projection, for its runner.</summary>
+    /// <summary>Creates the writer through which the runner applies a raw projection's events.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     public IProjectionWriter Writer(IRawProjection projection) =>
@@ -120,7 +120,7 @@ public sealed class PostgresProjections
     public IProjectionWriter Writer(IRelationalProjection projection) =>
         Of(projection, typeof(IRelationalProjection), id => new RawTarget(new BuildKey(id), projection, projection.GetType()));
 
-    /// <summary>The writing side of a projection with schemas of its own, for its runner.</summary>
+    /// <summary>Creates the writer through which the runner applies a schema projection's events.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     public IProjectionWriter Writer(ISchemaProjection projection) =>
@@ -157,8 +157,10 @@ public sealed class PostgresProjections
         IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken) =>
         StoredVersions.ReadAsync(Database, projections, isBackground, cancellationToken);
 
-    /// <summary>The view of the current build of a projection that is not raw, qualified and quoted, for use in your own
-    /// statements.</summary>
+    /// <summary>
+    /// Returns the qualified, quoted name of the view of a projection's current build, for use in your own SQL. Raw projections have no
+    /// view.
+    /// </summary>
     /// <exception cref="ArgumentException">The projection has no name.</exception>
     public string ViewOf(ProjectionId projection)
     {
@@ -166,8 +168,7 @@ public sealed class PostgresProjections
         return BuildKey.Qualified(Database.Schema, new BuildKey(projection).LiveView);
     }
 
-    /// <summary>The schemas of the first build of a projection that has its own, for readers, which use
-    /// <see cref="ProjectionSchemas.Shown"/>.</summary>
+    /// <summary>Returns the schema names of a schema projection's first build. Readers use <see cref="ProjectionSchemas.Shown"/>.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="schema">The schema of the book, <see cref="PostgresProjectionOptions.Schema"/>.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid

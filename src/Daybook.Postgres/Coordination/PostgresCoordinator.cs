@@ -20,7 +20,7 @@ public sealed class PostgresCoordinator
     JobSupervisor IHasJobs.Jobs => _database.Pool.Watch.Jobs;
 
     /// <summary>Connects, creates or migrates the schema, and checks the server.</summary>
-    /// <exception cref="DaybookException">The message names the cause. <see cref="ErrorCode.Unavailable"/> may pass by itself.</exception>
+    /// <exception cref="DaybookException">The message names the cause. <see cref="ErrorCode.Unavailable"/> is transient.</exception>
     public static async ValueTask<PostgresCoordinator> OpenAsync(PostgresOptions options, CancellationToken cancellationToken = default) =>
         new(await StoreDatabase.OpenAsync(options, cancellationToken).ConfigureAwait(false));
 

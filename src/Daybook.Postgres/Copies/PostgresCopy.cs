@@ -15,7 +15,7 @@ public static class PostgresCopy
     /// </summary>
     /// <remarks>A fresh copy has the sessions of the original's processes, so this may wait for one lease time.</remarks>
     /// <param name="options">The copy. Daybook cannot check that it is not the original.</param>
-    /// <param name="cancellationToken">Stops it; call it again.</param>
+    /// <param name="cancellationToken">Cancels the operation. Call the method again to finish it.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>: the book is running.
     /// <see cref="ErrorCode.InvalidArgument"/>: there is no book. After any other error, call it again.</exception>
     public static Task SeparateAsync(PostgresOptions options, CancellationToken cancellationToken = default) =>

@@ -4,17 +4,17 @@ using Npgsql;
 namespace Daybook.Postgres.Operations;
 
 /// <summary>
-/// Operations on projections in PostgreSQL from outside the nodes. Everything goes through the database; the nodes that run the projections
-/// carry out an order within about a second. The <c>daybook projections</c> commands are made of them.
+/// Manages projections in PostgreSQL from outside the book's processes, as the <c>daybook projections</c> commands do. Requests go through
+/// the database, and the nodes that run the projections act on them within about a second.
 /// </summary>
 /// <param name="options">The connection string and the schema; the other options are ignored. Nothing is created or migrated.</param>
-/// <param name="output">Receives what they report, as lines for people.</param>
+/// <param name="output">Receives human-readable reports.</param>
 /// <param name="time">The clock; the system's by default.</param>
 /// <remarks>Each throws a <see cref="DaybookException"/> that names what to do: the database cannot be reached, no projection has that
 /// name, or the operation is not possible now. Cancelling ends the waiting; an order already placed is still carried out.</remarks>
 public sealed class ProjectionOperations(PostgresProjectionOptions options, TextWriter output, TimeProvider? time = null)
 {
-    /// <summary>Reports what runs, its progress, what is parked and why.</summary>
+    /// <summary>Writes the state and progress of projections to the output, including which are parked and why.</summary>
     /// <param name="projection">One projection; null for all, and for all reactions.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public Task StatusAsync(string? projection = null, CancellationToken cancellationToken = default) =>
@@ -31,48 +31,48 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         return runs;
     }
 
-    /// <summary>Fills a new build beside the one shown, and shows it once it has caught up.</summary>
+    /// <summary>Rebuilds a projection in a new build, and switches readers to it once it has caught up.</summary>
     /// <param name="projection">The projection.</param>
-    /// <param name="version">Its version; null for the shown one.</param>
-    /// <param name="manual">Leaves it to <see cref="SwitchAsync"/> to show it.</param>
-    /// <param name="waits">Reports the progress until it is shown, or could be.</param>
-    /// <param name="cancellationToken">Ends the waiting; the build goes on.</param>
+    /// <param name="version">The version, or null for the current one.</param>
+    /// <param name="manual">Whether to leave the switch to <see cref="SwitchAsync"/>.</param>
+    /// <param name="waits">Whether to wait and report progress until the build is current, or ready for the switch.</param>
+    /// <param name="cancellationToken">Stops waiting. The rebuild continues.</param>
     public Task RebuildAsync(
         string projection, int? version = null, bool manual = false, bool waits = true, CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Rebuilding.RunAsync(context, projection, version, manual, waits, cancellationToken));
 
-    /// <summary>Shows a build that has caught up.</summary>
+    /// <summary>Switches readers to a build that has caught up.</summary>
     /// <param name="projection">The projection.</param>
-    /// <param name="version">The version of the build; null for the shown one.</param>
+    /// <param name="version">The build's version, or null for the current one.</param>
     /// <param name="build">Its number; null for the newest one that is being filled.</param>
-    /// <param name="behind">Shows it also if it has not caught up: readers then go back in time.</param>
+    /// <param name="behind">Whether to switch even if the build has not caught up. Readers then see older data.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public Task SwitchAsync(string projection, int? version = null, int? build = null, bool behind = false,
         CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Switching.SwitchAsync(context, projection, version, build, behind, cancellationToken));
 
-    /// <summary>Shows the build that was shown before.</summary>
+    /// <summary>Switches readers back to the previous build.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="behind">As for <see cref="SwitchAsync"/>.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public Task BackAsync(string projection, bool behind = false, CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Switching.BackAsync(context, projection, behind, cancellationToken));
 
-    /// <summary>Drops a build, or a whole version, that is not shown.</summary>
+    /// <summary>Drops a build, or a whole version, that readers do not currently use.</summary>
     /// <param name="projection">The projection.</param>
-    /// <param name="version">The version; null for the shown one.</param>
-    /// <param name="build">The build; null for all of the version. One of the two is given.</param>
+    /// <param name="version">The version, or null for the current one.</param>
+    /// <param name="build">The build, or null for the whole version. A version or a build is required.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public Task DropAsync(string projection, int? version = null, int? build = null, CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Dropping.RunAsync(context, projection, version, build, cancellationToken));
 
     /// <summary>Folds the journal again, compares the rows, and reports the first one that differs.</summary>
     /// <param name="projection">The projection.</param>
-    /// <param name="version">The version of the build; null for the shown one.</param>
+    /// <param name="version">The build's version, or null for the current one.</param>
     /// <param name="build">Its number; null for the one that readers of the version see.</param>
-    /// <param name="sample">How many per cent of the keys, 1 to 100.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>Whether the rows are what the events make.</returns>
+    /// <param name="sample">The percentage of keys to check, from 1 to 100.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <returns>Whether the stored rows match those computed from the events.</returns>
     public async Task<bool> VerifyAsync(
         string projection, int? version = null, int? build = null, int sample = 100, CancellationToken cancellationToken = default)
     {
@@ -83,7 +83,7 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         return isSound;
     }
 
-    /// <summary>Skips the event that a projection is parked at or a reaction is retrying, and goes on.</summary>
+    /// <summary>Skips the event that a projection is parked at or a reaction is retrying, and continues.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="position">The event, as the status shows it.</param>
     /// <param name="build">One build; null for all that are parked there.</param>

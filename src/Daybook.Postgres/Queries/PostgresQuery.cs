@@ -65,7 +65,7 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
         return new(this) { Order = order, Properties = Properties.Add(by) };
     }
 
-    /// <summary>The maximum number of documents; of several calls the smallest number counts.</summary>
+    /// <summary>Limits the number of documents returned. If it is called several times, the smallest limit applies.</summary>
     public PostgresQuery<TDocument> Take(int count) => new(this) { Limit = Math.Max(0, Math.Min(count, Limit ?? count)) };
 
     /// <summary>The number of documents that meet the conditions, regardless of <see cref="Take"/>.</summary>

@@ -6,7 +6,7 @@ namespace Daybook.Postgres.Queries;
 /// <summary>Queries that only PostgreSQL offers on a read model.</summary>
 public static class PostgresQueryExtensions
 {
-    /// <summary>A query over all documents.</summary>
+    /// <summary>Starts a PostgreSQL-specific query over all of a read model's documents.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the read model is not in PostgreSQL, or is used in a
     /// tenant's scope.</exception>
     public static PostgresQuery<TDocument> InPostgres<TDocument>(this IReadModel<TDocument> model)

@@ -4,9 +4,9 @@ using Npgsql;
 namespace Daybook.Postgres.Raw;
 
 /// <summary>
-/// A read model written with your own statements, inside the transaction that moves the checkpoint: both are committed, or neither.
-/// Carries <see cref="ProjectionAttribute"/>. Use it where neither documents nor rows will do: those are written in bulk, this is as fast
-/// as its statements.
+/// A projection that runs your own SQL in the transaction that advances its checkpoint, so both commit atomically. Mark the class with
+/// <see cref="ProjectionAttribute"/>. Use it when document and table projections do not fit: they write in bulk, while its speed depends on
+/// your statements.
 /// </summary>
 public interface IRawProjection
 {

@@ -4,9 +4,9 @@ using Npgsql;
 namespace Daybook.Postgres.Raw;
 
 /// <summary>
-/// A read model written with your own statements or by another library, inside the transaction that moves the checkpoint, as
+/// A read model written with your own statements or by another library, inside the transaction that moves the checkpoint, like an
 /// <see cref="IRawProjection"/>. Daybook makes a schema for each of its builds, so it is rebuilt, verified and dropped as documents and
-/// tables are. Carries <see cref="ProjectionAttribute"/>.
+/// tables are. Mark the class with <see cref="ProjectionAttribute"/>.
 /// </summary>
 public interface ISchemaProjection
 {
@@ -21,8 +21,8 @@ public interface ISchemaProjection
     ValueTask CreateAsync(NpgsqlConnection connection, ProjectionSchemas schemas, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// A query over everything that a build keeps, with the columns <c>key text</c>, which is unique, and <c>document jsonb</c>. Two builds
-    /// are compared by it, so it must leave out what differs from one fold to the next, such as the time of writing.
+    /// Returns a SQL query for all of a build's data, with the columns <c>key text</c> (unique) and <c>document jsonb</c>. It is used to
+    /// compare builds, so leave out values that differ between them, such as the time of writing.
     /// </summary>
     string RowsOf(ProjectionSchemas schemas);
 

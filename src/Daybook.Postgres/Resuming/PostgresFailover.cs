@@ -4,8 +4,8 @@ namespace Daybook.Postgres.Store;
 public static class PostgresFailover
 {
     /// <summary>
-    /// Continues with what the server has. As after a restore, the book gets a new id, so that positions and external read models from
-    /// before the loss are rejected instead of misread. Restart the book's processes afterwards.
+    /// Resumes the book with the data that the server has, accepting any loss. As after a restore, the book gets a new id, so that
+    /// positions and external read models from before the loss are rejected instead of misread. Restart the book's processes afterwards.
     /// </summary>
     /// <returns>False if the book was not stopped; nothing is changed then.</returns>
     /// <exception cref="DaybookException">There is no book, or the server cannot be written to.</exception>

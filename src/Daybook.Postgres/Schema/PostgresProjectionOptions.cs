@@ -38,34 +38,35 @@ public sealed record PostgresProjectionOptions
     public string Schema { get; init; } = "daybook";
 
     /// <summary>
-    /// How documents are written as JSON; decimals are always exact. Default: as System.Text.Json does. Other options may
-    /// make existing documents unreadable; the projection then needs a new version.
+    /// The JSON options for documents. Decimals are always exact. Default: System.Text.Json's defaults. Changing them may make existing
+    /// documents unreadable, in which case the projection needs a new version.
     /// </summary>
     public JsonSerializerOptions Json { get; init; } = JsonSerializerOptions.Default;
 
     /// <summary>
-    /// Whether each transaction waits for the device. If false, a crash of the server may undo the last transactions, rows and checkpoints
-    /// together, and they are repeated from the journal; claims and flushes always wait. Default false.
+    /// Whether each transaction waits for its commit to be flushed to disk. If false, a crash of the server may undo the last transactions,
+    /// rows and checkpoints together, and they are repeated from the journal; claims and flushes always wait. Default false.
     /// </summary>
     public bool SynchronousCommit { get; init; }
 
-    /// <summary>How often a batch that conflicted with another in a row is repeated before the call fails; from 0. Default 10.</summary>
+    /// <summary>
+    /// The maximum number of retries for a batch that conflicts with another batch over a row. Zero disables retries. Default 10.
+    /// </summary>
     public int ConflictRetries { get; init; } = 10;
 
     /// <summary>
-    /// The share of one processor that all builds of a node together may use while they are filled beside the ones that are shown, from
-    /// more than 0 to 1. A smaller share slows live projections less. Default 0.25.
+    /// The fraction of one processor that a node's rebuilds may use together, above 0 and up to 1. A smaller value slows live projections
+    /// less. Default 0.25.
     /// </summary>
     public double RebuildShare { get; init; } = 0.25;
 
-    /// <summary>Runs what waits, and the supervision of builds. Default: the thread pool;
-    /// a book gives its own.</summary>
+    /// <summary>The scheduler for continuations and the supervision of builds. Default: the thread pool, or the book's scheduler.</summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <summary>The pool of the book that these read models are stored with; null if they have their own.</summary>
     internal ConnectionPool? Pool { get; init; }
 
-    /// <summary>Checks the values.</summary>
+    /// <summary>Validates the options.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public void Validate()
     {

@@ -46,13 +46,13 @@ public sealed record PostgresOptions
     /// true.</summary>
     public bool RequiresFsync { get; init; } = true;
 
-    /// <summary>Runs background work. Default: the thread pool; a book gives its own.</summary>
+    /// <summary>The scheduler for background work. Default: the thread pool, or the book's scheduler.</summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <summary>The clock of leases and timeouts. Default: the system's.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Where to log. Default: nowhere; a book gives its own.</summary>
+    /// <summary>The logger factory. Default: no logging, or the book's logger factory.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 
     /// <summary>For the tool. Opening writes nothing and needs only the right to read, and reads work on a server where writes are unsafe,
@@ -75,7 +75,7 @@ public sealed record PostgresOptions
 
     internal string KeysSchema => $"{Schema}_keys";
 
-    /// <summary>Checks the values.</summary>
+    /// <summary>Validates the options.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public void Validate()
     {

@@ -4,7 +4,7 @@ namespace Daybook.Postgres.Tables;
 
 /// <summary>
 /// A read model in its own table: it returns the rows that each event changes. The changes of a batch are merged by key and written with
-/// one statement for each kind of change, in the transaction that moves the checkpoint; no row is read first. Carries
+/// one statement for each kind of change, in the transaction that moves the checkpoint; no row is read first. Mark the class with
 /// <see cref="ProjectionAttribute"/>.
 /// </summary>
 /// <remarks>
@@ -27,9 +27,9 @@ public interface ITableProjection<TRow>
     IEnumerable<string> AlsoCreate(string table) => [];
 }
 
-/// <summary>What an event does to a row.</summary>
+/// <summary>A change that an event makes to a row.</summary>
 /// <typeparam name="TRow">The row type.</typeparam>
-/// <param name="Kind">What is done.</param>
+/// <param name="Kind">The kind of change.</param>
 /// <param name="Row">The row; for a deletion only its key counts.</param>
 public readonly record struct RowChange<TRow>(RowChangeKind Kind, TRow Row)
     where TRow : class;
