@@ -2,7 +2,7 @@ using Daybook.Projections;
 
 namespace Daybook.Testing.Clusters;
 
-/// <summary>What a simulated cluster is like, beside its seed.</summary>
+/// <summary>Settings for a simulated cluster and the faults injected into it.</summary>
 public sealed record ClusterSettings
 {
     /// <summary>How many processes open the book. Default 3.</summary>
@@ -14,8 +14,7 @@ public sealed record ClusterSettings
     /// </summary>
     public bool IsSpread { get; init; }
 
-    /// <summary>Whether the store keeps one order across ledgers, as that of a single machine does. Null, the default,
-    /// lets the seed choose.</summary>
+    /// <summary>Whether the store orders appends across ledgers, as a single-machine store does. Default null: the seed decides.</summary>
     public bool? IsOrdered { get; init; }
 
     /// <summary>
@@ -24,18 +23,20 @@ public sealed record ClusterSettings
     /// </summary>
     public TimeSpan FaultEvery { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Which of the faults happen, counted from 1. Null, the default, for all.
-    /// A failure that was shrunk names those that it needs.</summary>
+    /// <summary>
+    /// The numbers of the faults to inject, counted from 1. Default null: all. A shrunk failure lists the faults that reproduce it.
+    /// </summary>
     public IReadOnlyCollection<int>? Faults { get; init; }
 
-    /// <summary>Which of the clients of <see cref="SimulatedCluster.RunClientsAsync"/> act, counted from 1. Null, the default,
-    /// for all.</summary>
+    /// <summary>
+    /// The numbers of the clients that <see cref="SimulatedCluster.RunClientsAsync"/> runs, counted from 1. Default null: all.
+    /// </summary>
     public IReadOnlyCollection<int>? Clients { get; init; }
 
-    /// <summary>Whether messages between partitions and processes are lost, doubled and reordered. Default true.</summary>
+    /// <summary>Whether messages between partitions and processes are lost, duplicated and reordered. Default true.</summary>
     public bool LosesMessages { get; init; } = true;
 
-    /// <summary>The simulated time after which a test that has not ended has failed. Default 10 minutes.</summary>
+    /// <summary>The test's timeout, in simulated time. Default 10 minutes.</summary>
     public TimeSpan Limit { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>What all processes take for the time of day; null for clocks that go on and differ by minutes.</summary>

@@ -3,9 +3,9 @@ using Daybook.Testing.Simulation;
 namespace Daybook.Testing.Clusters;
 
 /// <summary>
-/// Several processes with one book, on one thread, from one seed: the book is the real one; clocks, ledgers, leases and the messages
-/// between partitions are simulated, and fail. A test of it is an ordinary async method that sends commands from several clients and checks
-/// what must hold.
+/// Simulates several processes that share a book, deterministically from a seed and on one thread. The book is real, while clocks, ledgers,
+/// leases and messages between partitions are simulated and can fail. A test is an ordinary async method that sends commands from several
+/// clients and checks its invariants.
 /// <code>
 /// SimulatedCluster.Explore(seeds: 200, book => book.AddHandlersFrom&lt;Transfer&gt;(), async cluster =>
 /// {
@@ -38,7 +38,7 @@ public sealed class SimulatedCluster
     /// <summary>The clock of the simulation.</summary>
     public TimeProvider Time => _world.Scheduler.Time;
 
-    /// <summary>Random numbers that follow from the seed.</summary>
+    /// <summary>A random number generator derived from the seed.</summary>
     public Random Random => _world.Random;
 
     /// <summary>Whether the store keeps an order across ledgers.</summary>
@@ -53,22 +53,22 @@ public sealed class SimulatedCluster
     internal ClusterBug Bug => _world.Settings.Bug;
 
     /// <summary>Runs a test under one seed.</summary>
-    /// <param name="seed">Decides everything that happens.</param>
-    /// <param name="book">What is registered. It may be used for one run after another.</param>
+    /// <param name="seed">The seed, which determines the whole run.</param>
+    /// <param name="book">The book's registrations. The builder can be reused for consecutive runs.</param>
     /// <param name="test">The test.</param>
-    /// <param name="settings">What the cluster is like.</param>
-    /// <returns>Identifies what happened: the same seed gives the same value.</returns>
+    /// <param name="settings">The cluster's settings, or null for the defaults.</param>
+    /// <returns>A fingerprint of the run. The same seed gives the same value.</returns>
     /// <exception cref="SimulationException">The test failed or did not end; the message names the seed and the faults.</exception>
     public static ulong Run(int seed, DaybookBuilder book, Func<SimulatedCluster, Task> test, ClusterSettings? settings = null) =>
         TryRun(seed, book, test, settings ?? new ClusterSettings(), out var trace) is { } failure ? throw failure.ToException() : trace;
 
     /// <summary>Runs a test under many seeds, until one fails. That failure is shrunk:
     /// the same seed is run again with fewer faults and clients.</summary>
-    /// <param name="seeds">How many.</param>
+    /// <param name="seeds">The number of seeds to try.</param>
     /// <param name="configure">Registers handlers, projections and reactions.</param>
-    /// <param name="test">The test; it must begin anew each time.</param>
-    /// <param name="settings">What the cluster is like.</param>
-    /// <param name="firstSeed">Where to begin; a failing seed with <paramref name="seeds"/> 1 repeats the failure.</param>
+    /// <param name="test">The test. It must not keep state between runs.</param>
+    /// <param name="settings">The cluster's settings, or null for the defaults.</param>
+    /// <param name="firstSeed">The first seed. To reproduce a failure, pass its seed and set <paramref name="seeds"/> to 1.</param>
     /// <exception cref="SimulationException">The test failed; the message names the seed, the faults, and how to repeat it.</exception>
     public static void Explore(
         int seeds, Action<DaybookBuilder> configure, Func<SimulatedCluster, Task> test, ClusterSettings? settings = null, int firstSeed = 0)
@@ -84,11 +84,10 @@ public sealed class SimulatedCluster
     }
 
     /// <summary>
-    /// Runs clients at the same time. What the test checks must hold whichever of them act:
-    /// a failure is shrunk to the clients that it needs.
+    /// Runs clients concurrently. The test's assertions must hold for any subset of them, because shrinking a failure removes clients.
     /// </summary>
-    /// <param name="clients">How many.</param>
-    /// <param name="client">What each does; it is given its number, from 1.</param>
+    /// <param name="clients">The number of clients.</param>
+    /// <param name="client">A client's work. It receives the client's number, counted from 1.</param>
     public Task RunClientsAsync(int clients, Func<int, Task> client)
     {
         var acting = Enumerable.Range(1, clients).Where(number => _world.Settings.Clients?.Contains(number) != false).ToArray();
@@ -96,10 +95,10 @@ public sealed class SimulatedCluster
         return Task.WhenAll(acting.Select(client));
     }
 
-    /// <summary>Sends a command from a client, again under the same id for as long as its outcome is not known.</summary>
+    /// <summary>Sends a command, and retries it with the same id until its outcome is known.</summary>
     /// <param name="command">The command.</param>
     /// <param name="id">Its id; a new one by default.</param>
-    /// <exception cref="DaybookException">It can never be carried out, because of what it is or of its handler.</exception>
+    /// <exception cref="DaybookException">The command or its handler caused a permanent error.</exception>
     public ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CommandId? id = null)
         where TCommand : notnull
     {
@@ -109,7 +108,7 @@ public sealed class SimulatedCluster
 
     /// <summary>Sends a command once, to some process.</summary>
     /// <returns>The outcome, which may be in doubt; null when this attempt wrote nothing and never will.</returns>
-    /// <exception cref="DaybookException">It can never be carried out, because of what it is or of its handler.</exception>
+    /// <exception cref="DaybookException">The command or its handler caused a permanent error.</exception>
     public async ValueTask<Outcome?> TrySendAsync<TCommand>(TCommand command, CommandId id)
         where TCommand : notnull
     {
@@ -155,7 +154,7 @@ public sealed class SimulatedCluster
     }
 
     /// <summary>Ends the faults, heals the cluster and waits until every partition has an owner.</summary>
-    /// <returns>The book as its owner has it, or one of its owners, to look at projections and streams.</returns>
+    /// <returns>The book as opened by one of its owners, for inspecting projections and streams.</returns>
     public async ValueTask<Book> RestAsync()
     {
         _nemesis.Stop();
@@ -188,7 +187,7 @@ public sealed class SimulatedCluster
         return book.TruncateAsync(partition.Partition, new JournalOffset(Random.NextInt64((partition.Head?.Value ?? 0) + 1)));
     }).ConfigureAwait(false);
 
-    /// <summary>Makes an id for a command.</summary>
+    /// <summary>Creates a command id from the simulation's random numbers.</summary>
     public CommandId NewId()
     {
         var bytes = new byte[16];

@@ -1,4 +1,4 @@
 namespace Daybook.Testing.Compliance;
 
-/// <summary>A provider broke its contract; the message names the statement and the violation.</summary>
+/// <summary>The exception thrown when a provider violates its contract. The message names the check and the violation.</summary>
 public sealed class ComplianceException(string message) : Exception(message);

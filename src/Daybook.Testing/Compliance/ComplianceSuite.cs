@@ -3,8 +3,9 @@ using System.Reflection;
 namespace Daybook.Testing.Compliance;
 
 /// <summary>
-/// Statements that every provider of a contract must keep: the public parameterless methods of a suite that return a task. A test class
-/// derives from the suite, defines how to open the provider, and runs each statement on a fresh instance through <see cref="RunAsync"/>.
+/// The base class for suites that check a provider against a contract. Each public parameterless method that returns a task is one check,
+/// called a statement. Derive a test class from a suite, define how to open the provider, and run each statement on a new instance with
+/// <see cref="RunAsync"/>.
 /// </summary>
 public abstract class ComplianceSuite
 {
@@ -17,8 +18,8 @@ public abstract class ComplianceSuite
             .Select(method => method.Name)
             .Order(StringComparer.Ordinal)];
 
-    /// <summary>Runs one statement.</summary>
-    /// <exception cref="ComplianceException">The provider broke it.</exception>
+    /// <summary>Runs the check with the given name.</summary>
+    /// <exception cref="ComplianceException">The provider failed the check.</exception>
     protected Task RunAsync(string statement)
     {
         var method = GetType().GetMethod(statement, BindingFlags.Public | BindingFlags.Instance, Type.EmptyTypes)

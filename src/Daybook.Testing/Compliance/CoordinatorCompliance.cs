@@ -2,18 +2,17 @@ using Daybook.Coordination;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>What every <see cref="ICoordinator"/> must keep.</summary>
+/// <summary>The compliance suite for implementations of <see cref="ICoordinator"/>.</summary>
 public abstract partial class CoordinatorCompliance : ComplianceSuite
 {
     /// <summary>Opens a coordinator; the first call in a test gives an empty one. The suite does not dispose of it.</summary>
     protected abstract ValueTask<ICoordinator> OpenCoordinatorAsync();
 
-    /// <summary>Ends the coordinator as if its process were killed, and opens what is left;
-    /// null when its data end with the object.</summary>
+    /// <summary>Simulates a process crash and reopens the coordinator. Returns null, the default, if its data is not persistent.</summary>
     /// <param name="coordinator">The coordinator as it was opened.</param>
     protected virtual ValueTask<ICoordinator?> RestartAsync(ICoordinator coordinator) => ValueTask.FromResult<ICoordinator?>(null);
 
-    /// <summary>A record is what was written last.</summary>
+    /// <summary>Reading a record returns the value and version of its last write.</summary>
     public async Task Record_reads_back_with_the_version_of_its_last_write()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -27,7 +26,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, emptied, []);
     }
 
-    /// <summary>C2.</summary>
+    /// <summary>Creating a record that already exists fails and leaves it unchanged (invariant C2).</summary>
     public async Task Create_of_a_record_that_exists_loses()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -36,7 +35,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, created, [1]);
     }
 
-    /// <summary>Compare-and-set.</summary>
+    /// <summary>An update with a stale version fails and changes nothing.</summary>
     public async Task Update_with_a_stale_version_loses_and_changes_nothing()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -64,7 +63,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, record, [5]);
     }
 
-    /// <summary>A record made anew is not mistaken for the one that was deleted.</summary>
+    /// <summary>A deleted record is gone, and a recreated record never reuses its versions.</summary>
     public async Task Deleted_record_is_gone_and_its_version_never_comes_back()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -78,7 +77,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await Expect.FailsAsync(ErrorCode.VersionMismatch, () => coordinator.UpdateAsync("a", new byte[] { 4 }, second.Version).AsTask());
     }
 
-    /// <summary>Listing looks one level down.</summary>
+    /// <summary>Listing returns the direct children of a key, in order.</summary>
     public async Task Keys_one_level_down_are_listed_in_order()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -88,7 +87,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         Expect.Equal(0, (await coordinator.ListAsync("journal")).Count);
     }
 
-    /// <summary>J10.</summary>
+    /// <summary>Invalid keys and oversized values are rejected (invariant J10).</summary>
     public async Task J10_bad_keys_and_values_are_refused()
     {
         var coordinator = await OpenCoordinatorAsync();

@@ -2,22 +2,22 @@ using Daybook.Projections;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>Adds an amount to documents by key.</summary>
-/// <param name="Keys">The documents.</param>
-/// <param name="Amount">What is added; a document that comes to zero is deleted.</param>
+/// <summary>A test event that adds an amount to the documents with the given keys.</summary>
+/// <param name="Keys">The keys of the documents.</param>
+/// <param name="Amount">The amount to add. A document whose sum reaches zero is deleted.</param>
 public sealed record Added(decimal Amount, params string[] Keys);
 
 /// <summary>An event that the projection fails on.</summary>
 /// <param name="Inside">Throws from <c>Apply</c> for this key; null to throw from <c>KeysOf</c>.</param>
 public sealed record Broken(string? Inside = null);
 
-/// <summary>An event whose keys are returned as they stand, good or bad.</summary>
-/// <param name="Keys">The keys; null as a whole is returned as such.</param>
+/// <summary>A test event whose keys the projection returns unchanged, even if they are invalid.</summary>
+/// <param name="Keys">The keys to return, which may be null.</param>
 public sealed record Keyed(IEnumerable<string>? Keys);
 
-/// <summary>What the projection keeps.</summary>
+/// <summary>The document type of the compliance suite's projection.</summary>
 /// <param name="Sum">The sum, exact.</param>
-/// <param name="Count">How many events were counted, so that none has an effect twice.</param>
+/// <param name="Count">The number of events applied, which reveals duplicates.</param>
 /// <param name="Note">Any text.</param>
 public sealed record Tally(decimal Sum, long Count, string? Note = null);
 

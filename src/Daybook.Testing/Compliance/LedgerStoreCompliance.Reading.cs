@@ -4,7 +4,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class LedgerStoreCompliance
 {
-    /// <summary>Nothing is read beyond what is acknowledged.</summary>
+    /// <summary>Reading beyond the last acknowledged entry fails.</summary>
     public async Task Reading_beyond_the_last_entry_is_reported()
     {
         var store = await OpenStoreAsync();
@@ -21,7 +21,7 @@ public abstract partial class LedgerStoreCompliance
         });
     }
 
-    /// <summary>Both ends are included; an empty range gives nothing.</summary>
+    /// <summary>A range read includes both ends, and an empty range returns nothing.</summary>
     public async Task Range_is_read_with_both_ends()
     {
         var store = await OpenStoreAsync();
@@ -34,7 +34,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.Bytes(Bytes(7), (await reader.ReadAsync(new EntryId(7))).Data);
     }
 
-    /// <summary>Bytes that were read stay as they are.</summary>
+    /// <summary>The data of an entry that was read stays valid during later reads and writes.</summary>
     public async Task Entries_stay_valid_while_more_is_read_and_written()
     {
         var store = await OpenStoreAsync();
@@ -91,7 +91,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(!await Expect.SoonAsync(waiting));
     }
 
-    /// <summary>Waiting on a deleted ledger fails instead of lasting for ever.</summary>
+    /// <summary>Waiting on a deleted ledger fails instead of lasting forever.</summary>
     public async Task Waiting_fails_when_the_ledger_is_deleted()
     {
         var store = await OpenStoreAsync();

@@ -2,14 +2,13 @@ using Daybook.Ledgers;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>What every <see cref="ILedgerStore"/> must keep.</summary>
+/// <summary>The compliance suite for implementations of <see cref="ILedgerStore"/>.</summary>
 public abstract partial class LedgerStoreCompliance : ComplianceSuite
 {
     /// <summary>Opens a store; the first call in a test gives an empty one. The suite does not dispose of it.</summary>
     protected abstract ValueTask<ILedgerStore> OpenStoreAsync();
 
-    /// <summary>Ends the store as if its process were killed, and opens what is left;
-    /// null when the provider's data end with the object.</summary>
+    /// <summary>Simulates a process crash and reopens the store. Returns null, the default, if its data is not persistent.</summary>
     /// <param name="store">The store as it was opened.</param>
     protected virtual ValueTask<ILedgerStore?> RestartAsync(ILedgerStore store) => ValueTask.FromResult<ILedgerStore?>(null);
 

@@ -54,7 +54,7 @@ public abstract partial class ProjectionCompliance
         await ExpectInvalidAsync("belongs to a query", model.Query().Where(o => anyCase.Contains(o.Title)), cursor: cursor);
     }
 
-    /// <summary>A sum is that of C# over the documents in key order, also where it is rounded or overflows.</summary>
+    /// <summary>A sum equals the C# sum of the documents in key order, including rounding and overflow.</summary>
     public async Task Query_sums_as_CSharp_does()
     {
         var generator = new OfferGenerator(seed: 6);

@@ -43,7 +43,10 @@ public abstract partial class ProjectionCompliance
         }
     }
 
-    /// <summary>If the documents on both sides of a cursor are gone, others supply what it left out, or it is rejected.</summary>
+    /// <summary>
+    /// If the documents on both sides of a shortened cursor are deleted, the query finds its exact position from other documents or rejects
+    /// the cursor.
+    /// </summary>
     public async Task Query_never_guesses_the_place_of_a_cursor()
     {
         var (start, middle) = (new string('s', 500), new string('m', 500));

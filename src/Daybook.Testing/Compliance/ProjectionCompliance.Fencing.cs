@@ -4,7 +4,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
-    /// <summary>F2: an owner that was overtaken writes nothing.</summary>
+    /// <summary>A batch with a stale epoch is rejected and has no effect (invariant F2).</summary>
     public async Task F2_a_batch_of_an_overtaken_epoch_is_refused_and_has_no_effect()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -19,7 +19,7 @@ public abstract partial class ProjectionCompliance
         Expect.Equal(new JournalOffset(1), await writer.StartAsync(default, new Epoch(3)));
     }
 
-    /// <summary>F2: nor does it get its claim back.</summary>
+    /// <summary>A writer cannot claim a partition with a stale epoch (invariant F2).</summary>
     public async Task F2_a_start_with_an_overtaken_epoch_is_refused()
     {
         var (_, writer, _) = await OpenAsync(0);
@@ -28,7 +28,7 @@ public abstract partial class ProjectionCompliance
         await writer.ApplyAsync(new ProjectionScript(0).Add(new Added(1, "a")).Batch(epoch: 3));
     }
 
-    /// <summary>F2: an epoch that was never claimed may not write, however high.</summary>
+    /// <summary>A batch whose epoch has not claimed the partition is rejected, however high the epoch is (invariant F2).</summary>
     public async Task F2_a_batch_without_a_claim_is_refused()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -39,7 +39,7 @@ public abstract partial class ProjectionCompliance
         await ExpectNoneAsync(model);
     }
 
-    /// <summary>F2: a claim is for one partition.</summary>
+    /// <summary>Claiming one partition does not affect the others (invariant F2).</summary>
     public async Task F2_a_claim_of_one_partition_leaves_the_others_alone()
     {
         var (_, writer, model) = await OpenAsync(0, 1);
@@ -48,7 +48,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 1, 1);
     }
 
-    /// <summary>F8: rows, checkpoint and epoch are in one transaction, over a restart too.</summary>
+    /// <summary>Rows, checkpoint and epoch are committed together, and agree after a restart (invariant F8).</summary>
     public async Task F8_rows_checkpoint_and_epoch_are_found_together_after_a_restart()
     {
         var (sink, writer, _) = await OpenAsync(0);
@@ -65,7 +65,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(restarted.ReadModel(Code), "b", 2, 1);
     }
 
-    /// <summary>F8: a batch may come twice.</summary>
+    /// <summary>A redelivered batch has no second effect (invariant F8).</summary>
     public async Task F8_a_batch_delivered_again_has_no_second_effect()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -78,7 +78,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 7, 3);
     }
 
-    /// <summary>A checkpoint never jumps.</summary>
+    /// <summary>A batch that starts after the checkpoint is rejected, so that no event is skipped.</summary>
     public async Task F8_a_batch_behind_the_checkpoint_is_refused_so_that_nothing_is_skipped()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -89,7 +89,9 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 3, 2);
     }
 
-    /// <summary>F8: for any delivery, in any batches and by any owner, the state is the fold of a prefix.</summary>
+    /// <summary>
+    /// With any batch boundaries, redeliveries and takeovers, the documents reflect exactly the events up to the checkpoint (invariant F8).
+    /// </summary>
     public async Task F8_random_pieces_redelivery_and_takeovers_give_the_fold_of_a_prefix()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -117,7 +119,7 @@ public abstract partial class ProjectionCompliance
         }
     }
 
-    /// <summary>Partitions may meet in one document.</summary>
+    /// <summary>Partitions that update the same document concurrently lose no updates.</summary>
     public async Task F8_partitions_that_write_the_same_documents_at_once_lose_nothing()
     {
         var (_, writer, model) = await OpenAsync(0, 1, 2, 3);

@@ -5,7 +5,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
-    /// <summary>J8: a batch with poison in it has no effect at all, and the error names the event.</summary>
+    /// <summary>A batch with an event that cannot be applied has no effect, and the error names the event (invariant J8).</summary>
     public async Task J8_poison_leaves_nothing_behind_and_is_named()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -22,7 +22,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 1, 1);
     }
 
-    /// <summary>J8: poison of one partition does not touch what others apply at the same time.</summary>
+    /// <summary>A failing event in one partition does not affect concurrent batches from other partitions (invariant J8).</summary>
     public async Task J8_poison_of_one_partition_does_not_touch_the_others()
     {
         var (_, writer, model) = await OpenAsync(0, 1, 2, 3);
@@ -39,7 +39,9 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "shared", 4, 4);
     }
 
-    /// <summary>J8: keys that cannot be stored, or that two sinks would order or store differently, are poison.</summary>
+    /// <summary>
+    /// An event fails if one of its keys cannot be stored, or would be sorted or stored differently by different sinks (invariant J8).
+    /// </summary>
     public async Task J8_bad_keys_are_poison()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -53,7 +55,7 @@ public abstract partial class ProjectionCompliance
         await ExpectNoneAsync(model);
     }
 
-    /// <summary>Keys that are allowed come back as they were.</summary>
+    /// <summary>Valid keys of any length and script read back unchanged.</summary>
     public async Task Keys_of_any_length_and_script_are_kept()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -65,7 +67,7 @@ public abstract partial class ProjectionCompliance
         Expect.Equal(keys.Length, (await KeysAsync(model.QueryAsync())).Count);
     }
 
-    /// <summary>A set of keys, not a list.</summary>
+    /// <summary>An event that lists a key twice is applied to that document once.</summary>
     public async Task A_key_named_twice_for_one_event_counts_once()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -73,7 +75,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 2, 2);
     }
 
-    /// <summary>Null deletes, whether the document was stored before or came up in the same batch.</summary>
+    /// <summary>Returning null deletes a document, whether it was stored earlier or created in the same batch.</summary>
     public async Task A_document_folded_to_null_is_gone_and_may_come_again()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -89,7 +91,7 @@ public abstract partial class ProjectionCompliance
         Expect.Equal("b", string.Join(",", await KeysAsync(model.QueryAsync())));
     }
 
-    /// <summary>Money is not rounded.</summary>
+    /// <summary>Decimals keep every digit and their scale.</summary>
     public async Task Decimals_are_exact_to_the_last_digit_and_keep_their_scale()
     {
         var (sink, writer, model) = await OpenAsync(0);
@@ -107,7 +109,7 @@ public abstract partial class ProjectionCompliance
         }
     }
 
-    /// <summary>A range from a key, either way.</summary>
+    /// <summary>A key range query returns documents in code point order, from a given key, in either direction and up to a limit.</summary>
     public async Task Queries_go_by_code_point_from_a_key_in_either_direction_up_to_a_limit()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -127,7 +129,7 @@ public abstract partial class ProjectionCompliance
         await ExpectKeysAsync([], model.QueryAsync(limit: 0));
     }
 
-    /// <summary>Many documents need no query each.</summary>
+    /// <summary>Several documents can be read by key in one call.</summary>
     public async Task Several_documents_are_read_by_their_keys()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -138,7 +140,7 @@ public abstract partial class ProjectionCompliance
         Expect.Equal(0, (await model.GetManyAsync([])).Count);
     }
 
-    /// <summary>An application may come before its projections.</summary>
+    /// <summary>A read before the projection has first started returns nothing, and does not fail.</summary>
     public async Task A_read_before_the_first_start_finds_nothing()
     {
         var sink = await OpenSinkAsync();
@@ -146,7 +148,7 @@ public abstract partial class ProjectionCompliance
         await ExpectNoneAsync(sink.ReadModel(Code));
     }
 
-    /// <summary>A query sees one moment.</summary>
+    /// <summary>A running query does not see concurrent writes.</summary>
     public async Task A_query_under_way_does_not_see_what_is_written_meanwhile()
     {
         var (_, writer, model) = await OpenAsync(0);

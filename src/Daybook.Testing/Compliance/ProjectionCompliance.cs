@@ -3,7 +3,7 @@ using Daybook.Projections;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>What every <see cref="IProjectionSink"/> must keep.</summary>
+/// <summary>The compliance suite for implementations of <see cref="IProjectionSink"/>.</summary>
 public abstract partial class ProjectionCompliance : ComplianceSuite
 {
     private static readonly CountingProjection Code = new();
@@ -11,8 +11,7 @@ public abstract partial class ProjectionCompliance : ComplianceSuite
     /// <summary>Opens a sink; the first call in a test gives an empty one. The suite does not dispose of it.</summary>
     protected abstract ValueTask<IProjectionSink> OpenSinkAsync();
 
-    /// <summary>Ends the sink as if its process were killed, and opens what is left;
-    /// null when the provider's data end with the object.</summary>
+    /// <summary>Simulates a process crash and reopens the sink. Returns null, the default, if its data is not persistent.</summary>
     /// <param name="sink">The sink as it was opened.</param>
     protected virtual ValueTask<IProjectionSink?> RestartAsync(IProjectionSink sink) => ValueTask.FromResult<IProjectionSink?>(null);
 

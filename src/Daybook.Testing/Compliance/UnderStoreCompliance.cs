@@ -2,18 +2,17 @@ using Daybook.Tiering;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>What every <see cref="IUnderStore"/> must keep.</summary>
+/// <summary>The compliance suite for implementations of <see cref="IUnderStore"/>.</summary>
 public abstract class UnderStoreCompliance : ComplianceSuite
 {
     /// <summary>Opens an under-store; the first call in a test gives an empty one. The suite does not dispose of it.</summary>
     protected abstract ValueTask<IUnderStore> OpenStoreAsync();
 
-    /// <summary>Ends the under-store as if this process were killed, and opens what is left;
-    /// null when its data end with the object.</summary>
+    /// <summary>Simulates a process crash and reopens the under-store. Returns null, the default, if its data is not persistent.</summary>
     /// <param name="store">The under-store as it was opened.</param>
     protected virtual ValueTask<IUnderStore?> RestartAsync(IUnderStore store) => ValueTask.FromResult<IUnderStore?>(null);
 
-    /// <summary>Bytes come back as they were put, from any offset.</summary>
+    /// <summary>Any byte range of an object reads back unchanged.</summary>
     public async Task Object_is_read_in_any_part()
     {
         var store = await OpenStoreAsync();
@@ -28,7 +27,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         Expect.Equal(0, await store.ReadAsync("a/b/1", 1L << 40, new byte[100]));
     }
 
-    /// <summary>Small and large objects are kept alike.</summary>
+    /// <summary>Empty and large objects are stored, and oversized ones are rejected.</summary>
     public async Task Empty_and_large_objects_are_kept()
     {
         var store = await OpenStoreAsync();
@@ -40,7 +39,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await Expect.FailsAsync(ErrorCode.TooLarge, () => store.PutAsync("larger", new byte[IUnderStore.MaxObjectBytes + 1]).AsTask());
     }
 
-    /// <summary>What was put is there after the process was killed.</summary>
+    /// <summary>Writes and deletions survive a process crash.</summary>
     public async Task Object_outlives_a_restart()
     {
         var store = await OpenStoreAsync();
@@ -53,7 +52,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectMissingAsync(restarted, "deleted");
     }
 
-    /// <summary>A put whose answer was lost is repeated.</summary>
+    /// <summary>Writing the same object again, as after a lost response, succeeds and changes nothing.</summary>
     public async Task Repeating_a_put_changes_nothing()
     {
         var store = await OpenStoreAsync();
@@ -63,7 +62,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         Expect.Equal(1, await store.ListAsync("").CountAsync());
     }
 
-    /// <summary>Objects never change.</summary>
+    /// <summary>Writing different content under an existing name fails.</summary>
     public async Task Other_content_under_the_same_name_is_refused()
     {
         var store = await OpenStoreAsync();
@@ -74,7 +73,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectAsync(store, "a", Bytes(6, 1000));
     }
 
-    /// <summary>What does not exist is reported, and its deletion is no error.</summary>
+    /// <summary>Reading a missing object fails, and deleting it does nothing.</summary>
     public async Task Missing_object_is_reported()
     {
         var store = await OpenStoreAsync();
@@ -90,7 +89,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectAsync(store, "a/b", Bytes(9, 10));
     }
 
-    /// <summary>A prefix ends at a slash.</summary>
+    /// <summary>Listing returns the objects under a prefix, which matches only whole path segments.</summary>
     public async Task Listing_gives_what_lies_under_a_prefix()
     {
         var store = await OpenStoreAsync();
@@ -104,7 +103,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectListedAsync(store, "b", []);
     }
 
-    /// <summary>More objects than a service returns in one answer.</summary>
+    /// <summary>Listing is complete even if the objects do not fit in one page of the service's response.</summary>
     public async Task Listing_is_complete_over_many_objects()
     {
         var store = await OpenStoreAsync();
@@ -113,7 +112,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectListedAsync(store, "many", names);
     }
 
-    /// <summary>Several callers may use it at the same time.</summary>
+    /// <summary>Objects can be written, read and deleted concurrently.</summary>
     public async Task Objects_are_put_read_and_deleted_at_once()
     {
         var store = await OpenStoreAsync();
@@ -127,7 +126,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         Expect.Equal(10, await store.ListAsync("o").CountAsync());
     }
 
-    /// <summary>A name that another provider could not keep is refused by all.</summary>
+    /// <summary>Object names must be valid coordination keys, so that every provider accepts the same names.</summary>
     public async Task Names_have_the_form_of_coordination_keys()
     {
         var store = await OpenStoreAsync();

@@ -5,12 +5,11 @@ using Daybook.Scheduling;
 namespace Daybook.Testing.Faults;
 
 /// <summary>
-/// A ledger store that injects faults into one that works: holds appends or their acknowledgements back, fails them, loses
-/// what it holds, or breaks a promise of the contract on purpose so that a checker can be shown to notice. One order of what is held is
-/// kept over all ledgers; on a store that orders across ledgers nothing overtakes what is held.
+/// Wraps a ledger store to inject faults. It can hold back, fail or lose appends, hold back acknowledgements, or violate the contract to
+/// test a checker. Held appends of all ledgers form one queue. If the store orders across ledgers, no append overtakes a held one.
 /// </summary>
-/// <param name="inner">The store that works.</param>
-/// <param name="scheduler">Runs those who waited for what was held; null for the thread pool.</param>
+/// <param name="inner">The store to wrap.</param>
+/// <param name="scheduler">The scheduler that runs the continuations of held appends, or null for the thread pool.</param>
 public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? scheduler = null) : ILedgerStore, IPurgingStore
 {
     private readonly HeldAppends _held = new(scheduler ?? Scheduler.ThreadPool);
@@ -38,14 +37,16 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     /// entries.</summary>
     public bool AcknowledgeEarly { get; set; }
 
-    /// <summary>Breach of the contract: appends throw this from their call instead of giving a task that fails. Null for none.</summary>
+    /// <summary>
+    /// Creates an exception that appends throw synchronously, violating the contract, instead of returning a failed task. Null disables
+    /// this.
+    /// </summary>
     public Func<Exception>? ThrowFromAppends { get; set; }
 
-    /// <summary>While it is not completed, reads of entries do not come back, and pay no attention to their tokens.
-    /// Null for none.</summary>
+    /// <summary>A task that blocks all entry reads until it completes, even if they are cancelled. Null disables this.</summary>
     public Task? StuckReads { get; set; }
 
-    /// <summary>The failure of every read of a ledger; null, or a null result, to let reads through.</summary>
+    /// <summary>Returns the exception that reads of a ledger throw. If it is null or returns null, reads proceed.</summary>
     public Func<LedgerId, Exception?>? ThrowFromReads { get; set; }
 
     /// <summary>How many appends are held.</summary>
@@ -59,7 +60,7 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     /// <param name="ledger">Null for every ledger.</param>
     public void HoldAcknowledgements(LedgerId? ledger = null) => For(ledger).Holds = HoldMode.Acknowledgements;
 
-    /// <summary>Passes on what is held, in order, and stops holding.</summary>
+    /// <summary>Releases the held appends in order, and stops holding new ones.</summary>
     /// <param name="ledger">Null for every ledger.</param>
     public void Release(LedgerId? ledger = null)
     {
@@ -67,7 +68,7 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
         _held.Release(ledger, int.MaxValue);
     }
 
-    /// <summary>Passes on the first appends that are held, and goes on holding.</summary>
+    /// <summary>Releases the given number of oldest held appends, and keeps holding the rest.</summary>
     public void ReleaseNext(int count = 1)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
@@ -81,9 +82,11 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
         return _held.WhenCountAsync(count, cancellationToken);
     }
 
-    /// <summary>Loses what is held, as a crash of the machine does: the first <paramref name="keep"/> are written, the others never; tasks
-    /// fail with <see cref="ErrorCode.StoreFailed"/>, and so does every later append of these writers. On a store that orders across
-    /// ledgers every writer there is dies with them, since nothing may become durable after what was lost.</summary>
+    /// <summary>
+    /// Loses the held appends, as a machine crash would. Only the first <paramref name="keep"/> are written. The rest fail with
+    /// <see cref="ErrorCode.StoreFailed"/>, as do later appends by their writers. If the store orders across ledgers, all existing writers
+    /// fail, because nothing may become durable after a lost append.
+    /// </summary>
     public void LoseHeld(int keep = 0)
     {
         lock (Order)
@@ -94,9 +97,9 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
         }
     }
 
-    /// <summary>Makes the next append and all after it on its ledger fail as the contract allows: outcome unknown, writer dead.</summary>
+    /// <summary>Fails the next append with an unknown outcome, and all later appends to its ledger, as the contract allows.</summary>
     /// <param name="ledger">Null for every ledger.</param>
-    /// <param name="written">Whether the first of them is written all the same.</param>
+    /// <param name="written">Whether the first failed append is still written.</param>
     public void FailAppends(LedgerId? ledger = null, bool written = false) =>
         For(ledger).Failure = written ? AppendFailure.Written : AppendFailure.NotWritten;
 

@@ -3,31 +3,34 @@ using Daybook.Tiering;
 
 namespace Daybook.Testing.Faults;
 
-/// <summary>An under-store that injects faults into one that works, or lies so that a check can be shown to notice.</summary>
-/// <param name="inner">The under-store that works.</param>
+/// <summary>Wraps an under-store to inject failures, or to return wrong results that test a checker.</summary>
+/// <param name="inner">The under-store to wrap.</param>
 public sealed class FaultyUnderStore(IUnderStore inner) : IUnderStore
 {
     private const int ReadsBeforeLedgerLeaves = 2;
     private readonly ConcurrentDictionary<string, int> _readsOf = new(StringComparer.Ordinal);
     private int _reads;
 
-    /// <summary>The failure of a call, given the name of its object or prefix; null, or a null result, to let it through.</summary>
+    /// <summary>
+    /// Returns the exception that a call throws, given its object name or prefix. If it is null or returns null, the call proceeds.
+    /// </summary>
     public Func<string, Exception?>? Throw { get; set; }
 
-    /// <summary>While it is not completed, puts and reads that begin do not go on. Null for none.</summary>
+    /// <summary>A task that blocks new writes and reads until it completes. Null disables this.</summary>
     public Task? Stuck { get; set; }
 
     /// <summary>Seeded bug: the objects whose puts report success and store nothing. Null for none.</summary>
     public Func<string, bool>? Loses { get; set; }
 
-    /// <summary>Seeded bug: the objects that are deleted once they were verified, as if their ledgers left without that.
-    /// Null for none.</summary>
+    /// <summary>
+    /// Seeded bug: selects objects to delete after they are verified, as if their ledgers had been offloaded unverified. Null for none.
+    /// </summary>
     public Func<string, bool>? Forgets { get; set; }
 
-    /// <summary>Seeded bug: the reads that have one bit wrong, given the name of the object. Null for none.</summary>
+    /// <summary>Seeded bug: selects, by name, the objects whose reads return a flipped bit. Null for none.</summary>
     public Func<string, bool>? Changes { get; set; }
 
-    /// <summary>How many reads there were.</summary>
+    /// <summary>The number of reads so far.</summary>
     public int Reads => _reads;
 
     /// <inheritdoc/>

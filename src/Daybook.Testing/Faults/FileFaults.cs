@@ -9,7 +9,9 @@ public sealed class FileFaults
     /// <summary>Seeded bug: a sync that reports success and makes nothing durable.</summary>
     public bool LyingSync { get; set; }
 
-    /// <summary>Locks keep nobody out, as on a network file system that does not enforce them; the earlier owner can only notice.</summary>
+    /// <summary>
+    /// Whether file locks are not enforced, as on some network file systems. The earlier owner can only detect that it lost the lock.
+    /// </summary>
     public bool IgnoreLocks { get; set; }
 
     /// <summary>Refuses to replace or delete an open file, and to create a name that Windows reserves or that differs from another only in
@@ -20,19 +22,19 @@ public sealed class FileFaults
     /// then fails once or twice, as on Windows, before it succeeds. Default 0.</summary>
     public double SharingViolationRate { get; set; }
 
-    /// <summary>How many bytes the disk has for the files together; reserving or writing beyond it fails with "disk full". Default:
-    /// no limit.</summary>
+    /// <summary>The disk's capacity in bytes. Reserving or writing beyond it fails with "disk full". Default: no limit.</summary>
     public long SpaceBytes { get; set; } = long.MaxValue;
 
-    /// <summary>Fails one operation of a kind.</summary>
+    /// <summary>Makes one upcoming operation of the given kind fail.</summary>
     /// <param name="operation">The kind.</param>
-    /// <param name="skip">How many of them succeed before.</param>
-    /// <param name="with">What is thrown; null for an <see cref="IOException"/>.</param>
+    /// <param name="skip">The number of such operations that succeed first.</param>
+    /// <param name="with">The exception to throw, or null for an <see cref="IOException"/>.</param>
     public void FailNext(FileOperation operation, int skip = 0, Exception? with = null) =>
         _failures[operation] = (skip, with ?? new IOException($"Injected: {operation} failed."));
 
-    /// <summary>Stops the machine in the middle of the n-th operation from here that changes anything; see
-    /// <see cref="SimulatedFileSystem.Crash"/>.</summary>
+    /// <summary>
+    /// Crashes the simulated machine during the n-th mutating operation from now. See <see cref="SimulatedFileSystem.Crash"/>.
+    /// </summary>
     public void CrashAfter(int mutations) => _mutationsLeft = mutations;
 
     /// <summary>Forgets every planned failure and crash.</summary>

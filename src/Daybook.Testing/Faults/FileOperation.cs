@@ -1,12 +1,12 @@
 namespace Daybook.Testing.Faults;
 
-/// <summary>What a <see cref="SimulatedFileSystem"/> can be made to fail.</summary>
+/// <summary>The operations of a <see cref="SimulatedFileSystem"/> that can be made to fail.</summary>
 public enum FileOperation
 {
     /// <summary>Opening or creating a file.</summary>
     Open,
 
-    /// <summary>Reading.</summary>
+    /// <summary>Reading from a file.</summary>
     Read,
 
     /// <summary>Writing; a part of the bytes may have been written before it fails.</summary>
@@ -15,19 +15,19 @@ public enum FileOperation
     /// <summary>Reserving space.</summary>
     Allocate,
 
-    /// <summary>Cutting or extending.</summary>
+    /// <summary>Truncating or extending a file.</summary>
     SetLength,
 
-    /// <summary>Making a file's bytes durable; those that were not written out are then lost, though they still read back.</summary>
+    /// <summary>Flushing a file to disk. After a failure, unflushed bytes never become durable, although reads still return them.</summary>
     Sync,
 
-    /// <summary>Renaming.</summary>
+    /// <summary>Renaming a file.</summary>
     Rename,
 
-    /// <summary>Deleting.</summary>
+    /// <summary>Deleting a file.</summary>
     Delete,
 
-    /// <summary>Making names durable.</summary>
+    /// <summary>Flushing a directory's entries to disk.</summary>
     SyncDirectory,
 
     /// <summary>Creating a folder or taking a lock.</summary>

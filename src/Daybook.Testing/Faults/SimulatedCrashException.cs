@@ -1,4 +1,4 @@
 namespace Daybook.Testing.Faults;
 
-/// <summary>The machine stopped at this operation, or had stopped before it.</summary>
+/// <summary>The exception thrown by a file operation during or after a simulated crash.</summary>
 public sealed class SimulatedCrashException() : IOException("The simulated machine has stopped.");

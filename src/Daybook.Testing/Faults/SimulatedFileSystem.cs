@@ -3,12 +3,11 @@ using Daybook.Files;
 namespace Daybook.Testing.Faults;
 
 /// <summary>
-/// Files in memory that can lose what was not synced, as real ones do: after <see cref="Crash"/> any subset of the unsynced 512-byte
-/// sectors is there, some of them torn, and of the unsynced names a prefix. Failures and crashes are planned through <see cref="Faults"/>.
-/// The same seed and the same calls give the same bytes. On request it also <see cref="FileFaults.WindowsRules">refuses what Windows
-/// refuses</see>.
+/// An in-memory file system that loses unsynced data as a real one does. A <see cref="Crash"/> keeps a random subset of the unsynced
+/// 512-byte sectors, some torn, and a prefix of the unsynced directory changes. Plan failures and crashes with <see cref="Faults"/>. The
+/// same seed and calls give the same bytes. <see cref="FileFaults.WindowsRules"/> adds the restrictions of Windows.
 /// </summary>
-/// <param name="seed">Decides what survives.</param>
+/// <param name="seed">The seed that determines which data survives a crash.</param>
 public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
 {
     private readonly Dictionary<string, IFolderLock> _locks = [];
@@ -16,7 +15,7 @@ public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
     private int _life;
     private bool _stopped;
 
-    /// <summary>What is to go wrong.</summary>
+    /// <summary>The faults to inject.</summary>
     public FileFaults Faults { get; } = new();
 
     internal Lock Gate { get; } = new();
@@ -25,7 +24,7 @@ public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
 
     internal SimulatedWindows Windows => field ??= new(Faults, _names, seed);
 
-    /// <summary>The power fails and comes back: what was not durable is there or not, files and locks that were open are gone.</summary>
+    /// <summary>Simulates a power failure and restart. Unsynced data may be lost, open files are closed, and locks are released.</summary>
     public void Crash()
     {
         lock (Gate)
@@ -35,22 +34,26 @@ public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
         }
     }
 
-    /// <summary>The process is killed: files and locks that were open are gone, what was written is there, durable or not.</summary>
+    /// <summary>
+    /// Simulates killing the process. Open files are closed and locks are released, but all written data is kept, synced or not.
+    /// </summary>
     public void Kill()
     {
         lock (Gate)
             Restart();
     }
 
-    /// <summary>The same files for one process: what is left of it after <see cref="Crash"/> or <see cref="Kill"/> can do nothing more, as
-    /// a thread that has not noticed yet otherwise could.</summary>
+    /// <summary>
+    /// Returns a view of the file system for one process. It stops working after <see cref="Crash"/> or <see cref="Kill"/>, so that the
+    /// process's leftover threads cannot touch the files.
+    /// </summary>
     public IFileSystem ForOneProcess()
     {
         lock (Gate)
             return new SimulatedLife(this, _life);
     }
 
-    /// <summary>Damages a file where it lies.</summary>
+    /// <summary>Corrupts a file by flipping one bit at the given byte offset.</summary>
     public void FlipBit(string path, long offset, int bit = 0)
     {
         lock (Gate)

@@ -3,12 +3,12 @@ namespace Daybook.Testing.Histories;
 /// <summary>What the caller knows about an operation it invoked.</summary>
 public enum Completion
 {
-    /// <summary>Nothing: it may have taken effect, may do so at any later time, or never.</summary>
+    /// <summary>The outcome is unknown. The operation may have taken effect, may do so later, or may never do so.</summary>
     Info,
 
-    /// <summary>It took effect between invocation and completion and answered.</summary>
+    /// <summary>The operation took effect between its invocation and completion, and returned a result.</summary>
     Ok,
 
-    /// <summary>It did not happen and never will.</summary>
+    /// <summary>The operation did not take effect and never will.</summary>
     Fail,
 }

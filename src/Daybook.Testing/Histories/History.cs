@@ -1,13 +1,13 @@
 namespace Daybook.Testing.Histories;
 
-/// <summary>What a set of concurrent clients asked and saw: operations in order of invocation.</summary>
-/// <typeparam name="TCall">What was asked.</typeparam>
-/// <typeparam name="TReturn">What was answered.</typeparam>
+/// <summary>The recorded operations of concurrent clients, in order of invocation.</summary>
+/// <typeparam name="TCall">The request type.</typeparam>
+/// <typeparam name="TReturn">The response type.</typeparam>
 public sealed class History<TCall, TReturn>
 {
     private readonly Operation<TCall, TReturn>[] _operations;
 
-    /// <summary>A history of operations, which are put in order of invocation and numbered anew.</summary>
+    /// <summary>Creates a history. The operations are sorted by invocation time and renumbered.</summary>
     /// <exception cref="ArgumentException">An operation completes before it is invoked, or has a completion where its outcome is
     /// unknown.</exception>
     public History(IEnumerable<Operation<TCall, TReturn>> operations)

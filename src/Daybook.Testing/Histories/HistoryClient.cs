@@ -1,8 +1,8 @@
 namespace Daybook.Testing.Histories;
 
 /// <summary>One sequential client of a system under test. Not for concurrent use: one client for each concurrent caller.</summary>
-/// <typeparam name="TCall">What is asked.</typeparam>
-/// <typeparam name="TReturn">What is answered.</typeparam>
+/// <typeparam name="TCall">The request type.</typeparam>
+/// <typeparam name="TReturn">The response type.</typeparam>
 public sealed class HistoryClient<TCall, TReturn>
 {
     private readonly HistoryRecorder<TCall, TReturn> _recorder;
@@ -13,8 +13,9 @@ public sealed class HistoryClient<TCall, TReturn>
     public ProcessId Process { get; private set; }
 
     /// <summary>
-    /// Records <paramref name="call"/>, does it, records how it ended. An exception counts as an unknown outcome and is thrown on;
-    /// turn those that prove that nothing happened into <see cref="Completion.Fail"/> inside <paramref name="send"/>.
+    /// Executes <paramref name="call"/> and records its invocation and outcome. An exception is recorded as an unknown outcome and
+    /// rethrown. If an exception proves that nothing happened, catch it in <paramref name="send"/> and return
+    /// <see cref="Completion.Fail"/>.
     /// </summary>
     public async Task<Observed<TReturn>> RunAsync(
         TCall call, Func<TCall, CancellationToken, Task<Observed<TReturn>>> send, CancellationToken cancellationToken = default)

@@ -1,11 +1,11 @@
 namespace Daybook.Testing.Histories;
 
 /// <summary>
-/// Writes down what concurrent clients ask and see. Safe to use from any thread: a lock puts all events in one order, an invocation
-/// before the call is sent and a completion after its answer arrived, so the order recorded never contradicts real time.
+/// Records the requests and responses of concurrent clients. It is thread-safe. An invocation is recorded before its request is sent, and a
+/// completion after its response arrives, so the recorded order never contradicts real time.
 /// </summary>
-/// <typeparam name="TCall">What is asked.</typeparam>
-/// <typeparam name="TReturn">What is answered.</typeparam>
+/// <typeparam name="TCall">The request type.</typeparam>
+/// <typeparam name="TReturn">The response type.</typeparam>
 public sealed class HistoryRecorder<TCall, TReturn>
 {
     private readonly Lock _gate = new();
@@ -14,16 +14,16 @@ public sealed class HistoryRecorder<TCall, TReturn>
     private int _processes;
     private long _ticks;
 
-    /// <summary>A process that no other caller has got.</summary>
+    /// <summary>Allocates an unused process id.</summary>
     public ProcessId NewProcess()
     {
         lock (_gate) return new ProcessId(_processes++);
     }
 
-    /// <summary>A client that records each call it makes and takes a new process after each unknown outcome.</summary>
+    /// <summary>Creates a client that records its calls, and switches to a new process id after each unknown outcome.</summary>
     public HistoryClient<TCall, TReturn> NewClient() => new(this);
 
-    /// <summary>Notes an invocation; call it before the request is sent.</summary>
+    /// <summary>Records an invocation; call it before the request is sent.</summary>
     /// <exception cref="InvalidOperationException">The process has an operation open, or one that ended with an unknown
     /// outcome.</exception>
     public PendingOperation<TCall, TReturn> Invoke(ProcessId process, TCall call)

@@ -2,26 +2,26 @@ using System.Globalization;
 
 namespace Daybook.Testing.Histories;
 
-/// <summary>A place in the order of a history's events. Only the order means something, not the distance.</summary>
+/// <summary>A position in the order of a history's events. Only the order is meaningful, not the distance.</summary>
 /// <param name="Tick">The number of events before this one.</param>
 public readonly record struct LogicalTime(long Tick) : IComparable<LogicalTime>
 {
-    /// <summary>After every event: the completion of an operation whose outcome is unknown.</summary>
+    /// <summary>A time later than every event, used as the completion time of an operation with an unknown outcome.</summary>
     public static readonly LogicalTime Never = new(long.MaxValue);
 
     /// <inheritdoc />
     public int CompareTo(LogicalTime other) => Tick.CompareTo(other.Tick);
 
-    /// <summary>Whether <paramref name="left"/> came first.</summary>
+    /// <summary>Whether <paramref name="left"/> is earlier than <paramref name="right"/>.</summary>
     public static bool operator <(LogicalTime left, LogicalTime right) => left.Tick < right.Tick;
 
-    /// <summary>Whether <paramref name="left"/> came last.</summary>
+    /// <summary>Whether <paramref name="left"/> is later than <paramref name="right"/>.</summary>
     public static bool operator >(LogicalTime left, LogicalTime right) => left.Tick > right.Tick;
 
-    /// <summary>Whether <paramref name="left"/> did not come last.</summary>
+    /// <summary>Whether <paramref name="left"/> is earlier than or equal to <paramref name="right"/>.</summary>
     public static bool operator <=(LogicalTime left, LogicalTime right) => left.Tick <= right.Tick;
 
-    /// <summary>Whether <paramref name="left"/> did not come first.</summary>
+    /// <summary>Whether <paramref name="left"/> is later than or equal to <paramref name="right"/>.</summary>
     public static bool operator >=(LogicalTime left, LogicalTime right) => left.Tick >= right.Tick;
 
     /// <inheritdoc />

@@ -9,12 +9,12 @@ public readonly record struct Observed<TReturn>(Completion Completion, TReturn? 
 /// <summary>Makes <see cref="Observed{TReturn}"/> values.</summary>
 public static class Observed
 {
-    /// <summary>The operation took effect and answered.</summary>
+    /// <summary>Reports that the operation took effect and returned a result.</summary>
     public static Observed<TReturn> Ok<TReturn>(TReturn answer) => new(Completion.Ok, answer);
 
-    /// <summary>The operation did not happen and never will.</summary>
+    /// <summary>Reports that the operation did not take effect and never will.</summary>
     public static Observed<TReturn> Fail<TReturn>() => new(Completion.Fail);
 
-    /// <summary>Nobody knows whether the operation took or will take effect.</summary>
+    /// <summary>Reports that the operation's outcome is unknown.</summary>
     public static Observed<TReturn> Info<TReturn>() => new(Completion.Info);
 }

@@ -1,8 +1,8 @@
 namespace Daybook.Testing.Histories;
 
 /// <summary>An operation that was invoked. If it is never completed, its outcome stays unknown.</summary>
-/// <typeparam name="TCall">What was asked.</typeparam>
-/// <typeparam name="TReturn">What will be answered.</typeparam>
+/// <typeparam name="TCall">The request type.</typeparam>
+/// <typeparam name="TReturn">The response type.</typeparam>
 public readonly record struct PendingOperation<TCall, TReturn>
 {
     private readonly HistoryRecorder<TCall, TReturn> _recorder;
@@ -10,13 +10,15 @@ public readonly record struct PendingOperation<TCall, TReturn>
 
     internal PendingOperation(HistoryRecorder<TCall, TReturn> recorder, int index) => (_recorder, _index) = (recorder, index);
 
-    /// <summary>Notes the completion; call it after the answer arrived. An unknown outcome leaves the operation open.</summary>
+    /// <summary>
+    /// Records the operation's completion. Call it after the response arrives. An unknown outcome leaves the operation open.
+    /// </summary>
     /// <exception cref="InvalidOperationException">It was completed before.</exception>
     public void Complete(Observed<TReturn> seen) => _recorder.Complete(_index, seen);
 
-    /// <summary>It took effect and answered.</summary>
+    /// <summary>Records that the operation took effect and returned a result.</summary>
     public void Ok(TReturn answer) => Complete(Observed.Ok(answer));
 
-    /// <summary>It did not happen and never will.</summary>
+    /// <summary>Records that the operation did not take effect and never will.</summary>
     public void Fail() => Complete(Observed.Fail<TReturn>());
 }

@@ -4,11 +4,12 @@ using Daybook.Scheduling;
 
 namespace Daybook.Testing.Projections;
 
-/// <summary>A feed that a test writes to. Bodies are kept as objects: <see cref="Decoder"/> hands them out again.
-/// Safe for many threads.</summary>
+/// <summary>
+/// A thread-safe, in-memory event feed for tests. Event bodies are stored as objects, which <see cref="Decoder"/> returns.
+/// </summary>
 /// <param name="partition">The partition.</param>
 /// <param name="epoch">The epoch of its owner; default 1.</param>
-/// <param name="scheduler">Runs the readers that waited; null for the thread pool.</param>
+/// <param name="scheduler">The scheduler that resumes waiting readers, or null for the thread pool.</param>
 public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 1, Scheduler? scheduler = null) : IEventFeed
 {
     private static readonly ConditionalWeakTable<RecordedEvent, object> Bodies = [];
@@ -19,7 +20,7 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
     private readonly Signal _changed = new(scheduler ?? Scheduler.ThreadPool);
     private Exception? _failure;
 
-    /// <summary>Decodes the events of any such feed.</summary>
+    /// <summary>The decoder for the events of any in-memory feed.</summary>
     public static IEventDecoder Decoder { get; } = new BodyDecoder();
 
     /// <inheritdoc/>
@@ -41,7 +42,7 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
         }
     }
 
-    /// <summary>Adds a record that makes the events of one stream visible; without any it is one of those that hold none.</summary>
+    /// <summary>Appends a record with events of one stream. If no bodies are given, the record contains no events.</summary>
     /// <returns>The record's position.</returns>
     public Position Append(string stream, params object[] bodies)
     {
@@ -55,7 +56,7 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
         return position;
     }
 
-    /// <summary>Has every read from now on fail; null lets them succeed again.</summary>
+    /// <summary>Makes all later reads throw the given exception. Pass null to let them succeed again.</summary>
     public void FailWith(Exception? failure)
     {
         lock (_lock)

@@ -25,7 +25,7 @@ public static class StoredEvents
     public static Task<IReadOnlyList<StoredEventFailure>> FoldAsync(Action<DaybookBuilder> configure,
         CancellationToken cancellationToken = default) => FoldAsync(configure, progress: null, cancellationToken);
 
-    /// <summary>The same check, with reports of its progress.</summary>
+    /// <summary>Checks that the program can read and fold every stored event of a book, and reports its progress.</summary>
     /// <param name="configure">What the application registers, and where a copy of the book is.</param>
     /// <param name="progress">Receives, now and then, the number of events and aggregates that have been read; null for no reports.</param>
     /// <param name="cancellationToken">Stops reading.</param>

@@ -3,9 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>
-/// Commands and the passing of time: a test of a process, with its aggregates, reactions and timers, on the wiring of production. The book
-/// is in memory, and its clock moves only where the scenario has it move. After each step the scenario waits until nothing is left to do.
-/// Await the last step to run it.
+/// Tests a workflow of aggregates, reactions and timers with the production engine. The book is in memory, and its clock advances only when
+/// the scenario advances it. After each step, the scenario waits until all work is done. Await the last step to run it.
 /// <code>
 /// await ProcessScenario.For(book => book.AddHandlersFrom&lt;Place&gt;().AddReaction&lt;OrderSteps&gt;())
 ///     .When(new Place("o1", 10)).ThenSent(new Charge("o1", 10))
@@ -22,7 +21,7 @@ public sealed class ProcessScenario
     private ProcessScenario(Action<DaybookBuilder> configure, IServiceProvider? services) =>
         (_configure, _services) = (configure, services);
 
-    /// <summary>Tests what an application registers.</summary>
+    /// <summary>Creates a scenario from an application's registrations.</summary>
     /// <param name="configure">The application's registration. Its stores are replaced by memory and never opened. Outlets, tiers, silos,
     /// and projections other than those of documents are left out.</param>
     /// <param name="services">Supplies the constructors of reactions, projections, behaviors and preparations; may be null. The scenario
@@ -33,19 +32,21 @@ public sealed class ProcessScenario
         return new(configure, services);
     }
 
-    /// <summary>Sends a command that is accepted.</summary>
+    /// <summary>Sends a command, and expects it to be accepted.</summary>
     /// <param name="command">The command.</param>
     /// <param name="options">Its options; may be null.</param>
     public ProcessScenario When<TCommand>(TCommand command, CommandOptions? options = null)
         where TCommand : notnull => Act(run => run.SendAsync(CommandStep.Of(command, options), rejection: null));
 
-    /// <summary>Sends a command that is rejected.</summary>
+    /// <summary>Sends a command, and expects it to be rejected.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="reason">Why, for example <c>expired</c>.</param>
+    /// <param name="reason">The expected reason, such as <c>expired</c>.</param>
     public ProcessScenario WhenRejected<TCommand>(TCommand command, string reason)
         where TCommand : notnull => Act(run => run.SendAsync(CommandStep.Of(command, null), reason));
 
-    /// <summary>Moves the clock on, from one timer or retry to the next. It begins on 1 January 2026, 00:00 UTC.</summary>
+    /// <summary>
+    /// Advances the clock, running each timer and retry as it becomes due. The clock starts on 1 January 2026, 00:00 UTC.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The span is negative.</exception>
     public ProcessScenario After(TimeSpan span)
     {
@@ -60,9 +61,9 @@ public sealed class ProcessScenario
     /// <summary>Expects that reactions and timers have sent nothing since the last step.</summary>
     public ProcessScenario ThenSentNothing() => ThenSent();
 
-    /// <summary>Expects something of the state of an aggregate.</summary>
-    /// <param name="key">The key as it stands in commands.</param>
-    /// <param name="holds">Whether a state is as it should be.</param>
+    /// <summary>Expects an aggregate's state to satisfy a predicate.</summary>
+    /// <param name="key">The key as it appears in commands.</param>
+    /// <param name="holds">The predicate that the state must satisfy.</param>
     /// <param name="text">Filled in by the compiler.</param>
     public ProcessScenario ThenState<TState>(object key, Func<TState, bool> holds,
         [CallerArgumentExpression(nameof(holds))] string text = "")
@@ -97,7 +98,7 @@ public sealed class ProcessScenario
     }
 
     /// <summary>Runs the scenario.</summary>
-    /// <exception cref="ScenarioException">It ended otherwise; the message shows the step, or the line that failed.</exception>
+    /// <exception cref="ScenarioException">An expectation failed; the message shows the step, or the line that failed.</exception>
     public TaskAwaiter GetAwaiter() => new ProcessRun().RunAsync(_configure, _services, _steps).GetAwaiter();
 
     private ExpectedFailures FailuresOfLastStep() =>

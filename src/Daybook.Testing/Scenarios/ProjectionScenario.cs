@@ -3,12 +3,12 @@ using Daybook.Projections;
 
 namespace Daybook.Testing.Scenarios;
 
-/// <summary>Makes scenarios of projections.</summary>
+/// <summary>Creates test scenarios for projections.</summary>
 public static class ProjectionScenario
 {
     /// <summary>
-    /// Given events, then documents: a test of a projection on the wiring of production. The events are written to a book in memory by its
-    /// codec, read back by its projection runner, and folded into a read model in memory. Await the last step to run it.
+    /// Creates a given-then test of a projection with the production engine. The given events are serialized into an in-memory book, read
+    /// back by its projection runner, and applied to an in-memory read model. Await the last step to run it.
     /// <code>await ProjectionScenario.For(new Balances()).Given("account/alice", new Deposited(100)).Then("alice",
     /// new Balance(100));</code>
     /// </summary>
@@ -45,7 +45,7 @@ public sealed class ProjectionScenario<TDocument>
         return At(_history.Now + span);
     }
 
-    /// <summary>Gives the events of a stream; streams are written in the order of these calls.</summary>
+    /// <summary>Adds events to a stream before the test. Streams are written in call order.</summary>
     /// <param name="stream">The stream, for example <c>account/alice</c>.</param>
     /// <param name="events">Its next events.</param>
     public ProjectionScenario<TDocument> Given(string stream, params object[] events) => Given(new StreamId(stream), events);
@@ -83,6 +83,6 @@ public sealed class ProjectionScenario<TDocument>
     }
 
     /// <summary>Runs the scenario.</summary>
-    /// <exception cref="ScenarioException">It ended otherwise; the message shows expected and actual documents.</exception>
+    /// <exception cref="ScenarioException">An expectation failed; the message shows expected and actual documents.</exception>
     public TaskAwaiter GetAwaiter() => new ProjectionRun<TDocument>(_projection, _history, _thens, _failure).RunAsync().GetAwaiter();
 }

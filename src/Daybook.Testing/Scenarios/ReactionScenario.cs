@@ -4,10 +4,9 @@ using Daybook.Reactions;
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>
-/// Given events, then commands: a test of a reaction on the wiring of production. The events are written to a book in memory, and its
-/// runner delivers them to the reaction; the commands that it sends are decided by their handlers. Await the last step to run it. Other
-/// effects are for the test to look at afterwards. A failed attempt is retried as the reaction's <see cref="RetryPolicy"/> says, on the
-/// scenario's clock, so its delays take no real time.
+/// A given-then test of a reaction with the production engine. The given events are written to an in-memory book and delivered to the
+/// reaction, and the commands that it sends run through their handlers. Await the last step to run it, then assert any other side effects.
+/// Failed attempts follow the reaction's <see cref="RetryPolicy"/> on the scenario's clock, so retry delays take no real time.
 /// <code>
 /// await ReactionScenario.For(new Welcome(), book => book.AddHandlersFrom&lt;Deposit&gt;())
 ///     .Given("account/alice", new Opened("EUR"))
@@ -22,7 +21,7 @@ public sealed class ReactionScenario
     private ReactionScenario(Type type, IReaction reaction, Action<DaybookBuilder> configure) =>
         _run = new ReactionRun(type, reaction, configure, _history);
 
-    /// <summary>Tests a reaction.</summary>
+    /// <summary>Creates a scenario for a reaction.</summary>
     /// <param name="reaction">The reaction.</param>
     /// <param name="configure">Registers the handlers of the commands that it sends; null when it sends none.</param>
     public static ReactionScenario For<TReaction>(TReaction reaction, Action<DaybookBuilder>? configure = null)
@@ -36,7 +35,7 @@ public sealed class ReactionScenario
         });
     }
 
-    /// <summary>Gives the events of a stream; streams are written in the order of these calls.</summary>
+    /// <summary>Adds events to a stream before the test. Streams are written in call order.</summary>
     /// <param name="stream">The stream, for example <c>account/alice</c>.</param>
     /// <param name="events">Its next events.</param>
     public ReactionScenario Given(string stream, params object[] events) => Given(new StreamId(stream), events);
@@ -48,8 +47,10 @@ public sealed class ReactionScenario
         return this;
     }
 
-    /// <summary>Delivers all events once more at the end, as may happen after a crash. What the reaction sends again must have the id that
-    /// it had before (<see cref="ReactionContext.SendAsync"/>); else it counts as another command.</summary>
+    /// <summary>
+    /// Delivers all events a second time at the end, as can happen after a crash. A resent command must keep its id
+    /// (<see cref="ReactionContext.SendAsync"/>), or it counts as another command.
+    /// </summary>
     public ReactionScenario DeliveredTwice()
     {
         _run.DeliversTwice = true;
@@ -94,7 +95,8 @@ public sealed class ReactionScenario
     }
 
     /// <summary>Runs the scenario.</summary>
-    /// <exception cref="ScenarioException">It ended otherwise; the message shows expected and actual commands,
-    /// or the line that failed.</exception>
+    /// <exception cref="ScenarioException">
+    /// An expectation failed; the message shows expected and actual commands, or the line that failed.
+    /// </exception>
     public TaskAwaiter GetAwaiter() => _run.RunAsync().GetAwaiter();
 }

@@ -2,9 +2,8 @@
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>
-/// Given events, when a command, then events: a test of handlers on the wiring of production. The command goes through a book with journals
-/// and partitions in memory; events are written and read back by the book's codec. After <c>Then</c>, further commands may follow, at later
-/// times. Await the last step to run it.
+/// A given-when-then test of command handlers with the production engine. The command runs in an in-memory book, and events are written and
+/// read back with the book's serializer. More commands can follow <c>Then</c>, at later times. Await the last step to run it.
 /// <code>
 /// await Scenario.For&lt;Transfer&gt;()
 ///     .Given(alice, new Opened("EUR"), new Deposited(100)).And(bob, new Opened("EUR"))
@@ -25,21 +24,27 @@ public sealed partial class Scenario
     /// <summary>Goes on after what was written so far.</summary>
     internal Scenario(ScenarioScript script) => (_configure, _before, _now) = (script.Configure, script.Steps, script.Last.Time);
 
-    /// <summary>Takes all handlers of the assembly that <typeparamref name="T"/> is in,
-    /// as <see cref="DaybookBuilder.AddHandlersFrom{T}"/> does. Upcasts are part of the registration, so a scenario with old events
-    /// needs <see cref="For(Action{DaybookBuilder})"/>.</summary>
+    /// <summary>
+    /// Creates a scenario with all handlers of the assembly that <typeparamref name="T"/> is in, as
+    /// <see cref="DaybookBuilder.AddHandlersFrom{T}"/> does. Upcasts are part of the registration, so a scenario with old events needs
+    /// <see cref="For(Action{DaybookBuilder})"/>.
+    /// </summary>
     public static Scenario For<T>() => new(book => book.AddHandlersFrom<T>());
 
-    /// <summary>Takes the handlers of one class, as <see cref="DaybookBuilder.AddHandlers"/> does.</summary>
+    /// <summary>Creates a scenario with the handlers of one class, as <see cref="DaybookBuilder.AddHandlers"/> does.</summary>
     public static Scenario For(Type handlers) => new(book => book.AddHandlers(handlers));
 
-    /// <summary>Takes what the application registers: upcasts, serializers, options.
-    /// Where ledgers are kept is chosen by the scenario.</summary>
+    /// <summary>
+    /// Creates a scenario from an application's registrations, including upcasts, serializers and options. The scenario supplies its own
+    /// ledger store.
+    /// </summary>
     public static Scenario For(Action<DaybookBuilder> configure) => new(configure);
 
-    /// <summary>Sets the clock: what the next command finds in <see cref="CommandContext.Time"/>. It stands still until it is set again,
-    /// and begins on 1 January 2026, 00:00 UTC.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The time lies before that of an earlier command.</exception>
+    /// <summary>
+    /// Sets the time that the next command sees in <see cref="CommandContext.Time"/>. The clock starts on 1 January 2026, 00:00 UTC, and
+    /// does not advance by itself.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The time is earlier than a previous command's.</exception>
     public Scenario At(DateTimeOffset time)
     {
         if (_before.Count > 0)
@@ -48,8 +53,8 @@ public sealed partial class Scenario
         return this;
     }
 
-    /// <summary>Moves the clock on.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The span is negative, or the clock has no such time.</exception>
+    /// <summary>Advances the clock.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The span is negative, or the resulting time is out of range.</exception>
     public Scenario After(TimeSpan span)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero);
@@ -57,14 +62,16 @@ public sealed partial class Scenario
         return this;
     }
 
-    /// <summary>Gives the history of an aggregate. The aggregate is the one that has a method for each of the events.</summary>
-    /// <param name="key">The key as it stands in commands (<c>alice</c>, not <c>account/alice</c>), or a <see cref="StreamId"/>. Leave it
-    /// out for events whose tags name their aggregates (<see cref="TagAttribute"/>).</param>
+    /// <summary>Sets up an aggregate's past events. The aggregate type is inferred: it is the one with a method for each event.</summary>
+    /// <param name="key">
+    /// The key as it appears in commands (<c>alice</c>, not <c>account/alice</c>), or a <see cref="StreamId"/>. Leave it out for events
+    /// whose tags name their aggregates (<see cref="TagAttribute"/>).
+    /// </param>
     /// <param name="events">Its events, oldest first.</param>
     public Scenario Given(object key, params object[] events) => Add(KeyedEvents.Of(key, events));
 
-    /// <summary>Gives the history of an aggregate of type <typeparamref name="TState"/>.</summary>
-    /// <param name="key">The key as it stands in commands.</param>
+    /// <summary>Sets up the past events of an aggregate of type <typeparamref name="TState"/>.</summary>
+    /// <param name="key">The key as it appears in commands.</param>
     /// <param name="events">Its events, oldest first.</param>
     public Scenario Given<TState>(object key, params object[] events)
         where TState : class => Add([new KeyedEvents(key, typeof(TState), events)]);
@@ -76,10 +83,10 @@ public sealed partial class Scenario
     public Scenario And<TState>(object key, params object[] events)
         where TState : class => Given<TState>(key, events);
 
-    /// <summary>Gives the command that is sent.</summary>
+    /// <summary>Specifies the command under test.</summary>
     /// <param name="command">A command that one of the handlers takes.</param>
     /// <param name="options">Its options; may be null.</param>
-    /// <param name="prepared">What was prepared for it (<see cref="IPrepare{TCommand, TResult}"/>); nothing is prepared then.</param>
+    /// <param name="prepared">A value to use instead of running the command's <see cref="IPrepare{TCommand, TResult}"/>.</param>
     public ScenarioWhen When<TCommand>(TCommand command, CommandOptions? options = null, object? prepared = null)
         where TCommand : notnull => new(new ScenarioScript(
             _configure, [.. _before,

@@ -1,4 +1,4 @@
 namespace Daybook.Testing.Scenarios;
 
-/// <summary>A scenario did not end as expected, or could not be run; the message shows what was expected beside what happened.</summary>
+/// <summary>The exception thrown when a scenario fails or cannot run. The message compares the expected and actual results.</summary>
 public sealed class ScenarioException(string message, Exception? inner = null) : Exception(message, inner);

@@ -9,18 +9,18 @@ public sealed class ScenarioThen
 
     internal ScenarioThen(ScenarioScript script) => _script = script;
 
-    /// <summary>These events are new, too.</summary>
-    /// <param name="key">The key as it stands in commands, or a <see cref="StreamId"/>; leave it out for events with tags.</param>
+    /// <summary>Also expects these new events.</summary>
+    /// <param name="key">The key as it appears in commands, or a <see cref="StreamId"/>; leave it out for events with tags.</param>
     /// <param name="events">The new events, in order.</param>
     public ScenarioThen And(object key, params object[] events) => Add(KeyedEvents.Of(key, events));
 
-    /// <summary>These events of the aggregate of type <typeparamref name="TState"/> are new, too.</summary>
+    /// <summary>Also expects these new events for an aggregate of type <typeparamref name="TState"/>.</summary>
     public ScenarioThen And<TState>(object key, params object[] events)
         where TState : class => Add([new KeyedEvents(key, typeof(TState), events)]);
 
-    /// <summary>Afterwards the aggregate's state, read from the book, satisfies <paramref name="holds"/>.</summary>
-    /// <param name="key">The key as it stands in commands.</param>
-    /// <param name="holds">Whether a state is as it should be.</param>
+    /// <summary>Expects the aggregate's state, read from the book after the command, to satisfy <paramref name="holds"/>.</summary>
+    /// <param name="key">The key as it appears in commands.</param>
+    /// <param name="holds">The predicate that the state must satisfy.</param>
     /// <param name="text">Filled in by the compiler.</param>
     public ScenarioThen ThenState<TState>(
         object key, Func<TState, bool> holds, [CallerArgumentExpression(nameof(holds))] string text = "")
@@ -30,7 +30,7 @@ public sealed class ScenarioThen
         return this;
     }
 
-    /// <summary>The sender gets this result, too.</summary>
+    /// <summary>Also expects the command to return this result.</summary>
     /// <param name="result">The result. Two are equal if they are written as the same JSON.</param>
     public ScenarioThen ThenResult(object result)
     {
@@ -39,28 +39,33 @@ public sealed class ScenarioThen
         return this;
     }
 
-    /// <summary>Goes on at a later time; see <see cref="Scenario.At"/>.</summary>
+    /// <summary>Continues the scenario at a later time; see <see cref="Scenario.At"/>.</summary>
     public Scenario At(DateTimeOffset time) => new Scenario(_script).At(time);
 
-    /// <summary>Goes on after a while; see <see cref="Scenario.After"/>.</summary>
+    /// <summary>Continues the scenario after a delay; see <see cref="Scenario.After"/>.</summary>
     public Scenario After(TimeSpan span) => new Scenario(_script).After(span);
 
-    /// <summary>Goes on with another command; see <see cref="Scenario.When{TCommand}(TCommand, CommandOptions, object)"/>.</summary>
+    /// <summary>
+    /// Continues the scenario with another command; see <see cref="Scenario.When{TCommand}(TCommand, CommandOptions, object)"/>.
+    /// </summary>
     public ScenarioWhen When<TCommand>(TCommand command, CommandOptions? options = null, object? prepared = null)
         where TCommand : notnull => new Scenario(_script).When(command, options, prepared);
 
     /// <summary>
-    /// Runs the scenario once in peace, then once for each seed on a <see cref="Clusters.SimulatedCluster"/> whose processes crash, pause,
-    /// restart and lose their leases, whose store loses, fails and delays appends, and whose messages go astray; with one to four
-    /// partitions, on ordered and unordered stores. Each command is sent with one id until its outcome is known. Each run must end as
-    /// expected, exactly once, after a restart too, and a retry must get the same outcome. A handler that is not pure is reported as an
-    /// <em>impure handler</em>: it decides each command twice. So is a command or state that could not travel between silos unchanged.
+    /// Runs the scenario once without faults, then once per seed on a <see cref="Clusters.SimulatedCluster"/> with injected faults. Each
+    /// command is retried with the same id until its outcome is known. It must have the expected effect exactly once, even after a restart,
+    /// and a retry must return the same outcome.
     /// </summary>
-    /// <remarks>The seed decides everything. Handlers, upcasts and serializers must not leave the thread that calls them.</remarks>
-    /// <param name="seeds">How many runs, from 1; 1,000 take a few seconds.</param>
+    /// <remarks>
+    /// Processes crash, pause, restart and lose their leases. Appends are lost, fail or are delayed, and messages are lost. Runs use one to
+    /// four partitions, on ordered and unordered stores. Each command is decided twice to detect an <em>impure handler</em>. A command or
+    /// state that cannot be sent between silos unchanged is also reported. The seed determines the whole run, so handlers, upcasts and
+    /// serializers must stay on the calling thread.
+    /// </remarks>
+    /// <param name="seeds">The number of runs, at least 1. A thousand take a few seconds.</param>
     /// <param name="firstSeed">The first seed.</param>
     /// <exception cref="ArgumentOutOfRangeException">There would be no run, or the last seed would exceed an <see cref="int"/>.</exception>
-    /// <exception cref="ScenarioException">A run ended otherwise; the message names seed, faults, expected and actual result.</exception>
+    /// <exception cref="ScenarioException">A run failed; the message names seed, faults, expected and actual result.</exception>
     public async Task UnderFaults(int seeds = 100, int firstSeed = 1)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(seeds, 1);
@@ -70,7 +75,7 @@ public sealed class ScenarioThen
     }
 
     /// <summary>Runs the scenario once.</summary>
-    /// <exception cref="ScenarioException">It ended otherwise; the message shows expected and actual result.</exception>
+    /// <exception cref="ScenarioException">An expectation failed; the message shows expected and actual result.</exception>
     public TaskAwaiter GetAwaiter() => PeacefulRun.RunAsync(_script).GetAwaiter();
 
     private ScenarioThen Add(IEnumerable<KeyedEvents> expected)

@@ -2,45 +2,51 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.Testing.Scenarios;
 
-/// <summary>A scenario whose command is known: state how it should end.</summary>
+/// <summary>A scenario that has its command. Call one of its methods to state the expected outcome.</summary>
 public sealed class ScenarioWhen
 {
     private readonly ScenarioScript _script;
 
     internal ScenarioWhen(ScenarioScript script) => _script = script;
 
-    /// <summary>The command is accepted and these events are new, in this order,
-    /// and no others of any aggregate the scenario names.</summary>
-    /// <param name="key">The key as it stands in commands, or a <see cref="StreamId"/>; leave it out for events with tags.</param>
+    /// <summary>
+    /// Expects the command to be accepted and to emit these events in order, with no other events for any aggregate that the scenario
+    /// names.
+    /// </summary>
+    /// <param name="key">The key as it appears in commands, or a <see cref="StreamId"/>; leave it out for events with tags.</param>
     /// <param name="events">The new events. They are equal if they are stored as the same bytes.</param>
     public ScenarioThen Then(object key, params object[] events) => Expect("accepted").And(key, events);
 
-    /// <summary>The command is accepted, and these are the new events of the aggregate of type <typeparamref name="TState"/>.</summary>
+    /// <summary>
+    /// Expects the command to be accepted and to emit these events for an aggregate of type <typeparamref name="TState"/>.
+    /// </summary>
     public ScenarioThen Then<TState>(object key, params object[] events)
         where TState : class => Expect("accepted").And<TState>(key, events);
 
-    /// <summary>The command is accepted and there is no new event.</summary>
+    /// <summary>Expects the command to be accepted without emitting events.</summary>
     public ScenarioThen ThenNothing() => Expect("accepted");
 
-    /// <summary>The handler refuses with this reason, and there is no new event.</summary>
-    /// <param name="reason">For example <c>insufficient-funds</c>; an absent aggregate is refused as <c>not-found</c>.</param>
+    /// <summary>Expects the command to be rejected with this reason, and to emit no events.</summary>
+    /// <param name="reason">The expected reason, such as <c>insufficient-funds</c>, or <c>not-found</c> for a missing aggregate.</param>
     public ScenarioThen ThenRejected(string reason) => Expect($"rejected: {reason}");
 
-    /// <summary>The aggregate is not at the version that the command's options expect, and there is no new event.</summary>
-    /// <param name="actual">The version it is at.</param>
+    /// <summary>Expects a conflict with the expected version in the command's options, and no new events.</summary>
+    /// <param name="actual">The aggregate's actual version.</param>
     public ScenarioThen ThenConflict(long actual) => Expect($"conflict: version {actual}");
 
-    /// <summary>The command is accepted, and afterwards the aggregate's state satisfies <paramref name="holds"/>.
-    /// New events are not compared.</summary>
-    /// <param name="key">The key as it stands in commands.</param>
-    /// <param name="holds">Whether a state is as it should be.</param>
+    /// <summary>
+    /// Expects the command to be accepted, and the aggregate's new state to satisfy <paramref name="holds"/>. Events are not compared.
+    /// </summary>
+    /// <param name="key">The key as it appears in commands.</param>
+    /// <param name="holds">The predicate that the state must satisfy.</param>
     /// <param name="text">Filled in by the compiler.</param>
     public ScenarioThen ThenState<TState>(
         object key, Func<TState, bool> holds, [CallerArgumentExpression(nameof(holds))] string text = "")
         where TState : class => Expect(ScenarioResult.AnyEvents).ThenState(key, holds, text);
 
-    /// <summary>The command is accepted, and the sender gets this result (<see cref="Decision{TResult}"/>).
-    /// New events are not compared.</summary>
+    /// <summary>
+    /// Expects the command to be accepted and to return this result (<see cref="Decision{TResult}"/>). Events are not compared.
+    /// </summary>
     /// <param name="result">The result. Two are equal if they are written as the same JSON.</param>
     public ScenarioThen ThenResult(object result) => Expect(ScenarioResult.AnyEvents).ThenResult(result);
 

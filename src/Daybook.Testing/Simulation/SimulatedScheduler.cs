@@ -9,8 +9,10 @@ namespace Daybook.Testing.Simulation;
 /// Runs a program and all its background work on one thread. A seed decides which of the ready work items comes next, so the same seed
 /// gives the same run. Each work item takes <see cref="WorkTime"/>; when none is ready, the clock moves on to the next timer.
 /// </summary>
-/// <remarks>The program takes its threads and random numbers from this scheduler, and its time from <see cref="Time"/>. What leaves the
-/// thread ends the run with a <see cref="SimulationException"/> that shows where.</remarks>
+/// <remarks>
+/// The program takes its threads and random numbers from this scheduler, and its time from <see cref="Time"/>. Work that leaves the thread
+/// ends the run with a <see cref="SimulationException"/> that shows where.
+/// </remarks>
 public sealed class SimulatedScheduler : Scheduler
 {
     /// <summary>Continuations run inside each other. When the stack gets short, .NET moves them to the thread pool.</summary>
@@ -46,11 +48,11 @@ public sealed class SimulatedScheduler : Scheduler
         }
     } = TimeSpan.FromMicroseconds(1);
 
-    /// <summary>Identifies the run so far by which work ran when. The same seed gives the same value, in every process.</summary>
+    /// <summary>A fingerprint of which work has run, and when. The same seed gives the same value in every process.</summary>
     public ulong Trace => _trace.Value;
 
-    /// <summary>Runs a program until it ends. Background work that is left then never runs.</summary>
-    /// <exception cref="SimulationException">The program left the thread, or waits for something that will not come.</exception>
+    /// <summary>Runs a program to completion. Remaining background work is discarded.</summary>
+    /// <exception cref="SimulationException">The program left the simulation's thread, or is deadlocked.</exception>
     public void Run(Func<Task> program)
     {
         ArgumentNullException.ThrowIfNull(program);
@@ -81,7 +83,7 @@ public sealed class SimulatedScheduler : Scheduler
     /// <inheritdoc/>
     public override Random NewRandom() => new(_random.Next());
 
-    /// <summary>Makes a value part of <see cref="Trace"/>, such as the outcome of a request.</summary>
+    /// <summary>Adds a value, such as a request's outcome, to the <see cref="Trace"/> fingerprint.</summary>
     public void Note(long value) => _trace.Add(value);
 
     /// <summary>Makes the kind of a work item part of <see cref="Trace"/>, for one that runs inside another.</summary>

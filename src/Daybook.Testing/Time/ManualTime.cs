@@ -2,7 +2,7 @@ using Daybook.Scheduling;
 
 namespace Daybook.Testing.Time;
 
-/// <summary>A clock that stands still until a test moves it. Timers fire inside <see cref="Advance"/>. Safe for many threads.</summary>
+/// <summary>A clock that stands still until a test moves it. Timers fire inside <see cref="Advance"/>. It is thread-safe.</summary>
 public sealed class ManualTime : TimeProvider
 {
     private readonly Lock _lock = new();
@@ -40,8 +40,8 @@ public sealed class ManualTime : TimeProvider
     }
 
     /// <summary>
-    /// Moves the clock on and fires, in order, what becomes due on the way. What a timer starts may move the clock on as well; it never
-    /// goes back.
+    /// Advances the clock and fires the timers that become due, in order. A timer's callback may advance it further, but it never moves
+    /// backwards.
     /// </summary>
     public void Advance(TimeSpan by)
     {

@@ -9,8 +9,8 @@ public readonly record struct AccountCall(string Account, decimal Amount)
     public override string ToString() => Amount == 0 ? $"balance of {Account}" : $"{Account} {Amount:+0.##;-0.##}";
 }
 
-/// <summary>An account's answer.</summary>
-/// <param name="Accepted">False for a withdrawal of more than there is.</param>
+/// <summary>The result of a call to an account.</summary>
+/// <param name="Accepted">False if a withdrawal exceeded the balance.</param>
 /// <param name="Balance">The balance after the call; the balance as it stays if the call was not accepted.</param>
 public readonly record struct AccountReturn(bool Accepted, decimal Balance)
 {

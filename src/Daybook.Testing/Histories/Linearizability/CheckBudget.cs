@@ -1,13 +1,16 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>What a check may spend before it answers "unknown": checking linearizability is NP-complete.</summary>
+/// <summary>
+/// The limits after which a linearizability check gives up with an unknown verdict. They are needed because the problem is NP-complete.
+/// </summary>
 public sealed record CheckBudget
 {
-    /// <summary>The limits that hold where none are given.</summary>
+    /// <summary>The default limits.</summary>
     public static readonly CheckBudget Default = new();
 
     /// <summary>
-    /// How often an operation may be tried as the next one. Memory grows with it: at worst about 100 bytes a step. Default: 20 million.
+    /// The maximum number of search steps, each of which tries one operation. Memory grows with it: at worst about 100 bytes a step.
+    /// Default: 20 million.
     /// </summary>
     public long MaxSteps { get; init; } = 20_000_000;
 

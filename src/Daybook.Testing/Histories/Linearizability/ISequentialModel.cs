@@ -1,21 +1,22 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
 /// <summary>
-/// What an object would answer if its calls came one at a time. Deterministic and pure; states and answers compare by value.
+/// A specification of how an object behaves when it is called sequentially. It must be deterministic and pure, and its states and results
+/// must compare by value.
 /// </summary>
 /// <typeparam name="TState">The state of one key; immutable.</typeparam>
-/// <typeparam name="TCall">What is asked.</typeparam>
-/// <typeparam name="TReturn">What is answered.</typeparam>
+/// <typeparam name="TCall">The request type.</typeparam>
+/// <typeparam name="TReturn">The response type.</typeparam>
 public interface ISequentialModel<TState, TCall, TReturn>
 {
     /// <summary>The state of a key that no call has touched.</summary>
     TState Initial { get; }
 
     /// <summary>
-    /// The object that a call is for. Keys are checked apart from each other, which is sound because linearizability is local.
+    /// Returns the key of the object that a call targets. Keys are checked independently, which is sound because linearizability is local.
     /// </summary>
     string KeyOf(TCall call);
 
-    /// <summary>The state after the call, and its answer.</summary>
+    /// <summary>Applies a call to a state, and returns the new state and the call's result.</summary>
     (TState Next, TReturn Return) Apply(TState state, TCall call);
 }

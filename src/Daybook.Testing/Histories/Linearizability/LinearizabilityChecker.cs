@@ -1,7 +1,7 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
 /// <summary>
-/// Decides whether a history could come from an object that does one call at a time, each between its invocation and its completion.
+/// Checks whether a history is linearizable: whether each call could have taken effect atomically between its invocation and completion.
 /// </summary>
 public static class LinearizabilityChecker
 {
@@ -9,9 +9,9 @@ public static class LinearizabilityChecker
     /// Checks each key of a history against a model. Failed operations did not happen; those with an unknown outcome may take effect at
     /// any time after their invocation, or never.
     /// </summary>
-    /// <param name="history">What the clients saw.</param>
-    /// <param name="model">What one client alone would see.</param>
-    /// <param name="budget">What the check may spend over all keys. Default: <see cref="CheckBudget.Default"/>.</param>
+    /// <param name="history">The recorded operations.</param>
+    /// <param name="model">The expected sequential behavior.</param>
+    /// <param name="budget">The limits for all keys together. Default: <see cref="CheckBudget.Default"/>.</param>
     /// <returns>The violation of the first key that has one; "unknown" only if no key has one and the budget was used up.</returns>
     public static LinearizabilityResult<TCall, TReturn> Check<TState, TCall, TReturn>(
         History<TCall, TReturn> history, ISequentialModel<TState, TCall, TReturn> model, CheckBudget? budget = null)

@@ -3,9 +3,9 @@ using System.Text;
 namespace Daybook.Testing.Histories.Linearizability;
 
 /// <summary>Why a history is not linearizable.</summary>
-/// <typeparam name="TCall">What was asked.</typeparam>
-/// <typeparam name="TReturn">What was answered.</typeparam>
-/// <param name="Key">The object whose answers no order explains.</param>
+/// <typeparam name="TCall">The request type.</typeparam>
+/// <typeparam name="TReturn">The response type.</typeparam>
+/// <param name="Key">The key whose results no order of operations explains.</param>
 /// <param name="LongestPrefix">An order that explains the history up to <paramref name="Unplaceable"/>'s completion; no order tried gets
 /// further.</param>
 /// <param name="Unplaceable">The operation that has to come next, because it is completed, and whose answer does not fit there.</param>

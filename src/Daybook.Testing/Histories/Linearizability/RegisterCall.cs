@@ -1,9 +1,9 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>What can be asked of a register.</summary>
+/// <summary>The operations that a register supports.</summary>
 public enum RegisterFunction
 {
-    /// <summary>The value.</summary>
+    /// <summary>Read the value.</summary>
     Read,
 
     /// <summary>Replace the value.</summary>
@@ -14,19 +14,19 @@ public enum RegisterFunction
 }
 
 /// <summary>A call to a register.</summary>
-/// <param name="Function">What is asked.</param>
+/// <param name="Function">The operation.</param>
 /// <param name="Key">Which register; the empty string where there is one only.</param>
 /// <param name="Value">The new value of a write or compare-and-set.</param>
 /// <param name="Expected">The value that a compare-and-set replaces; null is the empty register.</param>
 public readonly record struct RegisterCall(RegisterFunction Function, string Key, long Value = 0, long? Expected = null)
 {
-    /// <summary>The value.</summary>
+    /// <summary>Creates a call that reads a register.</summary>
     public static RegisterCall Read(string key) => new(RegisterFunction.Read, key);
 
-    /// <summary>Replace the value.</summary>
+    /// <summary>Creates a call that replaces a register's value.</summary>
     public static RegisterCall Write(string key, long value) => new(RegisterFunction.Write, key, value);
 
-    /// <summary>Replace the value if it is <paramref name="expected"/>.</summary>
+    /// <summary>Creates a call that replaces a register's value if it equals <paramref name="expected"/>.</summary>
     public static RegisterCall CompareAndSet(string key, long? expected, long value) =>
         new(RegisterFunction.CompareAndSet, key, value, expected);
 

@@ -1,6 +1,6 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>Registers that are empty at first, under any number of keys.</summary>
+/// <summary>A sequential model of keyed registers, each initially empty.</summary>
 public sealed class RegisterModel : ISequentialModel<long?, RegisterCall, RegisterReturn>
 {
     /// <inheritdoc />

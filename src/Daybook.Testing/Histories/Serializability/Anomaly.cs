@@ -2,9 +2,9 @@ using System.Text;
 
 namespace Daybook.Testing.Histories.Serializability;
 
-/// <summary>Evidence against strict serializability.</summary>
-/// <param name="Kind">The class.</param>
-/// <param name="Key">The list that shows it; null for a cycle.</param>
+/// <summary>A violation of strict serializability.</summary>
+/// <param name="Kind">The kind of anomaly.</param>
+/// <param name="Key">The key of the affected list, or null for a cycle.</param>
 /// <param name="Explanation">What was seen, in one sentence.</param>
 /// <param name="Transactions">The transactions that take part.</param>
 /// <param name="Cycle">The edges of a cycle, each starting where the one before ends; empty for the other classes.</param>
@@ -16,9 +16,8 @@ public sealed record Anomaly(
     IReadOnlyList<Dependency> Cycle)
 {
     /// <summary>
-    /// The usual name: <c>G-single</c>; with <c>-process</c> if the cycle needs the order of a process, with <c>-realtime</c> if it needs
-    /// real time
-    /// (the history is serializable then, but not strictly).
+    /// The anomaly's conventional name, such as <c>G-single</c>. It ends in <c>-process</c> if the cycle depends on process order, or in
+    /// <c>-realtime</c> if it depends on real-time order (the history is then serializable, but not strictly).
     /// </summary>
     public string Name => (Kind == AnomalyKind.GSingle ? "G-single" : Kind.ToString()) + Suffix;
 

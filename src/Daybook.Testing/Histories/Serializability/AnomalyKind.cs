@@ -1,6 +1,6 @@
 namespace Daybook.Testing.Histories.Serializability;
 
-/// <summary>What a strictly serializable system never shows. The G names are Adya's.</summary>
+/// <summary>The kinds of anomalies that violate strict serializability. Names that start with G follow Adya's classification.</summary>
 public enum AnomalyKind
 {
     /// <summary>A list holds the same value twice.</summary>
@@ -9,30 +9,30 @@ public enum AnomalyKind
     /// <summary>A list holds a value that nobody appended.</summary>
     GarbageRead,
 
-    /// <summary>A list holds a value of a failed transaction.</summary>
+    /// <summary>Aborted read: a list contains a value from a failed transaction.</summary>
     G1a,
 
-    /// <summary>A list ends inside another transaction: that one appended more to it afterwards.</summary>
+    /// <summary>Intermediate read: a read saw some of another transaction's appends to a list, but not its last.</summary>
     G1b,
 
     /// <summary>A transaction does not see its own appends, sees those it makes later, or a list changes while it runs.</summary>
     Internal,
 
-    /// <summary>Two reads of a list, neither of which begins with the other.</summary>
+    /// <summary>Two reads of a list disagree: neither is a prefix of the other.</summary>
     IncompatibleOrder,
 
-    /// <summary>Of one transaction's appends to one list, a later one is there before or without an earlier one.</summary>
+    /// <summary>A transaction's append to a list appears before, or without, its earlier append to that list.</summary>
     TornTransaction,
 
-    /// <summary>A cycle of ww edges.</summary>
+    /// <summary>A cycle of write-write dependencies.</summary>
     G0,
 
-    /// <summary>A cycle of ww and wr edges.</summary>
+    /// <summary>A cycle of write-write and write-read dependencies.</summary>
     G1c,
 
-    /// <summary>A cycle with one rw edge, such as read skew.</summary>
+    /// <summary>A cycle with one read-write dependency, such as read skew.</summary>
     GSingle,
 
-    /// <summary>A cycle with several rw edges, such as write skew.</summary>
+    /// <summary>A cycle with several read-write dependencies, such as write skew.</summary>
     G2,
 }

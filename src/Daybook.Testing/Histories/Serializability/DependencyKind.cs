@@ -4,21 +4,21 @@ namespace Daybook.Testing.Histories.Serializability;
 [Flags]
 public enum DependencyKind
 {
-    /// <summary>No reason.</summary>
+    /// <summary>No dependency.</summary>
     None = 0,
 
-    /// <summary>ww: the other appended to the same list later.</summary>
+    /// <summary>Write-write (ww): the second transaction appended to the same list after the first.</summary>
     WriteWrite = 1,
 
-    /// <summary>wr: the other saw what this one appended.</summary>
+    /// <summary>Write-read (wr): the second transaction read what the first appended.</summary>
     WriteRead = 2,
 
-    /// <summary>rw: this one did not see what the other appended.</summary>
+    /// <summary>Read-write (rw): the first transaction's read did not see what the second appended.</summary>
     ReadWrite = 4,
 
-    /// <summary>The same process invoked the other after this one had completed.</summary>
+    /// <summary>The same process invoked the second transaction after the first had completed.</summary>
     Process = 8,
 
-    /// <summary>The other was invoked after this one had completed.</summary>
+    /// <summary>The second transaction was invoked after the first had completed.</summary>
     RealTime = 16,
 }

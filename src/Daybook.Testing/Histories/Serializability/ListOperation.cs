@@ -14,10 +14,10 @@ public readonly record struct ListOperation(string Key, long? Appended, Immutabl
     /// <summary>An append to the end of a list.</summary>
     public static ListOperation Append(string key, long value) => new(key, value, null);
 
-    /// <summary>A read not answered yet.</summary>
+    /// <summary>Creates a read that has no result yet.</summary>
     public static ListOperation Read(string key) => new(key, null, null);
 
-    /// <summary>A read and its answer.</summary>
+    /// <summary>Creates a read with the values that it returned.</summary>
     public static ListOperation Read(string key, IEnumerable<long> seen) => new(key, null, [.. seen]);
 
     /// <inheritdoc />

@@ -1,7 +1,7 @@
 namespace Daybook.Testing.Histories.Serializability;
 
 /// <summary>
-/// A transaction on append-only lists. As a call its reads are not answered; as an answer it has the same operations with what they saw.
+/// A transaction on append-only lists. In a request, its reads have no results. The response has the same operations, with the values read.
 /// </summary>
 public sealed class ListTransaction
 {

@@ -1,8 +1,9 @@
 namespace Daybook.Testing.Histories.Serializability;
 
-/// <summary>What a check found.</summary>
-/// <param name="Anomalies">The first anomaly of each class in each list, and at most one cycle: the smallest one found in the worst class
-/// there is.</param>
+/// <summary>The result of a strict serializability check.</summary>
+/// <param name="Anomalies">
+/// The first anomaly of each kind in each list, and at most one cycle: the smallest found of the most severe kind.
+/// </param>
 public sealed record SerializabilityResult(IReadOnlyList<Anomaly> Anomalies)
 {
     /// <summary>Whether some order of the transactions explains all reads and agrees with real time.</summary>

@@ -4,8 +4,9 @@ using System.Text.RegularExpressions;
 namespace Daybook.Testing.Histories.Text;
 
 /// <summary>
-/// Histories as text, an event a line, as Jepsen logs them: process, <c>:invoke</c>, <c>:ok</c>, <c>:fail</c> or <c>:info</c>, function and
-/// value, separated by tabs. Lines may have a logger's prefix; lines of <c>:nemesis</c> and blank ones are skipped.
+/// Reads and writes histories in Jepsen's log format, with one event per line: process, <c>:invoke</c>, <c>:ok</c>, <c>:fail</c> or
+/// <c>:info</c>, function and value, separated by tabs. Lines may have a logger's prefix; lines of <c>:nemesis</c> and blank ones are
+/// skipped.
 /// </summary>
 public static partial class HistoryText
 {
@@ -27,7 +28,7 @@ public static partial class HistoryText
     }
 
     /// <summary>
-    /// Reads a history. An operation without a completion, or whose process goes on with another, has an unknown outcome.
+    /// Reads a history. An operation without a completion, or whose process starts another operation, has an unknown outcome.
     /// </summary>
     /// <exception cref="FormatException">A line is not an event; the message names it.</exception>
     public static History<TCall, TReturn> Read<TCall, TReturn>(TextReader input, IHistoryFormat<TCall, TReturn> format)
