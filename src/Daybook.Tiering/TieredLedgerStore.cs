@@ -11,9 +11,8 @@ using Daybook.Tiering.Reading;
 namespace Daybook.Tiering;
 
 /// <summary>
-/// A ledger store whose closed ledgers move to an under-store, and are read from there through memory and a local disk. Ledgers are
-/// written, recovered and, until they have left, read in their own store, without anything in between that could delay or fail an
-/// acknowledgement.
+/// A ledger store that offloads closed ledgers to an under-store, and reads them back through memory and disk caches. Writes, recoveries
+/// and reads of other ledgers go directly to the primary store, so tiering cannot delay or fail an acknowledgement.
 /// </summary>
 /// <remarks>The coordinator's records state where a ledger is. The caller keeps the ledger store and the coordinator,
 /// and disposes of them after this one.</remarks>
@@ -26,10 +25,10 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
     private readonly DiskSweeper? _sweeper;
     private readonly JobSupervisor _jobs;
 
-    /// <summary>Puts tiers under a ledger store.</summary>
-    /// <param name="ledgers">Where ledgers are written.</param>
-    /// <param name="coordinator">Keeps the records of the ledgers that moved; the book's.</param>
-    /// <param name="options">Which tiers.</param>
+    /// <summary>Wraps a ledger store with tiered storage.</summary>
+    /// <param name="ledgers">The primary store, where ledgers are written.</param>
+    /// <param name="coordinator">The book's coordinator, which records the offloaded ledgers.</param>
+    /// <param name="options">The under-store and cache settings.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an option is out of its range;
     /// the message names it.</exception>
     public TieredLedgerStore(ILedgerStore ledgers, ICoordinator coordinator, TieringOptions options)
@@ -68,7 +67,7 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
     /// <inheritdoc/>
     public long? FreeBytes => _ledgers.FreeBytes;
 
-    /// <summary>How much of the ledgers is in memory, in bytes.</summary>
+    /// <summary>The current size of the memory cache, in bytes.</summary>
     public long MemoryBytes => _pages.MemoryBytes;
 
     long IHasCache.MostMemoryBytes => _pages.MostBytes;
@@ -102,7 +101,7 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
         OpenAsync(ledger, _ledgers.RecoverAsync, cancellationToken);
 
     /// <inheritdoc/>
-    /// <remarks>The objects of the copy are deleted later, so that an under-store that is away holds nobody up.</remarks>
+    /// <remarks>The offloaded objects are deleted later, so an unavailable under-store does not block the call.</remarks>
     public async ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default)
     {
         await _ledgers.DeleteAsync(ledger, cancellationToken).ConfigureAwait(false);
@@ -128,8 +127,10 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
         }
     }
 
-    /// <summary>Moves now what the background would move by and by: copies the closed ledgers of the journals that are written here, and
-    /// deletes those from their own store that were copied long enough ago.</summary>
+    /// <summary>
+    /// Offloads now, without waiting for the background job. It copies the closed ledgers of the journals that this process writes, and
+    /// deletes ledgers from the primary store once their offload delay has passed.
+    /// </summary>
     /// <exception cref="DaybookException">The under-store or the ledger store failed. What was not moved stays where it is.</exception>
     public ValueTask OffloadAsync(CancellationToken cancellationToken = default) => Offloader.WorkAsync(rests: false, cancellationToken);
 

@@ -2,7 +2,7 @@ using Daybook.Diagnostics;
 
 namespace Daybook.Tiering;
 
-/// <summary>Puts tiers under the ledgers of a book.</summary>
+/// <summary>Extension methods that add tiered storage to a book.</summary>
 public static class TieringBuilderExtensions
 {
     /// <summary>

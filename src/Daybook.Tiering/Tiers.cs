@@ -10,20 +10,24 @@ public sealed class Tiers
     /// <summary>The size of the memory tier; null if the application has not chosen one.</summary>
     internal long? ChosenMemory => _memory;
 
-    /// <summary>How much memory the ledgers that moved may take. Default: 5 % of the book's memory budget, and at most 64 MiB.</summary>
+    /// <summary>
+    /// Sets the size of the memory cache for offloaded ledgers. Default: 5% of the book's memory budget, and at most 64 MiB.
+    /// </summary>
     /// <param name="size">Such as <c>512 MiB</c>; at least 1 MiB.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is no size.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the size cannot be parsed.</exception>
     public Tiers Memory(string size)
     {
         _memory = ByteSize.Parse(size, "the memory tier");
         return this;
     }
 
-    /// <summary>Keeps what was read from the under-store on a local disk. Without it, that is read again when it has left memory.</summary>
-    /// <param name="folder">A folder of this process alone; a relative one is taken from the directory that is current now.
-    /// What it holds may be deleted at any time.</param>
+    /// <summary>Caches data from the under-store on a local disk. Without this cache, data evicted from memory is fetched again.</summary>
+    /// <param name="folder">
+    /// A folder that only this process uses. A relative path is resolved against the current directory during this call. Its content may be
+    /// deleted at any time.
+    /// </param>
     /// <param name="size">How much it may hold, such as <c>20 GiB</c>; at least 64 MiB.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is no size.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the size cannot be parsed.</exception>
     public Tiers Disk(string folder, string size)
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);
@@ -31,9 +35,9 @@ public sealed class Tiers
         return this;
     }
 
-    /// <summary>Chooses where closed ledgers go. They are copied there soon after they are closed.</summary>
-    /// <param name="under">The under-store. All processes of the book must reach the same.</param>
-    /// <param name="after">How long a ledger stays in its own store after that; null for one day.</param>
+    /// <summary>Sets the under-store that ledgers are copied to soon after they close.</summary>
+    /// <param name="under">The under-store, which all processes of the book must share.</param>
+    /// <param name="after">How long a ledger stays in the primary store after it is copied, or null for one day.</param>
     public Tiers Offload(IUnderStore under, TimeSpan? after = null)
     {
         ArgumentNullException.ThrowIfNull(under);

@@ -1,6 +1,6 @@
 namespace Daybook.Tiering;
 
-/// <summary>Adds backups and moves to <c>book.Admin</c>.</summary>
+/// <summary>Adds backup, promotion and repartitioning to <c>book.Admin</c>.</summary>
 public static class TieringAdminExtensions
 {
     /// <inheritdoc cref="BackupExtensions.BackUpAsync"/>

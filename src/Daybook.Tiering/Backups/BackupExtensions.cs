@@ -6,20 +6,20 @@ using Daybook.Tiering.Progress;
 
 namespace Daybook.Tiering;
 
-/// <summary>Backs books up, and makes new books of backups.</summary>
+/// <summary>Extension methods that back up books and restore backups as new books.</summary>
 public static class BackupExtensions
 {
     /// <summary>
-    /// Backs the book up while it runs. What was acknowledged before the call is in the backup, and no transaction is in it in part.
-    /// Ledgers that an earlier backup of the same book has copied are not copied again. It has the progress of reactions, and no read
-    /// models.
+    /// Backs up a running book. The backup contains everything acknowledged before the call, and only whole transactions. Ledgers from
+    /// earlier backups of the book are not copied again. It includes the progress of reactions, but no read models.
     /// </summary>
-    /// <param name="book">The book; any process that has opened it, also one that stands by.</param>
+    /// <param name="book">The book, in any process that has opened it, including a standby.</param>
     /// <param name="under">Where the backup goes.</param>
     /// <param name="cancellationToken">Stops it; earlier backups are not affected.</param>
-    /// <exception cref="DaybookException">The under-store or the store of the book failed; the message names what and where. The backup is
-    /// not whole then and cannot be restored. Back up again. <see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos,
-    /// and has no access to ledgers.</exception>
+    /// <exception cref="DaybookException">
+    /// The under-store or the store of the book failed; the message names what and where. The backup is then incomplete and cannot be
+    /// restored. Back up again. <see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos, and has no access to ledgers.
+    /// </exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static async ValueTask<Backup> BackUpAsync(this IDaybook book, IUnderStore under, CancellationToken cancellationToken = default)
     {
@@ -37,18 +37,20 @@ public static class BackupExtensions
     }
 
     /// <summary>
-    /// Makes a new book from a backup, in the ledgers and the coordinator that the builder has chosen. Open it afterwards. It is another
-    /// book than the one that was backed up: its id is new, so positions of the old one are refused, and read models are made anew.
+    /// Restores a backup as a new book, in the builder's ledger store and coordinator. Open the book afterwards. It has a new id, so
+    /// positions from the original are rejected and read models are rebuilt.
     /// </summary>
     /// <param name="builder">The new book.</param>
     /// <param name="under">Where the backup is.</param>
-    /// <param name="options">Which backup, and how much of it; null for all of the newest.</param>
-    /// <param name="cancellationToken">Stops it. What is there by then does not open; remove it.</param>
+    /// <param name="options">The backup and the point to restore to, or null for the whole latest backup.</param>
+    /// <param name="cancellationToken">Cancels the restore. A partly restored book cannot be opened, so delete it.</param>
     /// <returns>The position at which the new book ends.</returns>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is a book already.
-    /// <see cref="ErrorCode.InvalidArgument"/>, <see cref="ErrorCode.Truncated"/>: the backup has nothing there.
-    /// <see cref="ErrorCode.NoSuchObject"/>, <see cref="ErrorCode.Corrupted"/>, <see cref="ErrorCode.NewerFormat"/>,
-    /// <see cref="ErrorCode.Unavailable"/>: the backup cannot be read. The message names the object and what to do.</exception>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.InvalidArgument"/>: there is a book already. <see cref="ErrorCode.InvalidArgument"/>,
+    /// <see cref="ErrorCode.Truncated"/>: the backup does not cover the requested point. <see cref="ErrorCode.NoSuchObject"/>,
+    /// <see cref="ErrorCode.Corrupted"/>, <see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.Unavailable"/>: the backup cannot be
+    /// read. The message names the object and what to do.
+    /// </exception>
     public static async ValueTask<BookPosition> RestoreAsync(
         this DaybookBuilder builder, IUnderStore under, RestoreOptions? options = null, CancellationToken cancellationToken = default)
     {

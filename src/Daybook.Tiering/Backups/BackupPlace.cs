@@ -3,28 +3,32 @@ using Daybook.Tiering.Copies;
 
 namespace Daybook.Tiering;
 
-/// <summary>The backups in an under-store, to be looked at, verified and dropped.</summary>
+/// <summary>Lists, verifies and deletes the backups in an under-store.</summary>
 /// <param name="under">The under-store.</param>
 public sealed class BackupPlace(IUnderStore under)
 {
     private readonly BackupObjects _objects = new(under);
 
-    /// <summary>All whole backups, oldest first.</summary>
-    /// <exception cref="DaybookException">A manifest is damaged or of a newer format, or the under-store is away.</exception>
+    /// <summary>Lists the complete backups, oldest first.</summary>
+    /// <exception cref="DaybookException">A manifest is damaged or of a newer format, or the under-store is unavailable.</exception>
     public async ValueTask<IReadOnlyList<Backup>> ListAsync(CancellationToken cancellationToken = default) =>
         [.. from backup in await _objects.ReadAllAsync(cancellationToken).ConfigureAwait(false)
             select new Backup(backup.Name, backup.Manifest.Taken, backup.Manifest.Position)];
 
-    /// <summary>The names of backups that were begun and are not whole: under way, or broken off. While there is one,
-    /// no ledgers are deleted.</summary>
+    /// <summary>
+    /// Lists the names of backups that are in progress or were interrupted. While one exists, no backed-up ledgers are deleted.
+    /// </summary>
     public async ValueTask<IReadOnlyList<string>> UnfinishedAsync(CancellationToken cancellationToken = default) =>
         [.. from backup in await _objects.ListAsync(cancellationToken).ConfigureAwait(false) where !backup.IsWhole select backup.Name];
 
-    /// <summary>Reads all that a backup needs, compares the checksums, and checks that its ledgers fit together.</summary>
-    /// <param name="name">The backup; null for all. What several need is read once.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <returns>A sentence for each object that is missing or damaged, with all backups that need it and what to do about it; nothing when
-    /// all is well.</returns>
+    /// <summary>
+    /// Verifies a backup: reads all of its objects, compares their checksums, and checks that its ledgers are consistent.
+    /// </summary>
+    /// <param name="name">The backup's name, or null for all backups. Shared objects are read once.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <returns>
+    /// A description of each missing or damaged object, with the affected backups and a remedy. Empty if there are no problems.
+    /// </returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchObject"/>: there is no such backup.
     /// <see cref="ErrorCode.Unavailable"/>.</exception>
     public async ValueTask<IReadOnlyList<string>> VerifyAsync(string? name = null, CancellationToken cancellationToken = default)
@@ -63,8 +67,8 @@ public sealed class BackupPlace(IUnderStore under)
 
     /// <summary>Deletes a backup, and the ledgers that no other one needs. While a backup is being made,
     /// ledgers stay until the next call.</summary>
-    /// <param name="name">The backup. One that was broken off can be dropped, too.</param>
-    /// <param name="cancellationToken">Stops it; call it again.</param>
+    /// <param name="name">The backup's name. An interrupted backup can also be deleted.</param>
+    /// <param name="cancellationToken">Cancels the operation. Call the method again to finish it.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchObject"/>: there is no such backup.
     /// <see cref="ErrorCode.Unavailable"/>.</exception>
     public ValueTask DropAsync(string name, CancellationToken cancellationToken = default)

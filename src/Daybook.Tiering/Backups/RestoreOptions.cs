@@ -1,23 +1,23 @@
 namespace Daybook.Tiering;
 
-/// <summary>Which backup <see cref="BackupExtensions.RestoreAsync"/> makes a new book of, and how much of it. By default the newest one,
-/// and all of it.</summary>
+/// <summary>Options for <see cref="BackupExtensions.RestoreAsync"/>. By default, the whole latest backup is restored.</summary>
 public sealed record RestoreOptions
 {
-    /// <summary>The name of the backup. Default null: the first that goes as far as is wanted, or the newest.</summary>
+    /// <summary>
+    /// The name of the backup. Default null: the first backup that covers the requested position or time, or else the latest.
+    /// </summary>
     public string? Backup { get; init; }
 
-    /// <summary>Where the new book ends: it has no event after this position. Default null: at the end of the backup.</summary>
+    /// <summary>The position to restore to. Later events are left out. Default null: the end of the backup.</summary>
     public BookPosition? Position { get; init; }
 
-    /// <summary>When the new book ends: it has no command that was decided or imported after this time. Default null:
-    /// at the end of the backup.</summary>
+    /// <summary>The time to restore to. Commands decided or imported later are left out. Default null: the end of the backup.</summary>
     public DateTimeOffset? Time { get; init; }
 
     /// <summary>
-    /// Whether the new book reads the ledgers of the backup where they are, instead of copying them: a clone, which is there within
-    /// moments. Open it with <see cref="TieringBuilderExtensions.WithTiers"/> and the same under-store,
-    /// and keep the backup for as long as the clone. Default false.
+    /// Whether to create a clone, which reads the backup's ledgers in place instead of copying them, and is ready almost immediately. Open
+    /// it with <see cref="TieringBuilderExtensions.WithTiers"/> and the same under-store, and keep the backup for as long as the clone.
+    /// Default false.
     /// </summary>
     public bool SharesLedgers { get; init; }
 

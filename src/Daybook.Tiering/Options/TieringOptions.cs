@@ -6,39 +6,42 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Tiering;
 
-/// <summary>Which tiers a <see cref="TieredLedgerStore"/> has, and when ledgers move. A book takes them by
-/// <see cref="TieringBuilderExtensions.WithTiers"/>.</summary>
+/// <summary>
+/// Options for the caches and offloading of a <see cref="TieredLedgerStore"/>. For a book, set them with
+/// <see cref="TieringBuilderExtensions.WithTiers"/>.
+/// </summary>
 public sealed record TieringOptions
 {
-    /// <summary>Where closed ledgers go. Required.</summary>
+    /// <summary>The under-store that closed ledgers are offloaded to. Required.</summary>
     public required IUnderStore UnderStore { get; init; }
 
-    /// <summary>How long a ledger stays in its own store after it was copied. Default 1 d.</summary>
+    /// <summary>How long a ledger stays in the primary store after it is copied to the under-store. Default 1 d.</summary>
     public TimeSpan OffloadAfter { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>How long the background waits before it looks for ledgers again.</summary>
     internal TimeSpan OffloadEvery { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How much memory the ledgers that moved may take, in bytes; at least 1 MiB. Default 64 MiB.</summary>
+    /// <summary>The size of the memory cache for offloaded ledgers, in bytes; at least 1 MiB. Default 64 MiB.</summary>
     public long MemoryBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>A folder on a fast disk, of this process alone. It keeps what was read from the under-store. Default null:
-    /// there is none.</summary>
+    /// <summary>
+    /// A folder on a fast disk that caches data read from the under-store. Each process needs its own. Default null: no disk cache.
+    /// </summary>
     public string? DiskFolder { get; init; }
 
-    /// <summary>How much that folder may hold, in bytes; at least 64 MiB. Default 10 GiB.</summary>
+    /// <summary>The size of the disk cache, in bytes; at least 64 MiB. Default 10 GiB.</summary>
     public long DiskBytes { get; init; } = 10L * 1024 * 1024 * 1024;
 
-    /// <summary>The files of the disk tier. Default null: those of this machine.</summary>
+    /// <summary>The file system of the disk cache. Default null: the local file system.</summary>
     public IFileSystem? Files { get; init; }
 
-    /// <summary>The threads that the tiers run on. Default: the thread pool.</summary>
+    /// <summary>The scheduler for background work. Default: the thread pool.</summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
-    /// <summary>The clock. Default: that of the system.</summary>
+    /// <summary>The time provider. Default: the system clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Where to log. Default: nowhere.</summary>
+    /// <summary>The logger. Default: no logging.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>The other processes that cache objects of the under-store; null for none.</summary>

@@ -1,6 +1,6 @@
 namespace Daybook.Tiering;
 
-/// <summary>How far the re-partitioning of a book is.</summary>
-/// <param name="Records">How many records were placed in the new book.</param>
-/// <param name="Total">How many there are by now.</param>
+/// <summary>The progress of repartitioning a book.</summary>
+/// <param name="Records">The number of records copied to the new book.</param>
+/// <param name="Total">The current total number of records to copy.</param>
 public readonly record struct RepartitionProgress(long Records, long Total);

@@ -9,15 +9,16 @@ namespace Daybook.Tiering;
 /// An under-store in a folder: a larger disk, or a share that all processes of the book mount. Each object is one file,
 /// whose name has <c>+</c> for each slash.
 /// </summary>
-/// <param name="folder">The folder. It is made when something is stored; a relative one is taken from the directory that is current
-/// now.</param>
-/// <param name="files">Null for the files of this machine.</param>
+/// <param name="folder">
+/// The folder, which is created on the first write. A relative path is resolved against the current directory immediately.
+/// </param>
+/// <param name="files">The file system, or null for the local one.</param>
 public sealed class FolderUnderStore(string folder, IFileSystem? files = null) : IUnderStore
 {
     private readonly string _folder = files is null ? Path.GetFullPath(folder) : folder;
     private readonly IFileSystem _files = files ?? new PhysicalFileSystem();
 
-    /// <summary>Runs what waits for the disk; the thread pool by default.</summary>
+    /// <summary>The scheduler that runs blocking file I/O. Default: the thread pool.</summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <inheritdoc/>

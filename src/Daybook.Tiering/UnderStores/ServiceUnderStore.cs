@@ -5,8 +5,8 @@ using Daybook.Coordination;
 namespace Daybook.Tiering;
 
 /// <summary>
-/// The base of under-stores in a service that is reached over the network. It checks arguments, bounds each call in time, compares the
-/// contents when a name is taken, and words the errors. What derives from it makes single requests; the client library repeats them.
+/// The base class for under-stores in a network service. It validates arguments, applies timeouts, compares content when a name is taken,
+/// and formats errors. Derived classes make individual requests and leave retries to their client library.
 /// </summary>
 public abstract class ServiceUnderStore : IUnderStore
 {
@@ -62,15 +62,20 @@ public abstract class ServiceUnderStore : IUnderStore
     }
 
     /// <summary>Stores an object unless there is one of that name, in one request.</summary>
-    /// <returns>False when there is one.</returns>
+    /// <returns>False if the object already exists.</returns>
     protected abstract ValueTask<bool> TryCreateAsync(string name, Stream content, CancellationToken cancellationToken);
 
-    /// <summary>Reads a part of an object: as much as it has of <paramref name="destination"/>, which is not empty.</summary>
+    /// <summary>
+    /// Reads an object from an offset until <paramref name="destination"/> is full or the object ends, and returns the number of bytes
+    /// read. The destination is never empty.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchObject"/>.</exception>
     protected abstract ValueTask<int> ReadPartAsync(string name, long offset, Memory<byte> destination,
         CancellationToken cancellationToken);
 
-    /// <summary>Some of the names that begin with a text, and where the others begin; null after the last.</summary>
+    /// <summary>
+    /// Returns one page of the names that start with a prefix, and a continuation token, which is null after the last page.
+    /// </summary>
     protected abstract ValueTask<(IReadOnlyList<string> Names, string? Next)> ListPageAsync(string start, string? from,
         CancellationToken cancellationToken);
 
@@ -78,8 +83,9 @@ public abstract class ServiceUnderStore : IUnderStore
     /// <returns>False when there was none, if the service reports that.</returns>
     protected abstract ValueTask<bool> TryDeleteAsync(string name, CancellationToken cancellationToken);
 
-    /// <summary>What the service or the client library reports, and a sentence on what to do about it;
-    /// null where that is not known.</summary>
+    /// <summary>
+    /// Returns the service's or client library's message for a failure, and a suggested remedy, which is null if none is known.
+    /// </summary>
     protected abstract (string Message, string? Cure) Explain(Exception failure);
 
     private async ValueTask<T> RunAsync<T>(string name, Func<CancellationToken, ValueTask<T>> request, CancellationToken cancellationToken)
