@@ -7,10 +7,10 @@ public static class AzureBlobExtensions
 {
     extension(Under)
     {
-        /// <summary>A container of Azure Blob Storage.</summary>
+        /// <summary>Creates an under-store in an Azure Blob Storage container, from a connection string.</summary>
         /// <param name="connectionString">The account and its credentials.</param>
         /// <param name="container">The container, which must exist.</param>
-        /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: that is no connection string.</exception>
+        /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the connection string is invalid.</exception>
         public static IUnderStore AzureBlobs(string connectionString, string container)
         {
             try
@@ -25,7 +25,7 @@ public static class AzureBlobExtensions
             }
         }
 
-        /// <summary>A container of Azure Blob Storage.</summary>
+        /// <summary>Creates an under-store in an Azure Blob Storage container, from a container client.</summary>
         /// <param name="container">The container, which must exist, with its credentials, retries and timeouts.</param>
         public static IUnderStore AzureBlobs(BlobContainerClient container)
         {
