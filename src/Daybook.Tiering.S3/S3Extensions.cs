@@ -8,7 +8,9 @@ public static class S3Extensions
 {
     extension(Under)
     {
-        /// <summary>A bucket of Amazon S3, with the credentials and the region that the AWS SDK finds in the environment.</summary>
+        /// <summary>
+        /// Creates an under-store in an Amazon S3 bucket, with the credentials and the region that the AWS SDK finds in the environment.
+        /// </summary>
         /// <param name="bucket">The bucket, which must exist.</param>
         /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the environment names no region.</exception>
         public static IUnderStore S3(string bucket)
@@ -24,8 +26,10 @@ public static class S3Extensions
             }
         }
 
-        /// <summary>A bucket of Amazon S3, or of a service with its interface.</summary>
-        /// <param name="client">Has the address, the credentials, the retries and the timeouts. It belongs to the caller.</param>
+        /// <summary>Creates an under-store in a bucket of Amazon S3 or an S3-compatible service.</summary>
+        /// <param name="client">
+        /// The client, configured with the endpoint, credentials, retries and timeouts. The caller disposes it.
+        /// </param>
         /// <param name="bucket">The bucket, which must exist.</param>
         public static IUnderStore S3(IAmazonS3 client, string bucket)
         {
