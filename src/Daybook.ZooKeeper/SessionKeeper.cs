@@ -4,10 +4,10 @@ using Daybook.ZooKeeper.Sessions;
 namespace Daybook.ZooKeeper;
 
 /// <summary>
-/// Has a live session whenever one can be had: after one has ended it opens the next. What belongs to a session (ephemeral nodes, watches)
-/// belongs to the <see cref="ZooKeeperClient"/> it was made with, and its user makes a new one with the next client (invariant C4).
+/// Provides a live ZooKeeper session, and opens a new one after the previous one ends. Ephemeral nodes and watches belong to the
+/// <see cref="ZooKeeperClient"/> that created them, so callers must recreate them with each new client (invariant C4).
 /// </summary>
-/// <param name="options">For every session.</param>
+/// <param name="options">The options for every session.</param>
 public sealed class SessionKeeper(ZooKeeperOptions options) : IAsyncDisposable
 {
     private readonly AsyncLock _opening = new(options?.Scheduler ?? throw new ArgumentNullException(nameof(options)));
@@ -15,10 +15,12 @@ public sealed class SessionKeeper(ZooKeeperOptions options) : IAsyncDisposable
     private SessionLog? _log;
     private volatile bool _disposed;
 
-    /// <summary>How sessions are opened.</summary>
+    /// <summary>The options for every session.</summary>
     public ZooKeeperOptions Options => options;
 
-    /// <summary>The session that lives, perhaps without a server at the moment; opens one if there is none.</summary>
+    /// <summary>
+    /// Returns the client of the current session, opening a session if there is none. The client may be temporarily disconnected.
+    /// </summary>
     /// <exception cref="ZooKeeperException">No session could be opened
     /// (<see cref="ZooKeeperClient.ConnectAsync(ZooKeeperOptions, CancellationToken)"/>); the next call tries again.</exception>
     public async ValueTask<ZooKeeperClient> GetAsync(CancellationToken cancellationToken = default)

@@ -5,14 +5,14 @@ namespace Daybook.ZooKeeper;
 
 public sealed partial class ZooKeeperClient
 {
-    /// <summary>A node's access list.</summary>
+    /// <summary>Returns a node's access control list.</summary>
     public Task<NodeAcl> GetAclAsync(string path, CancellationToken cancellationToken = default) =>
         SendAsync(OpCode.GetAcl, path, null, static (ref JuteReader r) => new NodeAcl(r.Acl(), r.Stat()), cancellationToken);
 
     /// <summary>Sets a node's access list.</summary>
     /// <param name="path">The node.</param>
     /// <param name="acl">The permissions of each identity.</param>
-    /// <param name="version">Only if the list has this version; −1 for any.</param>
+    /// <param name="version">The expected version of the list, or -1 for any version.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<NodeStat> SetAclAsync(
         string path, IReadOnlyList<ZooKeeperAcl> acl, int version = AnyVersion, CancellationToken cancellationToken = default)
@@ -24,11 +24,13 @@ public sealed partial class ZooKeeperClient
     }
 
     /// <summary>
-    /// Authenticates the session further, here and on every server it moves to. Credentials that the server refuses end the session
-    /// (<see cref="ZooKeeperState.AuthFailed"/>); <c>digest</c> is never refused, a wrong password only opens nothing.
+    /// Adds credentials to the session, and resends them after every reconnect. If the server rejects them, the session ends
+    /// (<see cref="ZooKeeperState.AuthFailed"/>). It never rejects <c>digest</c> credentials: a wrong password just grants no access.
     /// </summary>
-    /// <exception cref="ZooKeeperException"><see cref="ZooKeeperError.BadArguments"/>: a login by SASL, which belongs into
-    /// <see cref="ZooKeeperOptions.Credentials"/>, as it comes before everything else.</exception>
+    /// <exception cref="ZooKeeperException">
+    /// <see cref="ZooKeeperError.BadArguments"/>: the credentials are for SASL, which authenticates when connecting. Put them in
+    /// <see cref="ZooKeeperOptions.Credentials"/>.
+    /// </exception>
     public void AddCredentials(ZooKeeperCredentials credentials)
     {
         ArgumentNullException.ThrowIfNull(credentials);

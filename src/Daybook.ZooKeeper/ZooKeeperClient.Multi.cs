@@ -5,10 +5,12 @@ namespace Daybook.ZooKeeper;
 
 public sealed partial class ZooKeeperClient
 {
-    /// <summary>Carries out several operations as one: all or nothing (invariant C9).</summary>
+    /// <summary>Executes several operations atomically: all take effect, or none does (invariant C9).</summary>
     /// <returns>A result for each operation, in order.</returns>
-    /// <exception cref="ZooKeeperMultiException">One failed, and none was carried out; it names the operation.</exception>
-    /// <exception cref="ZooKeeperException">Nothing is known of the outcome, or the request was refused as a whole.</exception>
+    /// <exception cref="ZooKeeperMultiException">
+    /// An operation failed, and none took effect. The exception identifies the operation.
+    /// </exception>
+    /// <exception cref="ZooKeeperException">The outcome is unknown, or the whole request was rejected.</exception>
     public async Task<IReadOnlyList<ZooKeeperResult>> MultiAsync(
         IReadOnlyList<ZooKeeperOperation> operations, CancellationToken cancellationToken = default)
     {
@@ -21,7 +23,9 @@ public sealed partial class ZooKeeperClient
         return cause < 0 ? results : throw new ZooKeeperMultiException(operations[cause], cause, errors);
     }
 
-    /// <summary>Reads several nodes in one request. Each has its own error; together they are no snapshot.</summary>
+    /// <summary>
+    /// Reads several nodes in one request. Each read succeeds or fails separately, and the results are not a consistent snapshot.
+    /// </summary>
     public async Task<IReadOnlyList<ZooKeeperResult>> MultiReadAsync(
         IReadOnlyList<ZooKeeperOperation> operations, CancellationToken cancellationToken = default)
     {

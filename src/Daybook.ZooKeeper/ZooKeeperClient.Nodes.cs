@@ -11,11 +11,13 @@ public sealed partial class ZooKeeperClient
     /// <param name="data">Its data.</param>
     /// <param name="mode">How long it lives and whether it is numbered.</param>
     /// <param name="acl">The permissions of each identity; null for <see cref="ZooKeeperOptions.Acl"/>.</param>
-    /// <param name="timeToLive">For the modes with a time to live: after so long without change or child it goes.</param>
+    /// <param name="timeToLive">For the TTL modes, how long the node may stay unchanged and childless before it is deleted.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>Its real path, and its state; <see cref="NodeStat.CreatedZxid"/> serves as a fencing token.</returns>
-    /// <exception cref="ZooKeeperException"><see cref="ZooKeeperError.NodeExists"/>, <see cref="ZooKeeperError.NoNode"/> (the parent), …
-    /// After an unknown outcome look for the node: by a unique part of its name and, if ephemeral, by its owner (invariant C1).</exception>
+    /// <returns>The node's actual path and its metadata. <see cref="NodeStat.CreatedZxid"/> serves as a fencing token.</returns>
+    /// <exception cref="ZooKeeperException">
+    /// For example, the node exists (<see cref="ZooKeeperError.NodeExists"/>) or its parent does not (<see cref="ZooKeeperError.NoNode"/>).
+    /// If the outcome is unknown, look for the node by a unique part of its name and, if it is ephemeral, by its owner (invariant C1).
+    /// </exception>
     public Task<CreatedNode> CreateAsync(
         string path, ReadOnlyMemory<byte> data = default, CreateMode mode = CreateMode.Persistent, IReadOnlyList<ZooKeeperAcl>? acl = null,
         TimeSpan? timeToLive = null, CancellationToken cancellationToken = default)
@@ -30,26 +32,28 @@ public sealed partial class ZooKeeperClient
 
     /// <summary>Deletes a node.</summary>
     /// <param name="path">The node.</param>
-    /// <param name="version">Only if its data have this version; −1 for any.</param>
+    /// <param name="version">The expected data version, or -1 for any version.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task DeleteAsync(string path, int version = AnyVersion, CancellationToken cancellationToken = default) =>
         SendAsync(OpCode.Delete, path, body => body.Int(version), NoResult, cancellationToken);
 
-    /// <summary>The state of a node; null when there is none.</summary>
+    /// <summary>Returns a node's metadata, or null if the node does not exist.</summary>
     public Task<NodeStat?> ExistsAsync(string path, CancellationToken cancellationToken = default) =>
         ExistsAsync(path, null, cancellationToken);
 
-    /// <summary>The state of a node, null when there is none, and the news of its creation, change or deletion.</summary>
+    /// <summary>
+    /// Returns a node's metadata, or null if it does not exist, and sets a one-time watch for its creation, update or deletion.
+    /// </summary>
     public async Task<Watched<NodeStat?>> ExistsAndWatchAsync(string path, CancellationToken cancellationToken = default)
     {
         var changed = new OneShotWatch(Scheduler);
         return new Watched<NodeStat?>(await ExistsAsync(path, changed, cancellationToken).ConfigureAwait(false), changed);
     }
 
-    /// <summary>A node's data.</summary>
+    /// <summary>Returns a node's data and metadata.</summary>
     public Task<NodeData> GetAsync(string path, CancellationToken cancellationToken = default) => GetAsync(path, null, cancellationToken);
 
-    /// <summary>A node's data, and the news of their change or deletion.</summary>
+    /// <summary>Returns a node's data, and sets a one-time watch for its update or deletion.</summary>
     public async Task<Watched<NodeData>> GetAndWatchAsync(string path, CancellationToken cancellationToken = default)
     {
         var changed = new OneShotWatch(Scheduler);
@@ -59,26 +63,28 @@ public sealed partial class ZooKeeperClient
     /// <summary>Sets a node's data.</summary>
     /// <param name="path">The node.</param>
     /// <param name="data">The data.</param>
-    /// <param name="version">Only if the data have this version; −1 for any.</param>
+    /// <param name="version">The expected data version, or -1 for any version.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<NodeStat> SetAsync(string path, ReadOnlyMemory<byte> data, int version = AnyVersion,
         CancellationToken cancellationToken = default) =>
         SendAsync(
             OpCode.SetData, path, body => body.Buffer(data.Span).Int(version), static (ref JuteReader r) => r.Stat(), cancellationToken);
 
-    /// <summary>A node's children.</summary>
+    /// <summary>Lists a node's children.</summary>
     public Task<NodeChildren> ChildrenAsync(string path, CancellationToken cancellationToken = default) =>
         ChildrenAsync(path, null, cancellationToken);
 
-    /// <summary>A node's children, and the news of one more or less.</summary>
+    /// <summary>Lists a node's children, and sets a one-time watch for an added or removed child.</summary>
     public async Task<Watched<NodeChildren>> ChildrenAndWatchAsync(string path, CancellationToken cancellationToken = default)
     {
         var changed = new OneShotWatch(Scheduler);
         return new Watched<NodeChildren>(await ChildrenAsync(path, changed, cancellationToken).ConfigureAwait(false), changed);
     }
 
-    /// <summary>Has this session's server catch up with the leader. A read that follows sees every write that was answered before this
-    /// call.</summary>
+    /// <summary>
+    /// Waits for the connected server to catch up with the leader. A subsequent read sees every write that was acknowledged before this
+    /// call.
+    /// </summary>
     public Task SyncAsync(string path = "/", CancellationToken cancellationToken = default) =>
         SendAsync(OpCode.Sync, path, null, NoResult, cancellationToken);
 

@@ -9,12 +9,13 @@ public sealed partial class ZooKeeperClient
     private const int AnyWatcher = 3;
 
     /// <summary>
-    /// Watches a node for as long as the session lives, from the moment the task completes. What happens while no server is connected is
-    /// not reported; <see cref="WatchEventType.Resync"/> is instead.
+    /// Sets a persistent watch on a node, active from when the task completes until the session ends. Changes made while the client is
+    /// disconnected are not reported; the watch reports <see cref="WatchEventType.Resync"/> instead.
     /// </summary>
     /// <param name="path">The node; it need not exist.</param>
-    /// <param name="recursive">Whether to watch everything below it too; then no event reports changed children;
-    /// the child's own event does.</param>
+    /// <param name="recursive">
+    /// Whether to also watch descendants. A recursive watch reports each child's own events instead of changes to the list of children.
+    /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task<NodeWatch> WatchAsync(string path, bool recursive = false, CancellationToken cancellationToken = default)
     {

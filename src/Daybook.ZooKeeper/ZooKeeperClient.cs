@@ -7,16 +7,23 @@ using Daybook.ZooKeeper.Wire;
 namespace Daybook.ZooKeeper;
 
 /// <summary>
-/// A session with ZooKeeper. It lives over lost connections and changes of server until it expires, is refused or is closed; then every
-/// call fails with <see cref="ZooKeeperError.SessionExpired"/> and a new client is needed: <see cref="SessionKeeper"/> opens it.
+/// A ZooKeeper client with one session. The session survives reconnects and server changes until it expires, fails authentication or is
+/// closed. After that, every call fails with <see cref="ZooKeeperError.SessionExpired"/> and you need a new client, which
+/// <see cref="SessionKeeper"/> can open for you.
 /// </summary>
 /// <remarks>
-/// Requests are sent and answered in the order of the calls. While no server is connected they wait. One whose answer was lost with its
-/// connection fails with <see cref="ZooKeeperError.ConnectionLoss"/> and <see cref="ZooKeeperException.IsOutcomeUnknown"/>; nothing is
-/// retried without your knowledge except what the server reports as not executed (<see cref="ZooKeeperError.Throttled"/>). Cancelling a
-/// call stops waiting for it; a write may be carried out all the same. Reads are those of one server, which may lag;
-/// for a decision use a write.
+/// Requests are sent and completed in call order, and wait while the client is disconnected. A request whose response is lost fails with
+/// <see cref="ZooKeeperError.ConnectionLoss"/> and <see cref="ZooKeeperException.IsOutcomeUnknown"/>. The client retries only requests that
+/// the server reports as not executed (<see cref="ZooKeeperError.Throttled"/>). Cancellation stops the wait, but a write may still take
+/// effect. Reads come from one server and may be stale, so base decisions on conditional writes.
 /// </remarks>
+/// <example>
+/// <code>
+/// await using var client = await ZooKeeperClient.ConnectAsync("zk1:2181");
+/// await client.CreateAsync("/greeting", "hello"u8.ToArray());
+/// var node = await client.GetAsync("/greeting");
+/// </code>
+/// </example>
 public sealed partial class ZooKeeperClient : IAsyncDisposable
 {
     private const int AnyVersion = -1;
@@ -32,25 +39,25 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
         _session = new Session(options, servers, log);
     }
 
-    /// <summary>The session's id; 0 while it is read-only and was never anything else.</summary>
+    /// <summary>The session's id, or 0 if the client has only ever been connected in read-only mode.</summary>
     public long SessionId => _session.Id;
 
     /// <summary>The session timeout that the server granted; all timers follow it.</summary>
     public TimeSpan NegotiatedTimeout => _session.Clock.Timeout;
 
-    /// <summary>What the session is doing.</summary>
+    /// <summary>The current state of the session.</summary>
     public ZooKeeperState State => _session.States.Current;
 
-    /// <summary>Cancelled when the session is over, whyever.</summary>
+    /// <summary>A token that is cancelled when the session ends for any reason.</summary>
     public CancellationToken Ended => _session.States.Ended;
 
     /// <summary>
-    /// True while the session surely lives, by the local monotonic clock: nine tenths of the negotiated timeout from when the last answered
-    /// message was sent (invariant F4). False is no proof of the contrary.
+    /// Whether the session is certainly still alive: by the local monotonic clock, less than 90% of the negotiated timeout has passed since
+    /// the last answered request was sent (invariant F4). False does not mean that the session has expired.
     /// </summary>
     public bool IsSurelyAlive => State is ZooKeeperState.Connected or ZooKeeperState.Suspended && _session.Clock.IsSurelyAlive;
 
-    /// <summary>The newest transaction the session has seen.</summary>
+    /// <summary>The id (zxid) of the latest transaction that the session has seen.</summary>
     public long LastZxid => _session.LastZxid;
 
     internal ZooKeeperOptions Options => _options;
@@ -99,12 +106,14 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
         }
     }
 
-    /// <summary>The present state and every later one; ends with the session.</summary>
+    /// <summary>Streams the session's current state and every later state, until the session ends.</summary>
     public IAsyncEnumerable<ZooKeeperState> StatesAsync(CancellationToken cancellationToken = default) =>
         _session.States.FollowAsync(cancellationToken);
 
-    /// <summary>Closes the session: its ephemeral nodes are deleted. Where the server cannot be reached within a second they go by
-    /// expiry.</summary>
+    /// <summary>
+    /// Closes the session, which deletes its ephemeral nodes. If the server is not reachable within a second, they are deleted when the
+    /// session expires.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0)

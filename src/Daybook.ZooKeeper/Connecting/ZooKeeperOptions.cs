@@ -5,24 +5,24 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.ZooKeeper;
 
-/// <summary>How to reach ZooKeeper and how the session behaves.</summary>
-/// <param name="ConnectString"><c>host1:2181,host2:2181/chroot</c>; the hosts are tried in a random order.</param>
+/// <summary>Options for the ZooKeeper connection and session.</summary>
+/// <param name="ConnectString">The servers, as in <c>host1:2181,host2:2181/chroot</c>. They are tried in random order.</param>
 public sealed partial record ZooKeeperOptions(string ConnectString)
 {
     /// <summary>
-    /// The session timeout that the client asks the server for; the server moves it into its own bounds, and what was negotiated drives all
-    /// timers. Default 10 s. The server ends the session of a dead client between this time and one <c>tickTime</c> later, counted from the
-    /// client's last heartbeat. Its leases pass on then.
+    /// The requested session timeout. The server clamps it to its own limits, and all timers use the negotiated value. Default 10 s. A dead
+    /// client's session expires this long after its last heartbeat, plus up to one <c>tickTime</c>. Other clients can then acquire its
+    /// leases.
     /// </summary>
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The time limit for the first connection. Default 15 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Whether a server that has lost its quorum may serve reads meanwhile. Default false.</summary>
+    /// <summary>Whether the client may connect in read-only mode to a server that has lost its quorum. Default false.</summary>
     public bool AllowReadOnly { get; init; }
 
-    /// <summary>How to encrypt, for a server's <c>secureClientPort</c>. Default null: plain TCP.</summary>
+    /// <summary>The TLS options for connecting to a server's <c>secureClientPort</c>. Default null: plain TCP.</summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 
     /// <summary>
@@ -32,27 +32,30 @@ public sealed partial record ZooKeeperOptions(string ConnectString)
     public IReadOnlyList<ZooKeeperCredentials> Credentials { get; init; } = [];
 
     /// <summary>
-    /// Who may do what with the nodes that are created without an access list of their own. Default: everybody may do everything. With
-    /// <see cref="ZooKeeperAcl.Creator"/> only those may who have the same <see cref="Credentials"/>. Nodes that exist keep their lists.
+    /// The access control list (ACL) for nodes that are created without one. Default: full access for everyone.
+    /// <see cref="ZooKeeperAcl.Creator"/> limits access to clients with the same <see cref="Credentials"/>. Existing nodes keep their ACLs.
     /// </summary>
     public IReadOnlyList<ZooKeeperAcl> Acl { get; init; } = ZooKeeperAcl.Open;
 
-    /// <summary>The most requests in flight; further ones wait. Default 1,000.</summary>
+    /// <summary>The maximum number of requests in flight. Further requests wait. Default 1,000.</summary>
     public int MaxOutstanding { get; init; } = 1000;
 
     /// <summary>
-    /// The largest frame sent, in bytes; the server's <c>jute.maxbuffer</c>. One that comes may have 1 KiB more, as data that just fit a
-    /// write are read with their state. Default 1,048,575 bytes, as there.
+    /// The maximum size of a sent frame, in bytes. Match the server's <c>jute.maxbuffer</c>. A received frame may be 1 KiB larger, because
+    /// a read also returns the node's metadata. Default 1,048,575 bytes, as on the server.
     /// </summary>
     public int MaxFrameBytes { get; init; } = 0xfffff;
 
-    /// <summary>The clock; another one is for tests. Default: that of the system.</summary>
+    /// <summary>The time provider, which tests can replace. Default: the system clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Runs what waits for the server, and shuffles hosts and pauses. Default: the thread pool; a book gives its own.</summary>
+    /// <summary>
+    /// The scheduler that runs continuations and supplies random numbers for host order and retry jitter. Default: the thread pool, or the
+    /// book's scheduler.
+    /// </summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
-    /// <summary>Where to log. Default: nowhere; a book gives its own.</summary>
+    /// <summary>The logger factory. Default: no logging, or the book's logger factory.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 
     internal int MaxReplyBytes => MaxFrameBytes + 1024;
@@ -92,8 +95,8 @@ public sealed partial record ZooKeeperOptions(string ConnectString)
     }
 }
 
-/// <summary>Credentials of a scheme.</summary>
-/// <param name="Scheme">For example <c>digest</c>.</param>
+/// <summary>Credentials that authenticate a ZooKeeper session.</summary>
+/// <param name="Scheme">The authentication scheme, such as <c>digest</c>.</param>
 /// <param name="Value">For <c>digest</c> and <c>sasl</c>, <c>user:password</c> in UTF-8.</param>
 public sealed record ZooKeeperCredentials(string Scheme, ReadOnlyMemory<byte> Value)
 {
@@ -102,9 +105,9 @@ public sealed record ZooKeeperCredentials(string Scheme, ReadOnlyMemory<byte> Va
         new("digest", System.Text.Encoding.UTF8.GetBytes($"{user}:{password}"));
 
     /// <summary>
-    /// A login by SASL DIGEST-MD5, for the users in the server's JAAS file. Client and server prove to each other that they know the
-    /// password. A wrong one ends the session (<see cref="ZooKeeperState.AuthFailed"/>). Without TLS, who listens can guess weak passwords.
-    /// ZooKeeper 3.9 needs <c>fips-mode=false</c> for it.
+    /// Creates SASL DIGEST-MD5 credentials for a user in the server's JAAS file. Client and server prove to each other that they know the
+    /// password. A wrong password ends the session (<see cref="ZooKeeperState.AuthFailed"/>). Without TLS, an eavesdropper can guess weak
+    /// passwords. ZooKeeper 3.9 needs <c>fips-mode=false</c> for it.
     /// </summary>
     public static ZooKeeperCredentials Sasl(string user, string password) =>
         new(SaslScheme, System.Text.Encoding.UTF8.GetBytes($"{user}:{password}"));

@@ -2,20 +2,20 @@ using Daybook.ZooKeeper.Coordination;
 
 namespace Daybook.ZooKeeper;
 
-/// <summary>Chooses ZooKeeper to coordinate a book.</summary>
+/// <summary>Extension methods that make ZooKeeper a book's coordination store.</summary>
 public static class ZooKeeperBuilderExtensions
 {
     /// <summary>Keeps the book's records and leases in ZooKeeper.</summary>
     /// <param name="builder">The book.</param>
     /// <param name="connectString"><c>host1:2181,host2:2181/chroot</c>.</param>
-    /// <param name="root">The node that everything lies below; one for each book.</param>
+    /// <param name="root">The path of the book's root node. Each book needs its own.</param>
     public static TBuilder UseZooKeeper<TBuilder>(this TBuilder builder, string connectString, string root = "/daybook")
         where TBuilder : IStorageBuilder => builder.UseZooKeeper(new ZooKeeperOptions(connectString), root);
 
     /// <summary>Keeps the book's records and leases in ZooKeeper.</summary>
     /// <param name="builder">The book.</param>
-    /// <param name="options">How to reach ZooKeeper, and how long a lease outlives its holder.</param>
-    /// <param name="root">The node that everything lies below; one for each book.</param>
+    /// <param name="options">The connection options. The session timeout determines how long a lease outlives its holder.</param>
+    /// <param name="root">The path of the book's root node. Each book needs its own.</param>
     public static TBuilder UseZooKeeper<TBuilder>(this TBuilder builder, ZooKeeperOptions options, string root = "/daybook")
         where TBuilder : IStorageBuilder
     {

@@ -6,14 +6,15 @@ using Daybook.ZooKeeper.Wire;
 namespace Daybook.ZooKeeper.Coordination;
 
 /// <summary>
-/// Records and leases in ZooKeeper, shared by all processes that name the same root. Below it lie <c>records</c>, <c>leases</c> and
-/// <c>epochs</c>; other nodes are left alone.
+/// A coordination store that keeps records and leases in ZooKeeper, shared by all processes that use the same root. It uses the root's
+/// children <c>records</c>, <c>leases</c> and <c>epochs</c>, and leaves other nodes alone.
 /// </summary>
 /// <remarks>
-/// Lost connections and ended sessions are seen through. Without a server a call waits until its session has ended, a third more than the
-/// session timeout, and then for <see cref="ZooKeeperOptions.ConnectTimeout"/>; then it fails as <see cref="ErrorCode.Unavailable"/>, or
-/// with <see cref="InDoubtException"/> if it is a write that may have been carried out. Cancelling a write leaves its outcome open too.
-/// Every read sees what was answered before it, to any client (invariant C8); decide by writes all the same.
+/// The coordinator recovers from lost connections and expired sessions. If no server is reachable, a call waits until the session ends (4/3
+/// of the session timeout), and then for <see cref="ZooKeeperOptions.ConnectTimeout"/>. It then fails with
+/// <see cref="ErrorCode.Unavailable"/>, or with <see cref="InDoubtException"/> for a write that may have taken effect. A cancelled write
+/// may also have taken effect. A read sees every write acknowledged to any client before it (invariant C8), but base decisions on
+/// conditional writes.
 /// </remarks>
 public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordList, IAsyncDisposable
 {
@@ -38,12 +39,14 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordLi
 
     private TimeSpan SessionTimeout { get; init; }
 
-    /// <summary>Opens a coordinator with a session of its own.</summary>
+    /// <summary>Opens a coordinator with a dedicated ZooKeeper session.</summary>
     /// <param name="options">How to reach ZooKeeper. The session timeout bounds how long a lease outlives its holder.</param>
-    /// <param name="root">The node that everything lies below; made where it is missing.</param>
+    /// <param name="root">The path of the root node, which is created if missing.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/> for a bad option, root or credential;
-    /// <see cref="ErrorCode.Unavailable"/> when no server gives a session.</exception>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.InvalidArgument"/> for a bad option, root or credential; <see cref="ErrorCode.Unavailable"/> when no session
+    /// could be opened.
+    /// </exception>
     public static async Task<ZooKeeperCoordinator> OpenAsync(
         ZooKeeperOptions options, string root = "/daybook", CancellationToken cancellationToken = default)
     {

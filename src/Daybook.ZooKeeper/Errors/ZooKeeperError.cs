@@ -1,27 +1,27 @@
 namespace Daybook.ZooKeeper;
 
-/// <summary>What went wrong, by the server's own numbers (apache/zookeeper <c>KeeperException.Code</c>).</summary>
+/// <summary>ZooKeeper's error codes. The numeric values match <c>KeeperException.Code</c> in Apache ZooKeeper.</summary>
 public enum ZooKeeperError
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No error.</summary>
     None = 0,
 
-    /// <summary>The server failed in a way of its own.</summary>
+    /// <summary>An internal server error occurred.</summary>
     SystemError = -1,
 
-    /// <summary>In a failed multi: this operation stood behind the one that failed and was not tried.</summary>
+    /// <summary>The operation was not attempted, because an earlier operation in the same multi request failed.</summary>
     RuntimeInconsistency = -2,
 
     /// <summary>The connection broke before the answer came. A write may have been carried out.</summary>
     ConnectionLoss = -4,
 
-    /// <summary>The client and the server do not understand each other.</summary>
+    /// <summary>A request or response could not be serialized or parsed.</summary>
     MarshallingError = -5,
 
     /// <summary>The server does not know this operation, or it is switched off there.</summary>
     Unimplemented = -6,
 
-    /// <summary>No answer in time. A write may have been carried out.</summary>
+    /// <summary>The operation timed out. A write may still have taken effect.</summary>
     OperationTimeout = -7,
 
     /// <summary>An argument is not acceptable.</summary>
@@ -30,28 +30,28 @@ public enum ZooKeeperError
     /// <summary>The node does not exist.</summary>
     NoNode = -101,
 
-    /// <summary>The session may not do that.</summary>
+    /// <summary>The session lacks permission for the operation.</summary>
     NoAuth = -102,
 
-    /// <summary>The node has another version than expected.</summary>
+    /// <summary>The node's version differs from the expected version.</summary>
     BadVersion = -103,
 
-    /// <summary>An ephemeral node has no children.</summary>
+    /// <summary>An ephemeral node cannot have children.</summary>
     NoChildrenForEphemerals = -108,
 
-    /// <summary>The node exists.</summary>
+    /// <summary>The node already exists.</summary>
     NodeExists = -110,
 
     /// <summary>The node has children.</summary>
     NotEmpty = -111,
 
-    /// <summary>The session is over; its ephemeral nodes are gone or going. The client is of no more use.</summary>
+    /// <summary>The session has ended, and its ephemeral nodes have been or will be deleted. Create a new client.</summary>
     SessionExpired = -112,
 
-    /// <summary>An access list is not acceptable.</summary>
+    /// <summary>The access control list is invalid.</summary>
     InvalidAcl = -114,
 
-    /// <summary>The credentials were refused. The session is of no more use.</summary>
+    /// <summary>Authentication failed. The session can no longer be used.</summary>
     AuthFailed = -115,
 
     /// <summary>The session has moved to another server.</summary>
@@ -72,7 +72,7 @@ public enum ZooKeeperError
     /// <summary>The ensemble cannot be reconfigured.</summary>
     ReconfigDisabled = -123,
 
-    /// <summary>The server wants SASL credentials.</summary>
+    /// <summary>The server requires SASL authentication.</summary>
     SaslAuthRequired = -124,
 
     /// <summary>A quota is used up.</summary>

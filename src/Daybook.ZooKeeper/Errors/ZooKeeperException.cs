@@ -1,26 +1,26 @@
 namespace Daybook.ZooKeeper;
 
-/// <summary>The one exception of the client.</summary>
+/// <summary>The exception thrown when a ZooKeeper operation fails.</summary>
 public class ZooKeeperException : Exception
 {
-    /// <summary>States what went wrong.</summary>
-    /// <param name="error">The code.</param>
-    /// <param name="path">The node, as the caller knows it; null when no node is concerned.</param>
-    /// <param name="message">A sentence for people.</param>
-    /// <param name="isOutcomeUnknown">True when a write may have been carried out all the same.</param>
-    /// <param name="inner">What lies behind it.</param>
+    /// <summary>Creates an exception with an error code and a message.</summary>
+    /// <param name="error">The error code.</param>
+    /// <param name="path">The affected node's path, without the chroot, or null if there is none.</param>
+    /// <param name="message">The error message.</param>
+    /// <param name="isOutcomeUnknown">Whether a write may have taken effect despite the error.</param>
+    /// <param name="inner">The exception that caused this one.</param>
     public ZooKeeperException(ZooKeeperError error, string? path, string message, bool isOutcomeUnknown = false, Exception? inner = null)
         : base(message, inner) => (Error, Path, IsOutcomeUnknown) = (error, path, isOutcomeUnknown);
 
-    /// <summary>The code.</summary>
+    /// <summary>The ZooKeeper error code.</summary>
     public ZooKeeperError Error { get; }
 
-    /// <summary>The node, as the caller knows it; null when no node is concerned.</summary>
+    /// <summary>The affected node's path, without the chroot, or null if there is none.</summary>
     public string? Path { get; }
 
     /// <summary>
-    /// True when the request was sent and its answer never came: a write may have been carried out. Read what is there, and compare
-    /// contents, before deciding (invariant C2).
+    /// Whether the request was sent but got no response, so a write may have taken effect. Read the node and compare its contents to find
+    /// out (invariant C2).
     /// </summary>
     public bool IsOutcomeUnknown { get; }
 

@@ -1,10 +1,10 @@
 namespace Daybook.ZooKeeper;
 
-/// <summary>What an access entry allows.</summary>
+/// <summary>The permissions that an entry of an access control list grants.</summary>
 [Flags]
 public enum ZooKeeperPermissions
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No permissions.</summary>
     None = 0,
 
     /// <summary>Read data and children.</summary>
@@ -22,7 +22,7 @@ public enum ZooKeeperPermissions
     /// <summary>Set the access list.</summary>
     Admin = 16,
 
-    /// <summary>Everything.</summary>
+    /// <summary>All permissions.</summary>
     All = 31,
 }
 
@@ -32,10 +32,10 @@ public enum ZooKeeperPermissions
 /// <param name="Id">The identity, in the form of the scheme.</param>
 public sealed record ZooKeeperAcl(ZooKeeperPermissions Permissions, string Scheme, string Id)
 {
-    /// <summary>Everybody may do everything: the default of new nodes.</summary>
+    /// <summary>An access control list that grants everyone all permissions. It is the default for new nodes.</summary>
     public static IReadOnlyList<ZooKeeperAcl> Open { get; } = [new(ZooKeeperPermissions.All, "world", "anyone")];
 
-    /// <summary>Everybody may read.</summary>
+    /// <summary>An access control list that grants everyone read permission.</summary>
     public static IReadOnlyList<ZooKeeperAcl> ReadOnly { get; } = [new(ZooKeeperPermissions.Read, "world", "anyone")];
 
     /// <summary>All permissions for the identities that this session has authenticated, and none for others.</summary>

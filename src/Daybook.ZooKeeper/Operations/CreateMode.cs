@@ -1,26 +1,29 @@
 namespace Daybook.ZooKeeper;
 
-/// <summary>How long a node lives, and whether its name gets a number.</summary>
+/// <summary>The lifetime of a new node, and whether a sequence number is appended to its name.</summary>
 public enum CreateMode
 {
-    /// <summary>Until it is deleted.</summary>
+    /// <summary>The node exists until it is deleted.</summary>
     Persistent = 0,
 
-    /// <summary>Until the session ends.</summary>
+    /// <summary>The node is deleted when its session ends.</summary>
     Ephemeral = 1,
 
-    /// <summary>Until it is deleted; ten digits that only grow are appended to its name.</summary>
+    /// <summary>A persistent node whose name gets an increasing ten-digit sequence number appended.</summary>
     PersistentSequential = 2,
 
-    /// <summary>Until the session ends; numbered.</summary>
+    /// <summary>An ephemeral node whose name gets a sequence number appended.</summary>
     EphemeralSequential = 3,
 
-    /// <summary>Until the server finds that its last child is gone.</summary>
+    /// <summary>The server deletes the node some time after its last child is deleted.</summary>
     Container = 4,
 
-    /// <summary>Until it has had no change and no child for a time to live; the server must have extended types enabled.</summary>
+    /// <summary>
+    /// The server deletes the node when it has no children and has not changed within its time to live. The server must have extended types
+    /// enabled.
+    /// </summary>
     PersistentWithTtl = 5,
 
-    /// <summary>The same, numbered.</summary>
+    /// <summary>Like <see cref="PersistentWithTtl"/>, with a sequence number appended to the name.</summary>
     PersistentSequentialWithTtl = 6,
 }

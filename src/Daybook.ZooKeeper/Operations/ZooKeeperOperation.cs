@@ -3,8 +3,8 @@ using Daybook.ZooKeeper.Wire;
 
 namespace Daybook.ZooKeeper;
 
-/// <summary>One part of a multi.</summary>
-/// <param name="Path">The node.</param>
+/// <summary>An operation in a multi request, which sends several operations together.</summary>
+/// <param name="Path">The node's path.</param>
 public abstract record ZooKeeperOperation(string Path)
 {
     internal abstract OpCode Code { get; }
@@ -27,7 +27,7 @@ public abstract record ZooKeeperOperation(string Path)
     /// <param name="Data">Its data.</param>
     /// <param name="Mode">How long it lives and whether it is numbered.</param>
     /// <param name="Acl">The permissions of each identity; null for <see cref="ZooKeeperOptions.Acl"/>.</param>
-    /// <param name="TimeToLive">For the modes with a time to live.</param>
+    /// <param name="TimeToLive">The node's time to live, for the modes that have one.</param>
     public sealed record Create(
         string Path, ReadOnlyMemory<byte> Data = default, CreateMode Mode = CreateMode.Persistent, IReadOnlyList<ZooKeeperAcl>? Acl = null,
         TimeSpan? TimeToLive = null) : ZooKeeperOperation(Path)
@@ -66,7 +66,7 @@ public abstract record ZooKeeperOperation(string Path)
 
     /// <summary>Deletes a node.</summary>
     /// <param name="Path">The node.</param>
-    /// <param name="Version">Only if its data have this version; −1 for any.</param>
+    /// <param name="Version">The expected data version, or -1 for any version.</param>
     public sealed record Delete(string Path, int Version = -1) : ZooKeeperOperation(Path)
     {
         internal override OpCode Code => OpCode.Delete;
@@ -77,7 +77,7 @@ public abstract record ZooKeeperOperation(string Path)
     /// <summary>Sets a node's data.</summary>
     /// <param name="Path">The node.</param>
     /// <param name="Data">The data.</param>
-    /// <param name="Version">Only if the data have this version; −1 for any.</param>
+    /// <param name="Version">The expected data version, or -1 for any version.</param>
     public sealed record Set(string Path, ReadOnlyMemory<byte> Data, int Version = -1) : ZooKeeperOperation(Path)
     {
         internal override OpCode Code => OpCode.SetData;
@@ -85,9 +85,9 @@ public abstract record ZooKeeperOperation(string Path)
         internal override void WriteTo(JuteWriter body, string serverPath) => body.Text(serverPath).Buffer(Data.Span).Int(Version);
     }
 
-    /// <summary>Goes on only if a node exists and its data have a version.</summary>
+    /// <summary>Fails the multi request unless a node exists and has the expected data version.</summary>
     /// <param name="Path">The node.</param>
-    /// <param name="Version">The version; −1 for any, so that it only has to exist.</param>
+    /// <param name="Version">The expected data version, or -1 to check only that the node exists.</param>
     public sealed record Require(string Path, int Version = -1) : ZooKeeperOperation(Path)
     {
         internal override OpCode Code => OpCode.Check;

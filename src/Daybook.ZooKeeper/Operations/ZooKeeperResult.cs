@@ -1,13 +1,13 @@
 namespace Daybook.ZooKeeper;
 
-/// <summary>What became of one part of a multi.</summary>
-/// <param name="Error">Why it failed; <see cref="ZooKeeperError.None"/> when it did not.</param>
+/// <summary>The result of one operation in a multi request.</summary>
+/// <param name="Error">The error code, or <see cref="ZooKeeperError.None"/> on success.</param>
 public sealed record ZooKeeperResult(ZooKeeperError Error)
 {
     /// <summary>The path of the node created, with its number if it is sequential; null for other operations.</summary>
     public string? CreatedPath { get; init; }
 
-    /// <summary>The state after setting data, and of a node created where the server returns it (3.8 does not); null otherwise.</summary>
+    /// <summary>The node's metadata after a set, or after a create if the server returns it (3.8 does not). Otherwise null.</summary>
     public NodeStat? Stat { get; init; }
 
     /// <summary>The data read; null for other operations.</summary>

@@ -1,9 +1,9 @@
 namespace Daybook.ZooKeeper;
 
-/// <summary>What a session is doing.</summary>
+/// <summary>The state of a ZooKeeper session.</summary>
 public enum ZooKeeperState
 {
-    /// <summary>Not yet established.</summary>
+    /// <summary>The session is not established yet.</summary>
     Connecting,
 
     /// <summary>Connected to a server that takes writes.</summary>
@@ -12,17 +12,19 @@ public enum ZooKeeperState
     /// <summary>Connected to a server that has lost its quorum and serves reads only.</summary>
     ConnectedReadOnly,
 
-    /// <summary>Without a server. Requests wait; code that acts on the session's behalf should stop until it is back (invariant
-    /// F5).</summary>
+    /// <summary>
+    /// The connection is lost, and requests wait. Work that depends on the session should pause until it reconnects (invariant F5).
+    /// </summary>
     Suspended,
 
-    /// <summary>Over: the server reported it, or was silent for so long that it must have expired the session.
-    /// Its ephemeral nodes are gone or going.</summary>
+    /// <summary>
+    /// The session has expired: the server said so, or was unreachable for long enough. Its ephemeral nodes have been or will be deleted.
+    /// </summary>
     Expired,
 
-    /// <summary>Over: the credentials were refused.</summary>
+    /// <summary>The session has ended because authentication failed.</summary>
     AuthFailed,
 
-    /// <summary>Over: closed by its owner.</summary>
+    /// <summary>The application has closed the session.</summary>
     Closed,
 }

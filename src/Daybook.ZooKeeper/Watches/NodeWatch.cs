@@ -6,8 +6,8 @@ using Daybook.Scheduling;
 namespace Daybook.ZooKeeper;
 
 /// <summary>
-/// A lasting watch over a node, or over a node and all below it. Enumerate it, once; events wait for the reader without limit. Enumeration
-/// ends with <see cref="ZooKeeperError.SessionExpired"/> when the session ends, and quietly when the watch is disposed.
+/// A persistent watch on a node or a subtree. Enumerate it only once; unread events are buffered without limit. The enumeration throws with
+/// <see cref="ZooKeeperError.SessionExpired"/> when the session ends, and completes normally when the watch is disposed.
 /// </summary>
 public sealed class NodeWatch : IAsyncEnumerable<WatchEvent>, IAsyncDisposable
 {
@@ -20,15 +20,15 @@ public sealed class NodeWatch : IAsyncEnumerable<WatchEvent>, IAsyncDisposable
     internal NodeWatch(string path, bool isRecursive, Scheduler scheduler, Func<NodeWatch, ValueTask> remove) =>
         (Path, IsRecursive, _changed, _remove) = (path, isRecursive, new Signal(scheduler), remove);
 
-    /// <summary>The node.</summary>
+    /// <summary>The path of the watched node.</summary>
     public string Path { get; }
 
-    /// <summary>Whether everything below it is watched too.</summary>
+    /// <summary>Whether the node's descendants are also watched.</summary>
     public bool IsRecursive { get; }
 
     /// <summary>
-    /// Takes an event that is there already. An event for a change is there before the result of any read that shows the change
-    /// (invariant C5).
+    /// Reads a buffered event without waiting. A change's event is available before any read that shows the change completes (invariant
+    /// C5).
     /// </summary>
     public bool TryRead([NotNullWhen(true)] out WatchEvent? change) => _events.TryDequeue(out change);
 

@@ -2,7 +2,7 @@ using Daybook.ZooKeeper.Watches;
 
 namespace Daybook.ZooKeeper;
 
-/// <summary>What a watch reports.</summary>
+/// <summary>The kind of change that a watch reports.</summary>
 public enum WatchEventType
 {
     /// <summary>The node was created.</summary>
@@ -18,8 +18,8 @@ public enum WatchEventType
     ChildrenChanged = 4,
 
     /// <summary>
-    /// The client was without a server and is back in the same session: nothing that happened meanwhile is reported, so read again what you
-    /// watch (invariant C3).
+    /// The client has reconnected within the same session. Changes during the disconnection are not reported, so read the watched nodes
+    /// again (invariant C3).
     /// </summary>
     Resync = 100,
 }
@@ -29,7 +29,7 @@ public enum WatchEventType
 /// <param name="Path">The node; for <see cref="WatchEventType.Resync"/> the node that is watched.</param>
 public sealed record WatchEvent(WatchEventType Type, string Path);
 
-/// <summary>A value as read, and the news that it is not so any more.</summary>
+/// <summary>The result of a read, with a task that completes when the value next changes.</summary>
 public sealed partial record Watched<T>
 {
     private readonly OneShotWatch? _watch;
@@ -37,11 +37,11 @@ public sealed partial record Watched<T>
 
     internal Watched(T value, OneShotWatch watch) => (Value, _watch) = (value, watch);
 
-    /// <summary>What was read.</summary>
+    /// <summary>The value that was read.</summary>
     public T Value { get; init; }
 
     /// <summary>
-    /// Completes at the first change after the read, also of one that came while the client was without a server; fails with
+    /// A task that completes at the first change after the read, including a change made while the client was disconnected. It fails with
     /// <see cref="ZooKeeperError.SessionExpired"/> when the session ends.
     /// </summary>
     public Task<WatchEvent> Changed { get => _watch?.Changed ?? _given!; init => (_watch, _given) = (null, value); }

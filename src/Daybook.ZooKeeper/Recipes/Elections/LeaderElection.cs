@@ -2,26 +2,25 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>
-/// An election among processes: the holder of the lease leads. It adds only that others can see the leader.
-/// </summary>
-/// <param name="leases">Where its lease is kept.</param>
-/// <param name="name">Which election; the same name is the same lease.</param>
+/// <summary>Elects a leader among processes. The leader is the holder of a lease, and other processes can observe who that is.</summary>
+/// <param name="leases">The provider of the lease.</param>
+/// <param name="name">The election's name, which is also the name of its lease.</param>
 /// <param name="payload">What this process publishes about itself when it leads; at most 64 KiB.</param>
 public sealed class LeaderElection(ZooKeeperLeases leases, string name, ReadOnlyMemory<byte> payload = default)
 {
     /// <summary>
-    /// Waits to lead. Lead while <see cref="ZooKeeperLease.IsValid"/>, stop at <see cref="ZooKeeperLease.Lost"/>, and carry the epoch into
-    /// what is written (invariants F1, F2). Dispose of the lease to step down; call again to stand again.
+    /// Waits until this process is the leader. Act as leader while <see cref="ZooKeeperLease.IsValid"/> is true, stop when
+    /// <see cref="ZooKeeperLease.Lost"/> is cancelled, and include the epoch in every write (invariants F1, F2). Dispose the lease to step
+    /// down, and call this method again to rejoin the election.
     /// </summary>
-    /// <param name="above">The epoch will be higher than this too (invariant F3).</param>
-    /// <param name="cancellationToken">Withdraws.</param>
-    /// <exception cref="ZooKeeperException">As of <see cref="ZooKeeperLeases.AcquireAsync"/>.</exception>
+    /// <param name="above">An epoch that the new epoch must exceed (invariant F3).</param>
+    /// <param name="cancellationToken">Withdraws from the election.</param>
+    /// <exception cref="ZooKeeperException">See <see cref="ZooKeeperLeases.AcquireAsync"/>.</exception>
     public Task<ZooKeeperLease> CampaignAsync(Epoch above = default, CancellationToken cancellationToken = default) =>
         leases.AcquireAsync(name, payload, above, cancellationToken);
 
-    /// <summary>The present leader; null when there is none.</summary>
-    /// <remarks>It may be outdated by the time it is read: display it, do not decide by it.</remarks>
+    /// <summary>Returns the current leader, or null if there is none.</summary>
+    /// <remarks>The result may already be stale. Use it for display, not for decisions.</remarks>
     /// <exception cref="ZooKeeperException">The session ended, or the session may not read this.</exception>
     public async Task<Leader?> LeaderAsync(CancellationToken cancellationToken = default)
     {
@@ -31,11 +30,11 @@ public sealed class LeaderElection(ZooKeeperLeases leases, string name, ReadOnly
     }
 
     /// <summary>
-    /// The leader, and again whenever it changes; null while there is none. A leader that led only between two reads may be missed. Lost
-    /// connections and ended sessions are bridged; meanwhile nothing is reported.
+    /// Streams the current leader and each change of leader, with null while there is none. A short-lived leader may be missed. The stream
+    /// pauses during a lost connection or session, and then resumes.
     /// </summary>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="ZooKeeperException">The session may not read this.</exception>
+    /// <param name="cancellationToken">Stops the enumeration.</param>
+    /// <exception cref="ZooKeeperException">The session lacks permission to read this.</exception>
     public async IAsyncEnumerable<Leader?> LeadersAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         StrongBox<Leader?>? found = null, last = null;

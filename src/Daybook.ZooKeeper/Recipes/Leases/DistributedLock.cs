@@ -1,23 +1,22 @@
 namespace Daybook.ZooKeeper.Recipes;
 
 /// <summary>
-/// A lock between processes. What it returns carries a token (<see cref="ZooKeeperLease.Epoch"/>) that grows with every holder: hand it to
-/// the protected resource and let it refuse lower ones, because a process that was paused for long may still believe that it holds the
-/// lock.
+/// A lock shared between processes. Each holder gets a higher fencing token (<see cref="ZooKeeperLease.Epoch"/>). Pass it to the protected
+/// resource, which should reject lower tokens, because a paused process may still believe that it holds the lock.
 /// </summary>
-/// <param name="leases">Where its lease is kept.</param>
-/// <param name="name">Which lock; the same name is the same lease.</param>
+/// <param name="leases">The provider of the lease.</param>
+/// <param name="name">The lock's name, which is also the name of its lease.</param>
 public sealed class DistributedLock(ZooKeeperLeases leases, string name)
 {
-    /// <summary>Waits for the lock, in the order of the calls; it is not re-entrant. Dispose of what is returned to let go of it.</summary>
-    /// <exception cref="ZooKeeperException">As of <see cref="ZooKeeperLeases.AcquireAsync"/>.</exception>
+    /// <summary>Acquires the lock, waiting in call order. The lock is not reentrant. Dispose the returned lease to release it.</summary>
+    /// <exception cref="ZooKeeperException">See <see cref="ZooKeeperLeases.AcquireAsync"/>.</exception>
     public Task<ZooKeeperLease> AcquireAsync(CancellationToken cancellationToken = default) =>
         leases.AcquireAsync(name, cancellationToken: cancellationToken);
 
-    /// <summary>Waits for the lock for a time.</summary>
-    /// <param name="patience">How long; by the clock of the sessions' options.</param>
+    /// <summary>Tries to acquire the lock within a timeout.</summary>
+    /// <param name="patience">The timeout, measured by the time provider in the session's options.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>Null when it was not free in time; nothing is left behind that blocks others.</returns>
+    /// <returns>The lease, or null on timeout. An attempt that timed out does not block other callers.</returns>
     public async Task<ZooKeeperLease?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellationToken = default)
     {
         using var late = new CancellationTokenSource(patience, leases.Sessions.Options.Time);

@@ -3,13 +3,12 @@ using Daybook.Coordination;
 namespace Daybook.ZooKeeper.Recipes;
 
 /// <summary>
-/// A lease held by a session: ephemeral nodes that stand first in their line, and an epoch that only their holder could raise.
+/// A lease held by a ZooKeeper session. It consists of ephemeral nodes at the head of a queue, and an epoch that only the holder can raise.
 /// </summary>
 /// <remarks>
-/// At no time are two leases of a name valid, each by its own clock, as long as sessions end by expiry or by being closed from here
-/// (invariant C12). Between asking <see cref="IsValid"/> and acting on it the process may be stopped for any time, so safety comes from
-/// carrying
-/// <see cref="Epoch"/> to what is written; for writes to ZooKeeper itself, from <see cref="Guard"/>.
+/// Two leases with the same name are never valid at once, each by its own clock, provided that sessions end only by expiry or are closed by
+/// their own client (invariant C12). A process can be paused between checking <see cref="IsValid"/> and acting, so include
+/// <see cref="Epoch"/> in every write as a fencing token. For writes to ZooKeeper itself, use <see cref="Guard"/>.
 /// </remarks>
 public sealed class ZooKeeperLease : ILease
 {
@@ -41,15 +40,16 @@ public sealed class ZooKeeperLease : ILease
     public CancellationToken Lost { get; }
 
     /// <summary>
-    /// Put these first into a multi, and what follows is carried out only while this lease is the last one given out (invariant F2): they
-    /// require its <c>lock-</c> node, and the record of its epoch as this holder wrote it.
+    /// Checks to put first in a multi request, so that it succeeds only if no newer lease has been granted (invariant F2). They require
+    /// that the lease's <c>lock-</c> node exists and that its epoch record is unchanged.
     /// </summary>
     public IReadOnlyList<ZooKeeperOperation> Guard { get; }
 
     /// <summary>
-    /// True while this is surely the only valid lease of its name: the session surely lives, counted from when the last answered message
-    /// was sent (invariant F4), it has a server, and on this connection node, owner and epoch have been looked at (invariant F5). While
-    /// suspended it is false; after a reconnect it may become true again, until <see cref="Lost"/>.
+    /// Whether this is known to be the only valid lease with its name. The session must be connected and certainly alive, measured from
+    /// when the last answered request was sent (invariant F4). The node, owner and epoch must have been verified on the current connection
+    /// (invariant F5). The value is false while the session is suspended, and can become true again after a reconnect, until
+    /// <see cref="Lost"/> is cancelled.
     /// </summary>
     // The state is read before the count of connections: a new connection is counted before the state shows it.
     public bool IsValid => !_lost.IsCancellationRequested

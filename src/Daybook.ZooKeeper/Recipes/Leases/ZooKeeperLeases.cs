@@ -2,27 +2,29 @@ using Daybook.Coordination;
 
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>
-/// Leases by name below a node. <c>&lt;root&gt;/leases/&lt;name&gt;</c> holds the queue of the holder and the waiters,
-/// <c>&lt;root&gt;/epochs/&lt;name&gt;</c>
-/// the last epoch given out, for ever: deleting that by hand takes the fencing away. A <c>/</c> in a name is a <c>:</c> in its nodes.
-/// </summary>
-/// <param name="sessions">Whose session holds the leases.</param>
-/// <param name="root">The node that they lie below; made where it is missing.</param>
+/// <summary>Grants named leases under a root node.</summary>
+/// <param name="sessions">The provider of the session that holds the leases.</param>
+/// <param name="root">The path of the root node, which is created if missing.</param>
+/// <remarks>
+/// <c>&lt;root&gt;/leases/&lt;name&gt;</c> holds the queue of the holder and the waiters. <c>&lt;root&gt;/epochs/&lt;name&gt;</c>
+/// permanently holds the last epoch granted, and deleting it breaks fencing. A <c>/</c> in a lease name becomes <c>:</c> in node names.
+/// </remarks>
 public sealed class ZooKeeperLeases(SessionKeeper sessions, string root)
 {
-    /// <summary>Where the leases' sessions come from.</summary>
+    /// <summary>The provider of the session that holds the leases.</summary>
     public SessionKeeper Sessions => sessions;
 
     /// <summary>
-    /// Waits for a lease, in the order of the calls. Lost connections are seen through, and after the end of a session the wait begins
-    /// again at the end of the line, on the next.
+    /// Acquires a lease, waiting in call order. The wait survives lost connections. If the session ends, the caller rejoins the end of the
+    /// queue in a new session.
     /// </summary>
-    /// <param name="name">What is leased: slash-separated segments of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>.</param>
+    /// <param name="name">The lease's name: slash-separated segments of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>.</param>
     /// <param name="payload">Returned to clients that ask for the holder; at most 64 KiB.</param>
-    /// <param name="above">The epoch will be higher than this too: the highest one found in what it guards, after ZooKeeper was restored
-    /// from a backup (invariant F3).</param>
-    /// <param name="cancellationToken">Leaves the line.</param>
+    /// <param name="above">
+    /// An epoch that the new epoch must exceed. Pass the highest epoch in the protected resource, in case ZooKeeper was restored from a
+    /// backup (invariant F3).
+    /// </param>
+    /// <param name="cancellationToken">Stops waiting and leaves the queue.</param>
     /// <exception cref="ZooKeeperException">No first session could be opened, or the session may not do this.</exception>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/> for a bad name.</exception>
     public async Task<ZooKeeperLease> AcquireAsync(

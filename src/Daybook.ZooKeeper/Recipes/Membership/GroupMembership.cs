@@ -4,20 +4,23 @@ using Daybook.Coordination;
 namespace Daybook.ZooKeeper.Recipes;
 
 /// <summary>
-/// The members of a group: each member is an ephemeral node below the group's. A member that died is listed until its session has expired,
-/// and one that lives may be missing while it has no session: for routing and display, not for deciding which process may write.
+/// Tracks the members of a group as ephemeral children of the group's node. A dead member is listed until its session expires, and a live
+/// one may be missing while it has no session. Use it for routing and display, not to decide which process may write.
 /// </summary>
-/// <param name="sessions">Whose sessions members and lists belong to.</param>
-/// <param name="path">The group's node; made where it is missing.</param>
+/// <param name="sessions">The provider of the sessions for joining and listing.</param>
+/// <param name="path">The path of the group's node, which is created if missing.</param>
 public sealed class GroupMembership(SessionKeeper sessions, string path)
 {
-    /// <summary>Joins, and stays a member over sessions until what is returned is disposed of.
-    /// Update its data to publish something else.</summary>
-    /// <param name="member">The name; one segment of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>.
-    /// One that is taken is waited for.</param>
+    /// <summary>
+    /// Joins the group, and rejoins in each new session until the returned node is disposed. Update the node's data to publish a new
+    /// payload.
+    /// </summary>
+    /// <param name="member">
+    /// The name; one segment of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>. If it is taken, the call waits until it is free.
+    /// </param>
     /// <param name="payload">What the member publishes about itself.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="ZooKeeperException">As of <see cref="PersistentNode.StartAsync"/>.</exception>
+    /// <exception cref="ZooKeeperException">See <see cref="PersistentNode.StartAsync"/>.</exception>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/> for a bad name.</exception>
     public Task<PersistentNode> JoinAsync(string member, ReadOnlyMemory<byte> payload = default,
         CancellationToken cancellationToken = default)
@@ -28,8 +31,8 @@ public sealed class GroupMembership(SessionKeeper sessions, string path)
         return PersistentNode.StartAsync(sessions, $"{path}/{member}", payload, cancellationToken);
     }
 
-    /// <summary>The members at this moment, by name.</summary>
-    /// <exception cref="ZooKeeperException">No session can be had, it ended, or it may not read this.</exception>
+    /// <summary>Returns the current members, ordered by name.</summary>
+    /// <exception cref="ZooKeeperException">No session could be opened, or the session ended or lacks read permission.</exception>
     public async Task<IReadOnlyList<GroupMember>> MembersAsync(CancellationToken cancellationToken = default)
     {
         var tree = await CachedSubtree.OpenAsync(sessions, path, cancellationToken).ConfigureAwait(false);
@@ -38,11 +41,11 @@ public sealed class GroupMembership(SessionKeeper sessions, string path)
     }
 
     /// <summary>
-    /// The members, and all of them again after every change of one, of a payload or of a session. A slow reader misses what lay between,
-    /// never the last; after a lost connection or session the list is read anew.
+    /// Streams the full member list: first the current one, then a new one whenever a member, payload or session changes. A slow reader
+    /// skips intermediate lists but always gets the latest. The list is reloaded after a lost connection or session.
     /// </summary>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="ZooKeeperException">The session may not read this.</exception>
+    /// <param name="cancellationToken">Stops the enumeration.</param>
+    /// <exception cref="ZooKeeperException">The session lacks permission to read this.</exception>
     public async IAsyncEnumerable<IReadOnlyList<GroupMember>> FollowAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {

@@ -1,12 +1,9 @@
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>
-/// An ephemeral node that comes back: with every new session it is created again, with the data as set last.
-/// It is gone while no session lives.
-/// </summary>
+/// <summary>An ephemeral node that is recreated with its latest data in every new session. It does not exist between sessions.</summary>
 /// <remarks>
-/// A node that another session left at the path, such as the one of an earlier run of this process, is not touched: it is waited for until
-/// it expires (invariant F6). One that somebody deletes is made again.
+/// If another session, such as that of an earlier run of this process, has a node at the path, this class waits for it to expire (invariant
+/// F6). If the node is deleted, it is recreated.
 /// </remarks>
 public sealed class PersistentNode : IAsyncDisposable
 {
@@ -21,20 +18,21 @@ public sealed class PersistentNode : IAsyncDisposable
     private PersistentNode(SessionKeeper sessions, string path, ReadOnlyMemory<byte> data) =>
         (_sessions, Path, _wanted, _keeping) = (sessions, path, new Update(data, 1), new SessionWork(sessions, KeepAsync));
 
-    /// <summary>The node.</summary>
+    /// <summary>The node's path.</summary>
     public string Path { get; }
 
-    /// <summary>Whether the node was there, made by a session that lives as far as is known here.</summary>
+    /// <summary>Whether the node has been created by a session that is not known to have ended.</summary>
     public bool IsRegistered => _owner is { Ended.IsCancellationRequested: false };
 
     /// <summary>Creates the node, and keeps it until this is disposed of.</summary>
-    /// <param name="sessions">Whose sessions own the node.</param>
-    /// <param name="path">The node; what is missing above it is made.</param>
+    /// <param name="sessions">The provider of the sessions that own the node.</param>
+    /// <param name="path">The node's path. Missing parents are created.</param>
     /// <param name="data">Its data.</param>
     /// <param name="cancellationToken">Stops waiting; nothing is left behind.</param>
-    /// <returns>When the node is there for the first time.</returns>
-    /// <exception cref="ZooKeeperException"><see cref="ZooKeeperError.NodeExists"/> when a node that is not ephemeral is at the path; or
-    /// what the session may not do.</exception>
+    /// <returns>The node, once it has first been created.</returns>
+    /// <exception cref="ZooKeeperException">
+    /// A non-ephemeral node exists at the path (<see cref="ZooKeeperError.NodeExists"/>), or the session lacks permission.
+    /// </exception>
     public static async Task<PersistentNode> StartAsync(
         SessionKeeper sessions, string path, ReadOnlyMemory<byte> data = default, CancellationToken cancellationToken = default)
     {
@@ -54,9 +52,11 @@ public sealed class PersistentNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Sets the data, now and for every later session. Of concurrent calls the last one stays.</summary>
-    /// <returns>When the node has them, or later ones. Lost answers are made up for.</returns>
-    /// <exception cref="OperationCanceledException">Cancelled; the data are set all the same, if a session lives.</exception>
+    /// <summary>Sets the node's data for this session and later ones. If calls are concurrent, the last one wins.</summary>
+    /// <returns>A task that completes when the node has this data or newer data. The write is retried if its response is lost.</returns>
+    /// <exception cref="OperationCanceledException">
+    /// The wait was cancelled. The data is still written when a session is available.
+    /// </exception>
     public Task UpdateAsync(ReadOnlyMemory<byte> data, CancellationToken cancellationToken = default)
     {
         ObjectDisposedException.ThrowIf(_keeping.IsStopped, this);
@@ -71,7 +71,7 @@ public sealed class PersistentNode : IAsyncDisposable
         return DoneAsync(update, cancellationToken);
     }
 
-    /// <summary>Deletes the node, best effort: where the server cannot be reached within 2 s it goes with the session.</summary>
+    /// <summary>Tries to delete the node. If the server is not reachable within 2 s, the node is deleted when the session ends.</summary>
     public async ValueTask DisposeAsync()
     {
         await _keeping.DisposeAsync().ConfigureAwait(false);

@@ -3,11 +3,13 @@ using System.Runtime.CompilerServices;
 namespace Daybook.ZooKeeper.Recipes;
 
 /// <summary>
-/// A node and all below it, kept in memory: a recursive watch reports what to read again, and after every lost connection or session
-/// everything is read again, as changes meanwhile are not reported (invariant C3).
+/// An in-memory cache of a node and its descendants, kept up to date by a recursive watch. It is reloaded after a lost connection or
+/// session, because the watch misses changes during that time (invariant C3).
 /// </summary>
-/// <remarks>It lags behind the server by a round trip or two, and by more while there is no server: <see cref="IsCurrent"/>.
-/// Decide by writes.</remarks>
+/// <remarks>
+/// The cache lags the server by one or two round trips, and by more while disconnected (see <see cref="IsCurrent"/>). Base decisions on
+/// conditional writes, not on the cache.
+/// </remarks>
 public sealed class CachedSubtree : IAsyncDisposable
 {
     private readonly SessionWork _keeping;
@@ -16,21 +18,24 @@ public sealed class CachedSubtree : IAsyncDisposable
 
     private CachedSubtree(SessionKeeper sessions, string path) => (Path, _keeping) = (path, new SessionWork(sessions, KeepAsync));
 
-    /// <summary>The node at the top.</summary>
+    /// <summary>The path of the subtree's root.</summary>
     public string Path { get; }
 
-    /// <summary>What is there, as far as is known.</summary>
+    /// <summary>The latest cached snapshot of the subtree.</summary>
     public SubtreeSnapshot Current => _current;
 
-    /// <summary>True while a server reports changes and everything was read on its connection; then the lag is that of a message.</summary>
+    /// <summary>
+    /// Whether the client is connected and has loaded the whole subtree on this connection, so that the cache lags only by network latency.
+    /// </summary>
     public bool IsCurrent => _readOn is { } on && on.Client.State == ZooKeeperState.Connected && on.Client.Connections == on.Connection;
 
     /// <summary>Reads the subtree for the first time and keeps it up to date until this is disposed of.</summary>
-    /// <param name="sessions">Whose sessions watch it.</param>
-    /// <param name="path">The node at the top; it need not exist.</param>
+    /// <param name="sessions">The provider of the sessions that watch the subtree.</param>
+    /// <param name="path">The path of the subtree's root. The node need not exist.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="ZooKeeperException">The session may not read it, or the server does not know recursive watches (before
-    /// 3.6).</exception>
+    /// <exception cref="ZooKeeperException">
+    /// The session lacks permission to read it, or the server does not know recursive watches (before 3.6).
+    /// </exception>
     public static async Task<CachedSubtree> OpenAsync(SessionKeeper sessions, string path, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(sessions);
@@ -51,10 +56,10 @@ public sealed class CachedSubtree : IAsyncDisposable
     }
 
     /// <summary>
-    /// The present snapshot and every later one. A slow reader skips those in between, so nothing piles up. Ends when this is disposed of.
+    /// Streams the current snapshot and later ones, until the cache is disposed. A slow reader skips intermediate snapshots.
     /// </summary>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="ZooKeeperException">The session may not read it any more.</exception>
+    /// <param name="cancellationToken">Stops the enumeration.</param>
+    /// <exception cref="ZooKeeperException">The session lacks permission to read it any more.</exception>
     public async IAsyncEnumerable<SubtreeSnapshot> SnapshotsAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         SubtreeSnapshot? last = null;
@@ -63,11 +68,11 @@ public sealed class CachedSubtree : IAsyncDisposable
     }
 
     /// <summary>
-    /// What changed, a batch at a time; the first batch has everything that is there. A node that changes more than once between two
-    /// batches is in the second once, with its state before and after. Ends when this is disposed of.
+    /// Streams batches of changes until the cache is disposed. The first batch contains all existing nodes. Several changes to a node
+    /// between two batches are merged into one, with the state before and after.
     /// </summary>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="ZooKeeperException">The session may not read it any more.</exception>
+    /// <param name="cancellationToken">Stops the enumeration.</param>
+    /// <exception cref="ZooKeeperException">The session lacks permission to read it any more.</exception>
     public async IAsyncEnumerable<IReadOnlyList<SubtreeChange>> ChangesAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {

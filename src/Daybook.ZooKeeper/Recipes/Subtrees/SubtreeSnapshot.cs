@@ -4,25 +4,25 @@ namespace Daybook.ZooKeeper.Recipes;
 
 /// <summary>A node that differs between two snapshots.</summary>
 /// <param name="Path">The node.</param>
-/// <param name="Before">As it was; null when it is new.</param>
-/// <param name="After">As it is; null when it is gone.</param>
+/// <param name="Before">The node in the earlier snapshot, or null if it was created.</param>
+/// <param name="After">The node in the later snapshot, or null if it was deleted.</param>
 public sealed record SubtreeChange(string Path, NodeData? Before, NodeData? After);
 
 /// <summary>
-/// A node and all below it. It never changes. Each node is as it was read; nodes that are changed one after the other may be seen changed
-/// in another order while changes go on, and agree when they rest.
+/// An immutable copy of a node and its descendants. Nodes are read separately, so changes to different nodes may appear out of order.
+/// Snapshots match the server once changes stop.
 /// </summary>
 public sealed class SubtreeSnapshot
 {
     internal SubtreeSnapshot(ImmutableSortedDictionary<string, NodeData> nodes) => Nodes = nodes;
 
-    /// <summary>Nothing.</summary>
+    /// <summary>A snapshot with no nodes.</summary>
     public static SubtreeSnapshot Empty { get; } = new(ImmutableSortedDictionary.Create<string, NodeData>(StringComparer.Ordinal));
 
-    /// <summary>The nodes by path, in ordinal order; empty when there is not even the first.</summary>
+    /// <summary>The nodes by path, in ordinal order. Empty if the root does not exist.</summary>
     public ImmutableSortedDictionary<string, NodeData> Nodes { get; }
 
-    /// <summary>What is different from an earlier snapshot, by path: created, set, deleted, or deleted and made anew.</summary>
+    /// <summary>Returns the nodes that were created, updated, deleted or recreated since an earlier snapshot, ordered by path.</summary>
     public IReadOnlyList<SubtreeChange> ChangesSince(SubtreeSnapshot earlier)
     {
         ArgumentNullException.ThrowIfNull(earlier);
