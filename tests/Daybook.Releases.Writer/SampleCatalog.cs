@@ -56,9 +56,17 @@ internal static class SampleCatalog
         ["stream-index"] = (folder, _) => new Indexes.StreamIndexSample(folder),
         ["inherited-marks"] = (folder, _) => new Marks.InheritedMarksSample(folder),
 #endif
+#if !BEFORE_0_4_0
+        ["outboxes-postgres"] = (folder, postgres) => new Queued.OutboxesSample(folder) { Postgres = postgres },
+        ["several-subjects"] = (folder, _) => new Outcomes.SeveralSubjectsSample(folder),
+        ["shared-ids"] = (folder, _) => new Outcomes.SharedIdsSample(folder),
+#endif
     };
 
     public static IEnumerable<string> Names => s_all.Keys;
+
+    /// <summary>After 0.4.0, a command id cannot take effect twice.</summary>
+    public static bool CanWrite(string name) => name != "shared-ids" || typeof(Book).Assembly.GetName().Version < new Version(0, 5);
 
     /// <param name="name">One of <see cref="Names"/>.</param>
     /// <param name="folder">Where its files are, or go.</param>

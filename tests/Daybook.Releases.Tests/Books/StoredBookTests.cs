@@ -21,6 +21,7 @@ public sealed class StoredBookTests
         Assert.Contains("0.1.0", Fixture.Releases);
         Assert.Contains("0.2.0", Fixture.Releases);
         Assert.Contains("0.3.0", Fixture.Releases);
+        Assert.Contains("0.4.0", Fixture.Releases);
         foreach (var release in Fixture.Releases.OrderBy(name => Version.Parse(name.Split('-')[0])).ThenByDescending(name => name.Length))
         {
             Assert.All(expected, name => Assert.True(IsRecorded(release, name), $"{release} lacks '{name}'."));
@@ -53,7 +54,8 @@ public sealed class StoredBookTests
         await SampleAssert.ReadModelContinuesAsync((AccountsSample)fixture.Sample);
     }
 
-    /// <summary>0.2.0 cannot write one sample, because it rejects its keys.</summary>
+    /// <summary>0.2.0 rejects the keys of one sample, and only 0.4.0 writes the one with shared ids.</summary>
     private static bool IsRecorded(string release, string name) =>
-        File.Exists(Fixture.ArchiveOf(release, name)) || (release, name) is ("0.2.0", "reserved-keys");
+        File.Exists(Fixture.ArchiveOf(release, name)) || (release, name) is ("0.2.0", "reserved-keys")
+        || (name == "shared-ids" && Version.Parse(release.Split('-')[0]) > new Version(0, 4, 0));
 }

@@ -67,7 +67,7 @@ internal abstract class Sample(string folder) : IServiceProvider
     {
         await book.SettleAsync();
         var lines = await ReadAsync(book).ToListAsync();
-        foreach (var step in Steps)
+        foreach (var step in Steps.Where(step => !step.SharesId))
             lines.Add(step.Describe(await book.OutcomeOfAsync(step.Id)));
         return [.. lines];
     }

@@ -5,6 +5,9 @@ namespace Daybook.Releases.Samples;
 /// <summary>A command with its id, which can be sent any number of times.</summary>
 internal sealed record Step(CommandId Id, Func<Book, ValueTask<Outcome>> SendAsync)
 {
+    /// <summary>Whether another step has the same id, so that only a retry can tell their outcomes apart.</summary>
+    public bool SharesId { get; init; }
+
     public static Step Of<TCommand>(int number, TCommand command, CommandOptions? options = null)
         where TCommand : notnull => new(IdOf(number), book => book.SendAsync(command, IdOf(number), options));
 
