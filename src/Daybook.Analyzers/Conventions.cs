@@ -77,7 +77,7 @@ internal sealed class Conventions
             || (method.ReturnType is INamedTypeSymbol made && Symbols.IsBase(method.ContainingType, made)));
 
     /// <summary>The state that a parameter of a handler asks for; null for one that asks for something else.</summary>
-    private INamedTypeSymbol? StateOf(IParameterSymbol parameter)
+    public INamedTypeSymbol? StateOf(IParameterSymbol parameter)
     {
         if (parameter.GetAttributes().Any(attribute => SymbolEqualityComparer.Default.Equals(attribute.AttributeClass, _prepared)))
             return null;

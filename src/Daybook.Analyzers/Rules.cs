@@ -67,6 +67,10 @@ internal static class Rules
         "DAYBOOK015", "A wait must cover all sides of a transaction",
         "'{0}' names several aggregates, and its position covers only one partition; pass the outcome itself to WaitForAsync");
 
+    public static readonly DiagnosticDescriptor AmbiguousKey = Warning(
+        "DAYBOOK016", "A key must select one aggregate",
+        "'{0}' can mean the {1} when their keys are equal; name the state with On<{2}>({0})");
+
     private static DiagnosticDescriptor Error(string id, string title, string message) =>
         new(id, title, message, "Daybook", DiagnosticSeverity.Error, isEnabledByDefault: true, helpLinkUri: Page(id));
 

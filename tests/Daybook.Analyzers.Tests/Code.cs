@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Daybook.Analyzers.Behaviors;
+using Daybook.Analyzers.Keys;
 using Daybook.Analyzers.Locks;
 using Daybook.Analyzers.Marks;
 using Daybook.Analyzers.Models;
@@ -39,7 +40,7 @@ internal sealed class Code
         """;
 
     private static readonly DiagnosticAnalyzer[] s_analyzers = [new PurityAnalyzer(), new EventNameAnalyzer(), new StateAnalyzer(),
-        new EventLockAnalyzer(), new ModelAnalyzer(), new BehaviorAnalyzer(), new MarkAnalyzer(), new WaitAnalyzer()];
+        new EventLockAnalyzer(), new ModelAnalyzer(), new BehaviorAnalyzer(), new MarkAnalyzer(), new WaitAnalyzer(), new KeyAnalyzer()];
     private static readonly CodeFixProvider[] s_fixes = [new CommandContextFix(), new EventNameFix(), new EventLockFix(), new ModelFix()];
 
     private static readonly MetadataReference[] s_references =

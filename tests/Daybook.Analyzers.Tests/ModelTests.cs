@@ -21,6 +21,22 @@ public sealed class ModelTests
     private const string Handler = "public static class Handlers { public static Decision Handle(Open c, Account? account) => " +
         "Decision.Nothing; }";
 
+    [Theory]
+    [InlineData("Linked", "", 1)]
+    [InlineData("int", "", 0)]
+    [InlineData("Linked", "public static Decision Handle(Linked c, Branch? branch) => Decision.Nothing;", 0)]
+    public async Task Tag_that_can_mean_two_states_is_refused(string createdFrom, string handler, int errors)
+    {
+        var messages = await Code.Of(With($$"""
+            [EventType("bank.linked.v1")] public sealed record Linked([Tag] string Branch);
+            public static class A { public sealed record Branch { public static Branch Create({{createdFrom}} e) => new(); } }
+            public static class B { public sealed record Branch { public static Branch Create(Linked e) => new(); } {{handler}} }
+            """)).MessagesAsync("DAYBOOK010");
+
+        Assert.Equal(errors, messages.Length);
+        Assert.All(messages, message => Assert.Contains("can also mean", message, StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Registration_compiles_and_is_written_anew_only_when_it_changes()
     {

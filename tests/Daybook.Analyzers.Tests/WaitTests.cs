@@ -28,6 +28,7 @@ public sealed class WaitTests
         var path = Path.Combine(Servers.Checkout.Root!, "src/Daybook.Abstractions/buildTransitive/Daybook.Abstractions.targets");
         var exempt = XDocument.Parse(File.ReadAllText(path)).Descendants("WarningsNotAsErrors").Single().Value.Split(';');
         Assert.Contains("DAYBOOK015", exempt);
+        Assert.Contains("DAYBOOK016", exempt);
         Assert.Contains("$(WarningsNotAsErrors)", exempt);
     }
 

@@ -121,6 +121,19 @@ public sealed class GeneratedModelTests
         Assert.Equal("samples", (await book.ReadAsync<Item>("samples")).State?.Name);
     }
 
+    [Fact]
+    public async Task Type_of_a_key_selects_its_aggregate_in_a_generated_model()
+    {
+        await using var book = await new DaybookBuilder().UseMemory().AddModel<ShopModel>().AddTimers().OpenAsync();
+        await book.SendAsync(new NameItem(s_pen, "pen", Size.Large), new CommandId(Guid.NewGuid()));
+
+        // Only the type of its key assigns the handler's timer to the order.
+        await book.SendAsync(new PlaceOrder($"{s_pen.Value}", "ann", [s_pen]), new CommandId(Guid.NewGuid()));
+
+        var item = await book.ReadAsync<Item>(s_pen);
+        Assert.Equal((2, -1), (item.Version.Value, item.State!.InStock));
+    }
+
     private static ExaminedTypes Examined()
     {
         var builder = ModelFactory.NewBuilder();

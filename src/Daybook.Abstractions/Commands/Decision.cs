@@ -46,7 +46,7 @@ public partial class Decision
             var decision = this;
             while (decision.Count > index + 1)
                 decision = decision._before!;
-            return decision._last;
+            return decision._last with { IsChained = false };
         }
     }
 
@@ -58,7 +58,16 @@ public partial class Decision
     /// <c>Decision.On(c.From).Emit(sent).On(c.To).Emit(received)</c>.</summary>
     /// <param name="key">The key as it stands in the command. It is not null: an optional aggregate whose key is null gets no
     /// events.</param>
+    /// <remarks>If several aggregates of the command have this key, the key's type and the event select one. If they do not, the command
+    /// fails; use <see cref="On{TState}"/>.</remarks>
     public static DecisionTarget On(object key) => Nothing.On(key);
+
+    /// <summary>Names the aggregate that the next event belongs to by its state and its key. Use it when aggregates of different types can
+    /// have the same key: <c>Decision.On&lt;Customer&gt;(c.Customer).Emit(paid)</c>.</summary>
+    /// <typeparam name="TState">The state type of one of the handler's parameters.</typeparam>
+    /// <param name="key">The key as it appears in the command.</param>
+    public static DecisionTarget On<TState>(object key)
+        where TState : class => Nothing.On<TState>(key);
 
     /// <summary>Records events on the only aggregate of the handler, in their order; none is <see cref="Nothing"/>.</summary>
     public static Decision EmitAll(IEnumerable<object> events)
@@ -81,7 +90,7 @@ public partial class Decision
     public Decision And(object @event)
     {
         ArgumentNullException.ThrowIfNull(@event);
-        return Plus(new Emission(_last.Key, @event));
+        return Plus(_last with { Event = @event, IsChained = true });
     }
 
     /// <summary>Has the book send a command once, at a time or soon after; a time in the past means now. Such a timer has a name, of 1 to
@@ -129,4 +138,11 @@ public partial class Decision
 /// <summary>One event of a decision and the aggregate it belongs to.</summary>
 /// <param name="Key">The key as it stands in the command; null for the only aggregate of the handler.</param>
 /// <param name="Event">The event.</param>
-public readonly record struct Emission(object? Key, object Event);
+public readonly record struct Emission(object? Key, object Event)
+{
+    /// <summary>The state that was named with <see cref="Decision.On{TState}"/>; otherwise null.</summary>
+    public Type? StateType { get; init; }
+
+    /// <summary>Whether it was added with <see cref="Decision.And(object)"/>, which repeats the key of the previous event.</summary>
+    internal bool IsChained { get; init; }
+}

@@ -5,13 +5,15 @@ namespace Daybook;
 /// <param name="Key">The key as it stands in the command.</param>
 public readonly record struct DecisionTarget(Decision Before, object Key)
 {
+    internal Type? StateType { get; init; }
+
     /// <summary>Records an event on the aggregate.</summary>
     /// <param name="event">A value of a registered event type.</param>
     public Decision Emit(object @event)
     {
         ArgumentNullException.ThrowIfNull(Key);
         ArgumentNullException.ThrowIfNull(@event);
-        return (Before ?? Decision.Nothing).Plus(new Emission(Key, @event));
+        return (Before ?? Decision.Nothing).Plus(new Emission(Key, @event) { StateType = StateType });
     }
 
     /// <summary>Has the book send a command at a time, by a timer of the aggregate: <see cref="Decision.Schedule"/>.</summary>
@@ -26,11 +28,15 @@ public static class DecisionExtensions
 {
     // An extension, since a class cannot have a static and an instance method of one name and signature.
 
-    /// <inheritdoc cref="Decision.On"/>
+    /// <inheritdoc cref="Decision.On(object)"/>
     public static DecisionTarget On(this Decision decision, object key)
     {
         ArgumentNullException.ThrowIfNull(decision);
         ArgumentNullException.ThrowIfNull(key);
         return new DecisionTarget(decision, key);
     }
+
+    /// <inheritdoc cref="Decision.On{TState}"/>
+    public static DecisionTarget On<TState>(this Decision decision, object key)
+        where TState : class => decision.On(key) with { StateType = typeof(TState) };
 }

@@ -32,16 +32,28 @@ internal static class ModelReader
             handlers.Add(handler);
         }
         foreach (var category in events.All.SelectMany(EventWriter.CategoriesOf).Distinct().ToArray())
-        {
-            if (types.FirstOrDefault(type => type.TypeKind == TypeKind.Class && StateWriter.CategoryOf(type) == category
-                && type.GetMembers("Create").Length > 0) is { } tagged)
-                states.Add(tagged);
-        }
+            AddTaggedState(category, types, states, findings);
         foreach (var type in types.Where(IsPreparation))
             findings.Write($"model.AddPreparation<{Symbols.CodeOf(type)}>();");
         CheckJson(model, findings, events.All.Concat(states.All).Concat(handlers.Written).Concat(types.SelectMany(DocumentsOf)));
         WarnOfMarks(findings, compilation, handlers.Written);
         return findings;
+    }
+
+    /// <summary>Adds the state of a tag that no handler takes, like TagsFeature in Daybook.Core.</summary>
+    private static void AddTaggedState(string category, INamedTypeSymbol[] types, StateWriter states, Findings findings)
+    {
+        if (states.All.Any(state => StateWriter.CategoryOf(state) == category))
+            return;
+        var found = Array.FindAll(types, type => type.TypeKind == TypeKind.Class && StateWriter.CategoryOf(type) == category
+            && type.GetMembers("Create").Length > 0);
+        if (found.Length > 1)
+            found = Array.FindAll(found, type => type.GetMembers("Create").OfType<IMethodSymbol>()
+                .Any(create => create.Parameters is [var only] && EventWriter.IsFolded(only.Type)));
+        if (found is [var tagged])
+            states.Add(tagged);
+        else if (found.Length > 1)
+            findings.Refuse(found[1], $"the tag '{category}' can also mean '{found[0]}'; give one another category with [Aggregate]");
     }
 
     /// <summary>The book repeats what <see cref="MarkAnalyzer"/> reports.</summary>

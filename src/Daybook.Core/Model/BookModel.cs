@@ -37,10 +37,12 @@ internal sealed class BookModel(
     /// <summary>The classes whose objects commands need on their way.</summary>
     public IEnumerable<InjectedClass> Injected => Behaviors.Concat(Commands.Select(command => command.Preparer).OfType<InjectedClass>());
 
-    /// <summary>How the results of handlers are read where only the name of their type is known.</summary>
+    /// <summary>How the results of handlers are read where only the name of their type is known. If types of two assemblies share a
+    /// name, their results stay in the stored form.</summary>
     private readonly FrozenDictionary<string, ResultForm> _results =
-        commands.Values.Select(command => command.Result).OfType<ResultForm>().DistinctBy(result => result.Name)
-            .ToFrozenDictionary(result => result.Name);
+        commands.Values.Select(command => command.Result).OfType<ResultForm>().DistinctBy(result => result.Type)
+            .GroupBy(result => result.Name).Where(same => same.Count() == 1)
+            .ToFrozenDictionary(same => same.Key, same => same.Single());
 
     /// <summary>The commands by name.</summary>
     public CommandNames Names { get; } = new(commands.Values, shapes.Known);

@@ -57,6 +57,7 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
     {
         var hot = Warm(head);
         (hot.Model, hot.State, hot.IsLoaded, hot.Referenced) = (model, state, isKnown, true);
+        model?.Spent.Remove(state);
         return hot;
     }
 

@@ -21,7 +21,7 @@ internal sealed class AggregateModel
         FoldMethods<Func<object, object, object>> applies)
     {
         (StateType, Category, _creates, _applies) = (stateType, category, creates, applies);
-        _names = new StreamNames(Category);
+        (_names, Spent) = (new StreamNames(Category), new SpentStates(this));
         IsOverwritten = stateType.GetCustomAttribute<OverwrittenAttribute>() is not null;
         if (_creates.Parameters.Count == 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -40,6 +40,9 @@ internal sealed class AggregateModel
 
     /// <summary>How states are kept between events; chosen when the model is built.</summary>
     public StateForm Form { get; private set; } = StateForm.AsObjects;
+
+    /// <inheritdoc cref="SpentStates"/>
+    public SpentStates Spent { get; }
 
     /// <summary>Reads and writes the events: the codec of the model that the aggregate belongs to.</summary>
     public EventCodec Codec { get; private set; } = null!;

@@ -11,7 +11,6 @@ internal interface IStateConstraint
 internal sealed class DecisionDraft
 {
     private readonly Dictionary<StreamId, (AggregateModel Model, object? Kept)> _locked = [];
-    private readonly HashSet<StreamId> _requested = [];
 
     /// <param name="targets">The aggregates that are locked.</param>
     /// <param name="states">Their states before the decision.</param>
@@ -26,6 +25,9 @@ internal sealed class DecisionDraft
 
     /// <summary>Events that constraints add, for aggregates that they have read and that get no others.</summary>
     public List<(StreamId Stream, object[] Events)> Added { get; } = [];
+
+    /// <summary>All aggregates that were read.</summary>
+    public HashSet<StreamId> Read { get; } = [];
 
     /// <summary>Aggregates that were read and are not locked. Unless the decision is rejected, it is made again with them.</summary>
     public List<Target> Missing { get; } = [];
@@ -49,7 +51,7 @@ internal sealed class DecisionDraft
     public bool TryRead(Target target, out object? state)
     {
         var isLocked = _locked.TryGetValue(target.Stream, out var locked);
-        if (!isLocked && _requested.Add(target.Stream))
+        if (Read.Add(target.Stream) && !isLocked)
             Missing.Add(target);
         state = isLocked ? locked.Model.Form.Open(locked.Kept) : null;
         return isLocked;

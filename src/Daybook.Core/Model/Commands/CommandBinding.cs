@@ -25,6 +25,9 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>How its commands are stored and sent; set when the model is built.</summary>
     public CommandForm Form { get; set; } = null!;
 
+    /// <inheritdoc cref="ParameterSlot{TCommand}.HasKeysLike"/>
+    public abstract bool HasKeysLike(object key, AggregateModel aggregate);
+
     /// <summary>The fingerprint of one of its commands.</summary>
     public abstract ulong FingerprintOfAny(object command);
 
@@ -81,6 +84,16 @@ internal sealed class CommandBinding<TCommand>(
 
     /// <summary>What the handler returned for the command of this binding, as an <see cref="EventData"/>; null for nothing.</summary>
     public object? Returned { get; private set; }
+
+    public override bool HasKeysLike(object key, AggregateModel aggregate)
+    {
+        foreach (var slot in _slots)
+        {
+            if (slot?.HasKeysLike(key, aggregate) == true)
+                return true;
+        }
+        return false;
+    }
 
     public override ulong FingerprintOfAny(object command) => FingerprintOf((TCommand)command);
 

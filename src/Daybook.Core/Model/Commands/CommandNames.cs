@@ -10,6 +10,7 @@ internal sealed class CommandNames
 {
     private readonly FrozenDictionary<string, CommandBinding> _bindings;
     private readonly FrozenDictionary<string, string> _shared;
+    private readonly HashSet<string> _twins;
     private readonly KnownShapes? _known;
 
     /// <param name="bindings">The commands.</param>
@@ -19,9 +20,10 @@ internal sealed class CommandNames
     {
         _known = known;
         var byName = bindings.GroupBy(binding => CommandFingerprint.NameOf(binding.CommandType)).ToArray();
+        _twins = [.. bindings.CountBy(binding => FullNameOf(binding.CommandType)).Where(same => same.Value > 1).Select(same => same.Key)];
         _bindings = byName.Where(same => same.Count() == 1).Select(same => KeyValuePair.Create(same.Key, same.First()))
             .Concat(bindings.Select(binding => KeyValuePair.Create(FullNameOf(binding.CommandType), binding)))
-            .DistinctBy(named => named.Key).ToFrozenDictionary(StringComparer.Ordinal);
+            .Where(named => !_twins.Contains(named.Key)).DistinctBy(named => named.Key).ToFrozenDictionary(StringComparer.Ordinal);
         _shared = byName.Where(same => same.Count() > 1)
             .ToFrozenDictionary(same => same.Key, same => string.Join("' or '", same.Select(binding => FullNameOf(binding.CommandType))),
                 StringComparer.Ordinal);
@@ -39,6 +41,9 @@ internal sealed class CommandNames
     {
         if (_bindings.TryGetValue(name, out var binding))
             return binding;
+        if (_twins.Contains(name))
+            throw new DaybookException(ErrorCode.UnknownType,
+                $"Commands of several assemblies have the full name '{name}'. Rename one, or move it to another namespace.");
         // A command that had a namesake may have been removed, and must not go to the other one.
         if (_known?.HadNamesake(name) == false
             && _bindings.TryGetValue(name[(name.AsSpan().LastIndexOfAny('.', '+') + 1)..], out binding))

@@ -24,6 +24,10 @@ internal sealed class FixedSlot<TCommand> : ParameterSlot<TCommand>
             throw Wrong($"names '{_target.Stream}' with [FixedKey] twice. Remove one of the parameters.");
     }
 
+    /// <summary>A fixed key is declared as text, so it can stand for any plain value, and for the aggregate's typed ids.</summary>
+    public override bool HasKeysLike(object key, AggregateModel aggregate) => aggregate == _target.Model
+        && (!KeyTypes.IsTypedId(key) || aggregate.KeyTypes.Exists(types => KeyTypes.Match(types, key)));
+
     public override void Collect(TCommand command, List<Target> targets, KeyNaming naming) => targets.Add(_target);
 
     public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) =>

@@ -7,9 +7,13 @@ namespace Daybook.Core.Model;
 internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCommand>
 {
     private Type[] _keyTypes = [];
+    private AggregateModel? _aggregate;
 
     /// <summary>The name of the property, or those of several.</summary>
     public string Property => property;
+
+    public sealed override bool HasKeysLike(object key, AggregateModel aggregate) =>
+        aggregate == _aggregate && KeyTypes.Match(_keyTypes, key);
 
     public sealed override void Collect(TCommand command, List<Target> targets, KeyNaming naming)
     {
@@ -65,7 +69,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <summary>Tells an aggregate by which types of keys it is named, for readers that have a key as text.</summary>
     private KeyedSlot<TCommand> Announce(AggregateModel model, params Type[] keyTypes)
     {
-        _keyTypes = keyTypes;
+        (_aggregate, _keyTypes) = (model, keyTypes);
         if (!model.KeyTypes.Exists(known => known.SequenceEqual(keyTypes)))
             model.KeyTypes.Add(keyTypes);
         return this;

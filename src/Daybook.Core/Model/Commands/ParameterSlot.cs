@@ -10,6 +10,9 @@ internal abstract class ParameterSlot<TCommand>
     /// <summary>Whether it holds keys that the two namings may spell differently.</summary>
     public virtual bool HasTwoSpellings => false;
 
+    /// <summary>Whether it names such aggregates by keys of this key's type.</summary>
+    public virtual bool HasKeysLike(object key, AggregateModel aggregate) => false;
+
     /// <summary>Adds the aggregates that the command names for this parameter.</summary>
     /// <exception cref="DaybookException">A key names no aggregate; the message names the property.</exception>
     public abstract void Collect(TCommand command, List<Target> targets, KeyNaming naming);

@@ -37,7 +37,8 @@ internal sealed class PreparedSlot<TCommand, TResult>(JsonEventSerializer json) 
 {
     private ValueCheck? _check;
     private Shape? _shape;
-    private TResult? _result;
+    private byte[] _body = [];
+    private object? _unused;
 
     public override Type Interface => typeof(IPrepare<TCommand, TResult>);
 
@@ -69,8 +70,10 @@ internal sealed class PreparedSlot<TCommand, TResult>(JsonEventSerializer json) 
         if (BodyCheck.IsSuspect(_shape, body) && BodyCheck.Loss(_shape, body) is { } loss)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The value prepared for the command '{typeof(TCommand).Name}' does not match '{typeof(TResult)}'. {loss}");
-        return new PreparedSlot<TCommand, TResult>(json) { _result = (TResult)json.Deserialize(typeof(TResult), body) };
+        return new PreparedSlot<TCommand, TResult>(json) { _body = body, _unused = json.Deserialize(typeof(TResult), body) };
     }
 
-    public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) => _result;
+    /// <summary>Each call of the handler gets a separate value, because an earlier one may have changed its own.</summary>
+    public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) =>
+        Interlocked.Exchange(ref _unused, null) ?? json.Deserialize(typeof(TResult), _body);
 }

@@ -33,6 +33,8 @@ internal static class PurityCheck
     private static string TextOf(Emission emission, EventCodec codec)
     {
         var stored = codec.Encode(emission.Event);
-        return $"{(emission.Key is null ? "" : $"{KeyText.Of(emission.Key)}: ")}{stored.Type} {Encoding.UTF8.GetString(stored.Data.Span)}";
+        var kind = emission.StateType ?? (emission.Key is { } key && KeyTypes.IsTypedId(key) ? key.GetType() : null);
+        var target = emission.Key is null ? "" : $"{(kind is null ? "" : $"{kind.Name} ")}{KeyText.Of(emission.Key)}: ";
+        return $"{target}{stored.Type} {Encoding.UTF8.GetString(stored.Data.Span)}";
     }
 }

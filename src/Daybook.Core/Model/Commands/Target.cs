@@ -48,8 +48,11 @@ internal readonly record struct Target(StreamId Stream, AggregateModel Model, bo
         return index;
     }
 
-    /// <summary>Whether a key of a decision means this aggregate.</summary>
-    public bool IsNamedBy(object key) => key is StreamId stream
+    /// <summary>Whether the key of an event, and its state type if it has one, can mean this aggregate.</summary>
+    public bool Matches(in Emission emission) =>
+        (emission.StateType is null || emission.StateType == Model.StateType) && IsNamedBy(emission.Key!);
+
+    private bool IsNamedBy(object key) => key is StreamId stream
         ? stream == (PrefixLength == 0 ? Stream : TenantScope.Of(Stream).Local(Stream))
         : Key.SequenceEqual(KeyText.Of(key, Naming));
 }

@@ -228,6 +228,9 @@ internal sealed class EventCodec(
                 $"The type '{@event.GetType()}' is not a registered event type; give it an [EventType] name and register it " +
                 "(AddEvent<T>, or AddHandlersFrom<T> for its assembly).");
 
+    /// <summary>Whether an upcast starts at a type.</summary>
+    public bool IsUpcast(Type type) => _upcasts.Find(type) is not null;
+
     /// <summary>Follows the upcasts; one from a type to itself is applied once and ends the chain.</summary>
     public object Upcast(object @event)
     {

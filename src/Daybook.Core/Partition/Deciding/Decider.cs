@@ -10,6 +10,8 @@ namespace Daybook.Core.Partition;
 /// </summary>
 internal sealed class Decider(PartitionContext context, Recorder recorder)
 {
+    private const int MaxRefolds = 100;
+
     private readonly DecisionPlan _plan = new(context.Model.ChecksFolds, context.Naming);
     private long _recorded;
     private long _crossing;
@@ -61,6 +63,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         }
         catch (LoadNeededException missing)
         {
+            request.Wait.IsDecided = false;
             return Verdict.NeedsLoad(missing);
         }
         finally
@@ -127,20 +130,39 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         return verdict.Kind != VerdictKind.NeedsStreams;
     }
 
+    /// <summary>Only the last decision counts against the limit, whatever was locked for earlier ones.</summary>
+    private HashSet<StreamId> NeededWithinLimit(ReadOnlySpan<Target> targets)
+    {
+        var needed = _plan.Needed(targets);
+        return needed.Count - _plan.Consulted <= context.Limits.MaxStreams ? needed : throw new DaybookException(ErrorCode.HandlerFailed,
+            $"its events belong to {needed.Count - _plan.Consulted} aggregates by their tags; at most {context.Limits.MaxStreams} are " +
+            $"allowed (option {nameof(DaybookOptions.MaxStreamsPerTransaction)}).");
+    }
+
+    /// <summary>An attempt keeps its locks, so a pure handler repeats its tags. One that does not would take locks without end.</summary>
+    private void Widen(WriteRequest request, HashSet<StreamId> needed)
+    {
+        if (request.Extend(_plan.Missing, needed, mustRestart: _plan.HasFoldedInPlace).Abandoned > context.Limits.MaxStreams)
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                "its events have other tags or unique values each time, although the states are the same. The handler may be generating " +
+                "different ids on each call. Take new ids from the command.");
+        if (_plan.HasFoldedInPlace && ++request.Refolds > MaxRefolds)
+            throw new DaybookException(ErrorCode.Overloaded,
+                $"'{request.Name}' needed other unique values in each of {MaxRefolds} attempts; nothing was written. Try again. To avoid " +
+                "this, return a new state from Apply, and take new ids from the command.");
+        request.Wait.IsDecided = false;
+    }
+
     /// <summary>A decision that cannot be carried out is a fault of the handler, so the error names the command.</summary>
     private Verdict Plan(WriteRequest request, Decision decision, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
         try
         {
-            var verdict = _plan.Make(decision, request.Result, targets, request.Named, states);
-            if (verdict.Kind != VerdictKind.NeedsStreams)
-                return verdict;
-            if (targets.Length + _plan.Missing.Count - _plan.Consulted > context.Limits.MaxStreams)
-                throw new DaybookException(ErrorCode.HandlerFailed,
-                    $"its events belong to {targets.Length + _plan.Missing.Count} aggregates by their tags; at most " +
-                    $"{context.Limits.MaxStreams} are allowed (option {nameof(DaybookOptions.MaxStreamsPerTransaction)}). If you expect " +
-                    "fewer, the handler may be generating different ids on each call. Take new ids from the command.");
-            request.Extend(_plan.Missing);
+            var verdict = _plan.Make(decision, request, targets, states);
+            if (verdict.Kind == VerdictKind.NeedsStreams)
+                Widen(request, NeededWithinLimit(targets));
+            else if (verdict.Kind == VerdictKind.Accepted && targets.Length > context.Limits.MaxStreams && targets[^1].IsTag)
+                NeededWithinLimit(targets);
             return verdict;
         }
         catch (ValueRejectedException e)

@@ -15,6 +15,7 @@ internal sealed class DecisionPlan
     private readonly object[] _fewEvents = new object[4];
     private readonly EventRouting _routing;
     private readonly EventFolder _folder;
+    private DecisionDraft? _draft;
     private bool _isConstrained;
 
     public DecisionPlan(bool checksFolds, BookNaming naming) =>
@@ -24,7 +25,10 @@ internal sealed class DecisionPlan
     public List<Target> Missing { get; } = [];
 
     /// <inheritdoc cref="DecisionDraft.Consulted"/>
-    public int Consulted { get; private set; }
+    public int Consulted => _draft?.Consulted ?? 0;
+
+    /// <summary>Whether the last decision may have changed one of the states that it was given; see <see cref="SpentStates"/>.</summary>
+    public bool HasFoldedInPlace { get; private set; }
 
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
@@ -34,36 +38,46 @@ internal sealed class DecisionPlan
         Array.Clear(_fewEvents);
         _routing.Clear();
         Missing.Clear();
-        (Consulted, _isConstrained) = (0, false);
+        (_draft, _isConstrained, HasFoldedInPlace) = (null, false, false);
     }
 
     /// <param name="decision">An accepted decision.</param>
-    /// <param name="result">Its result in stored form.</param>
-    /// <param name="targets">The aggregates that are locked.</param>
-    /// <param name="named">How many of them the command names; they come first.</param>
+    /// <param name="request">Its command.</param>
+    /// <param name="targets">The aggregates that are locked; those that the command names come first.</param>
     /// <param name="states">Their states.</param>
     /// <exception cref="DaybookException">An event is of an unknown type, needs a state that does not exist, or creates one that does; its
     /// key names none of the aggregates; it cannot be stored; or the fold fails.</exception>
-    public Verdict Make(Decision decision, object? result, ReadOnlySpan<Target> targets, int named, ReadOnlySpan<StreamState> states)
+    public Verdict Make(Decision decision, WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
         Clear();
         decision.CopyTo(_emissions);
         if (targets.Length == 1 && targets[0].Model.Router?.Concerns(_emissions) != true)
-            MakeOne(targets[0], states[0]);
-        else if (_routing.Route(_emissions, targets, targets[..named]) is var routed && Missing.Count == 0)
+            MakeOne(targets[0], states[0], request.Binding);
+        else if (_routing.Route(_emissions, targets, targets[..request.Named], request.Binding) is var routed && Missing.Count == 0)
             MakeAll(routed, targets, states);
         if (_isConstrained && ApplyConstraints(targets, states) is { } rejection)
             return Verdict.Rejected(rejection);
-        return Missing.Count == 0 ? Verdict.Accepted(_writes, result) : Verdict.NeedsStreams;
+        return Missing.Count == 0 ? Verdict.Accepted(_writes, request.Result) : Verdict.NeedsStreams;
     }
 
-    private void MakeOne(Target target, StreamState state)
+    /// <summary>All aggregates that the last decision needs: those that are named, get its events, or were read by a constraint.</summary>
+    /// <param name="targets">The aggregates that were locked for it. Some may be left from an earlier decision.</param>
+    public HashSet<StreamId> Needed(ReadOnlySpan<Target> targets)
+    {
+        HashSet<StreamId> needed = [.. _draft?.Read ?? [], .. Missing.Select(static target => target.Stream)];
+        for (var i = 0; i < targets.Length && !targets[i].IsTag; i++)
+            needed.Add(targets[i].Stream);
+        foreach (var routed in _routing.Routed)
+            needed.Add(targets[routed.Target].Stream);
+        return needed;
+    }
+
+    private void MakeOne(Target target, StreamState state, CommandBinding? binding)
     {
         var events = _emissions.Count <= _fewEvents.Length ? _fewEvents : new object[_emissions.Count];
         for (var i = 0; i < _emissions.Count; i++)
         {
-            if (_emissions[i].Key is { } key && !target.IsNamedBy(key))
-                throw EventRouting.Unnamed(key);
+            KeySelection.Check(_emissions[i], target, binding);
             events[i] = _emissions[i].Event;
         }
         if (_emissions.Count > 0)
@@ -84,13 +98,12 @@ internal sealed class DecisionPlan
 
     private Rejection? ApplyConstraints(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
-        var draft = new DecisionDraft(targets, states);
+        var draft = _draft = new DecisionDraft(targets, states);
         foreach (var write in _writes)
             draft.Change(write.Stream, write.State);
         foreach (var constraint in _writes.Select(write => write.Model!.Constraint).Distinct())
             constraint?.Apply(draft);
         Missing.AddRange(draft.Missing);
-        Consulted = draft.Consulted;
         if (draft is { Rejection: null, Missing: [], Added: not [] })
             Merge(draft.Added.ToDictionary(), targets, states);
         return draft.Rejection;
@@ -112,7 +125,10 @@ internal sealed class DecisionPlan
 
     private void Write(Target target, StreamState before, ArraySegment<object> events)
     {
-        _writes.Add(_folder.Write(target, before, events));
+        target.Model.Spent.Add(before.State);
+        var write = _folder.Write(target, before, events);
+        _writes.Add(write);
+        HasFoldedInPlace |= ReferenceEquals(write.State, before.State) && !target.Model.Form.IsStorable(before.State);
         _isConstrained |= target.Model.Constraint is not null;
     }
 }

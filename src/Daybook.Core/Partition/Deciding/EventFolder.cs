@@ -82,7 +82,8 @@ internal sealed class EventFolder(bool checks)
         $"'{target.Model.StateType}' has no Create method for '{type}', which would be the first event of " +
         $"stream '{target.Stream}'. Add the method, or mark the event type with [EventType(\"…\", ChangesState = false)].");
 
-    private static EmittedEvent Taken(EventCodec codec, object @event)
+    /// <summary>An event as it is written, and as states get it.</summary>
+    public static EmittedEvent Taken(EventCodec codec, object @event)
     {
         try
         {

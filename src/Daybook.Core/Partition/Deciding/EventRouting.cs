@@ -11,6 +11,10 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
 {
     private readonly List<Target> _owners = [];
     private readonly List<RoutedEvent> _routed = [];
+    private readonly KeySelection _keys = new();
+
+    /// <summary>The events of the last decision whose aggregates are locked.</summary>
+    public IReadOnlyList<RoutedEvent> Routed => _routed;
 
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
@@ -23,16 +27,22 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
     /// <param name="emissions">The events.</param>
     /// <param name="targets">The aggregates that are locked.</param>
     /// <param name="named">Those that the command names; they come first.</param>
+    /// <param name="binding">The handler; null for an append, whose events have no keys.</param>
     /// <returns>The events by aggregate, valid until the next call.</returns>
-    /// <exception cref="DaybookException">An event belongs to no aggregate, or its key or a tag names none.</exception>
-    public List<RoutedEvent> Route(List<Emission> emissions, ReadOnlySpan<Target> targets, ReadOnlySpan<Target> named)
+    /// <exception cref="DaybookException">An event belongs to no aggregate, its key or a tag names none, or its key is
+    /// ambiguous.</exception>
+    public List<RoutedEvent> Route(
+        List<Emission> emissions, ReadOnlySpan<Target> targets, ReadOnlySpan<Target> named, CommandBinding? binding)
     {
         var (index, router) = (named.Length > TargetIndex.Few ? new TargetIndex(named) : null, targets[0].Model.Router);
         foreach (var emission in emissions)
         {
-            var emittedFor = emission.Key is { } key ? IndexOf(key, emission.Event, named, index) : named.Length == 1 ? 0 : -1;
+            var selected = emission.Key is null ? null : _keys.Select(emission, named, index, binding!);
+            var emittedFor = selected is [var only] ? only : named.Length == 1 ? 0 : -1;
             _owners.Clear();
             var @event = router?.Route(emission.Event, emittedFor < 0 ? null : named[emittedFor], named, naming, _owners) ?? emission.Event;
+            if (selected is { Count: > 1 })
+                RequireOwners(emission, selected, named);
             if (_owners.Count > 0)
                 AddToOwners(@event, targets);
             else
@@ -55,17 +65,14 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
 
     private void Add(int target, object @event) => _routed.Add(new RoutedEvent(target, _routed.Count, @event));
 
-    private static int IndexOf(object key, object @event, ReadOnlySpan<Target> named, TargetIndex? index)
+    /// <summary>An ambiguous key does no harm if the event's tags name every aggregate that it can mean.</summary>
+    private void RequireOwners(in Emission emission, List<int> selected, ReadOnlySpan<Target> named)
     {
-        var found = -1;
-        var candidates = index?.Candidates(key);
-        for (var next = 0; next < (candidates?.Count ?? named.Length); next++)
+        foreach (var i in selected)
         {
-            var i = candidates?[next] ?? next;
-            if (named[i].IsNamedBy(key) && (found < 0 || named[i].Model.Knows(@event.GetType())))
-                found = i;
+            if (Target.IndexOf(named[i].Stream, CollectionsMarshal.AsSpan(_owners)) < 0)
+                throw KeySelection.Ambiguous(emission, selected, named.ToArray());
         }
-        return found >= 0 ? found : throw Unnamed(key);
     }
 
     private static DaybookException Unaddressed(object @event, int named) => new(ErrorCode.HandlerFailed,
@@ -73,10 +80,6 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
             ? $"A decision over {named} aggregates must name the one that a timer belongs to: Decision.On(key).Schedule(…), or .Cancel(…)."
             : $"A decision over {named} aggregates must name the one that '{@event.GetType()}' belongs to: " +
                 "Decision.On(key).Emit(event). Or mark the properties of the event that name them with [Tag].");
-
-    /// <summary>The error for an event of an aggregate that the command does not name.</summary>
-    public static DaybookException Unnamed(object key) =>
-        new(ErrorCode.HandlerFailed, $"A decision emits an event for '{KeyText.Of(key)}', which the command does not name.");
 }
 
 /// <summary>An event of a decision and the aggregate that it belongs to.</summary>

@@ -119,6 +119,8 @@ internal sealed class PartitionContext
     /// <summary>Releases a stream, and forgets it if nothing is known of it.</summary>
     public void Leave(StreamHead head, LockHolder holder)
     {
+        if (head.Hot is { Model: { } model } hot && model.Spent.Remove(hot.State))
+            hot.Unload();
         if (head.IsLocked)
             Locks.Release(head, holder);
         if (head.Hot is null || !head.IsResolved || head.IsEmpty)

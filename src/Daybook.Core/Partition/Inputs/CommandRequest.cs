@@ -50,6 +50,8 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
 
     public override object? Command => _command;
 
+    public override CommandBinding Binding => _binding;
+
     public override object? Result => _binding.Returned;
 
     public override Target[] TargetsUnder(KeyNaming naming)

@@ -10,6 +10,9 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>How many timer events may follow the expected version.</summary>
     private int _timerEvents;
 
+    /// <summary>Null unless the current attempt has added aggregates.</summary>
+    private Widening? _widening;
+
     /// <inheritdoc cref="CommandWait"/>
     public CommandWait Wait;
 
@@ -39,6 +42,12 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
         }
     }
 
+    /// <summary>Whether its states may have changed, so that it cannot be decided again under the same locks.</summary>
+    public bool MustRestart => _widening is { MustRestart: true };
+
+    /// <summary>How many of its attempts have ended with <see cref="MustRestart"/>.</summary>
+    public byte Refolds { get; set; }
+
     /// <summary>The version that the sender expects of the only aggregate.</summary>
     public virtual ExpectedVersion Expected => Options.ExpectedVersion;
 
@@ -50,6 +59,9 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
 
     /// <summary>The command; null for an append.</summary>
     public virtual object? Command => null;
+
+    /// <summary>Its handler; null for an append.</summary>
+    public virtual CommandBinding? Binding => null;
 
     /// <summary>Whether it names aggregates by keys that the two namings may spell differently.</summary>
     public bool HasTwoSpellings { get; protected init; }
@@ -85,11 +97,21 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
         $"'{Name}' does not identify its stream by a key.");
 
     /// <summary>Has more aggregates locked for it, when it is decided again.</summary>
-    public void Extend(IEnumerable<Target> tags) =>
-        All = [.. All ?? [First], .. tags.Select(tag => tag with { Required = false, IsTag = true })];
+    /// <param name="missing">The aggregates to add.</param>
+    /// <param name="needed">All that its last decision needs.</param>
+    /// <param name="mustRestart">See <see cref="MustRestart"/>.</param>
+    public Widening Extend(IEnumerable<Target> missing, HashSet<StreamId> needed, bool mustRestart)
+    {
+        var initial = _widening?.Initial ?? All?.Length ?? 1;
+        All = [.. All ?? [First], .. missing.Select(tag => tag with { Required = false, IsTag = true })];
+        return _widening = new(All, initial, needed, mustRestart);
+    }
+
+    /// <summary>Drops what an earlier attempt has left behind. The request must hold no locks.</summary>
+    public void BeginAttempt() => (All, _widening, Wait.IsDecided) = (_widening?.Inherited() ?? All, null, false);
 
     /// <summary>Has only those locked that it names.</summary>
-    public void Shrink() => All = Named == 1 ? null : All![..Named];
+    public void Shrink() => (All, _widening) = (Named == 1 ? null : All![..Named], null);
 
     /// <summary>Calls the pure handler.</summary>
     public abstract Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context);

@@ -186,7 +186,8 @@ internal sealed class PartitionMachine
 
     private void Begin(WriteRequest write)
     {
-        (write.CheckedAt, write.Wait.IsDecided) = (CommandHistory.Unchecked, false);
+        write.CheckedAt = CommandHistory.Unchecked;
+        write.BeginAttempt();
         if (_context.Skips(write))
             return;
         if (write.All is { } targets)

@@ -55,7 +55,7 @@ internal sealed class BatchEnding(
         return true;
     }
 
-    /// <summary>The further streams of a batch of one are not free. It starts again with all of them, in the global order.</summary>
+    /// <summary>A batch of one cannot take its further streams. It starts again with all that it needs, in the global order.</summary>
     public void Restart(TransactionBatch batch)
     {
         Release(batch, prefix: 0);

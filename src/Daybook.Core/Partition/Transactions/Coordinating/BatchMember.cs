@@ -82,9 +82,8 @@ internal sealed class BatchMember
     /// <summary>Makes it a new transaction.</summary>
     public void Begin(TransactionId id)
     {
-        (Id, Targets, Status, OwnWrites) = (id, Wanted, MemberStatus.Undecided, []);
-        if (Reads is null)
-            Request.Wait.IsDecided = false;
+        (Id, Targets, Status, Verdict, Error) = (id, Wanted, MemberStatus.Undecided, default, null);
+        (OwnWrites, Participants, ResultVersion, EventCount) = ([], [], 0, 0);
     }
 
     /// <summary>Sizes <see cref="OwnWrites"/> for the caller to fill.</summary>

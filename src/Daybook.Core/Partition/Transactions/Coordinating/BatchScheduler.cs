@@ -36,7 +36,10 @@ internal sealed class BatchScheduler(PartitionContext context)
     /// <summary>Has commands run as soon as possible, in as few batches as the limits allow.</summary>
     public void Schedule(IEnumerable<BatchMember> members)
     {
-        if (new Queue<BatchMember>(members) is { Count: > 0 } group)
+        var group = new Queue<BatchMember>(members);
+        foreach (var member in group.Where(static member => member.Reads is null))
+            member.Request.BeginAttempt();
+        if (group.Count > 0)
             _ready.Enqueue(group);
     }
 

@@ -240,6 +240,11 @@ internal sealed class Coordinator
     /// of waits can form (invariant T10).</summary>
     private void Widen(TransactionBatch batch)
     {
+        if (batch.Members[0].Request.MustRestart)
+        {
+            _ending.Restart(batch);
+            return;
+        }
         batch.Widen(TransactionPart.Split(batch.Members[0].Request.All!, _context.Map, []));
         LockNext(batch);
     }
