@@ -8,6 +8,9 @@ namespace Daybook.Repository.Tests;
 /// <summary>Finds the C# blocks of the pages, and makes one program of those of a page.</summary>
 internal static partial class PageCode
 {
+    /// <summary>Its code needs the SDK of Aspire, and calls nothing of Daybook.</summary>
+    internal const string AppHostPage = "docs/deploy/aspire.md";
+
     private const string ImplicitUsings = """
         global using System; global using System.Collections.Generic; global using System.IO; global using System.Linq;
         global using System.Threading; global using System.Threading.Tasks;
@@ -22,7 +25,7 @@ internal static partial class PageCode
 
     /// <summary>The page on Aspire needs its SDK, so <c>AspireTests</c> builds and runs that one.</summary>
     internal static IEnumerable<string> Pages => Repository.Files("docs", ".md").Concat(Repository.Files("src", ".md"))
-        .Prepend("README.md").Where(page => page != "docs/deploy/aspire.md" && Blocks(page).Any());
+        .Prepend("README.md").Where(page => page != AppHostPage && Blocks(page).Any());
 
     internal static IEnumerable<string> Blocks(string page) => BlocksIn(Repository.Read(page));
 

@@ -28,7 +28,7 @@ internal sealed class ReleasedManual
     internal IEnumerable<string> Pages => s_folders
         .SelectMany(folder => Directory.GetFiles(Path.Combine(Folder, folder), "*.md", SearchOption.AllDirectories))
         .Select(path => Path.GetRelativePath(Folder, path)).Append("README.md")
-        .Where(page => _blocksToRun(page).Any()).Order(StringComparer.Ordinal);
+        .Where(page => page != PageCode.AppHostPage && _blocksToRun(page).Any()).Order(StringComparer.Ordinal);
 
     internal static async Task<ReleasedManual> OfAsync(Release release) => new(await release.SourcesAsync());
 
