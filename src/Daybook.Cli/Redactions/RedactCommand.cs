@@ -30,6 +30,10 @@ internal sealed class RedactCommand(NodePlace node)
         HelpName = "NAME", Description = "The tenant of the stream, which then has its plain key.",
     };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show what would change, and change nothing." };
+    private readonly Option<bool> _doubtful = new("--include-doubtful")
+    {
+        Description = "Also replace the matches that the dry run lists as doubtful. This is not possible afterwards.",
+    };
     private readonly Confirmation _confirmation = new();
 
     /// <param name="variable">Looks up an environment variable.</param>
@@ -40,7 +44,7 @@ internal sealed class RedactCommand(NodePlace node)
         var command = new Command("redact",
             "Replace fields of stored events, and remove their old values from the book for good. Exits with 1 if that is stuck.")
         {
-            _stream, _versions, _fields, _reason, _tenant, _dryRun, _confirmation.Option,
+            _stream, _versions, _fields, _reason, _tenant, _dryRun, _doubtful, _confirmation.Option,
         };
         foreach (var option in node.Options)
             command.Options.Add(option);
@@ -52,7 +56,10 @@ internal sealed class RedactCommand(NodePlace node)
     {
         var (output, tenant) = (words.InvocationConfiguration.Output, words.GetValue(_tenant));
         var request = new RedactionRequest(new StreamId(words.GetRequiredValue(_stream)), words.GetRequiredValue(_versions),
-            Array.ConvertAll(words.GetRequiredValue(_fields), FieldOf), words.GetRequiredValue(_reason));
+            Array.ConvertAll(words.GetRequiredValue(_fields), FieldOf), words.GetRequiredValue(_reason))
+        {
+            IncludeDoubtful = words.GetValue(_doubtful),
+        };
         await using var book = node.Connect(words);
         var report = await book.RedactAsync(request, tenant, isDryRun: true, cancellationToken).ConfigureAwait(false);
         await LineWriter.WriteLinesAsync(output, (report ?? "The fields already have these values.").Split('\n')).ConfigureAwait(false);

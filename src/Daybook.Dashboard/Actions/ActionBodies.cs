@@ -21,8 +21,10 @@ internal sealed record Truncation(int Partition, long Before);
 /// <param name="Reason">Why.</param>
 /// <param name="Tenant">The tenant whose plain key the stream has; null for a stored name.</param>
 /// <param name="DryRun">Whether to report only.</param>
+/// <param name="IncludeDoubtful">Whether doubtful matches are replaced too.</param>
 internal sealed record Redaction(
-    string Stream, long[] Versions, RedactedField[] Fields, string Reason, string? Tenant = null, bool DryRun = false);
+    string Stream, long[] Versions, RedactedField[] Fields, string Reason, string? Tenant = null, bool DryRun = false,
+    bool IncludeDoubtful = false);
 
 /// <summary>Which projection is to be built anew.</summary>
 /// <param name="Projection">Its name.</param>

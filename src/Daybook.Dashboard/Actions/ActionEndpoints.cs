@@ -62,7 +62,10 @@ internal sealed class ActionEndpoints(HostedOperations book)
 
     private async Task<ActionResult> RedactAsync(string user, Redaction body, CancellationToken cancellationToken)
     {
-        var request = new RedactionRequest(new StreamId(body.Stream), body.Versions, body.Fields, body.Reason) { User = user };
+        var request = new RedactionRequest(new StreamId(body.Stream), body.Versions, body.Fields, body.Reason)
+        {
+            User = user, IncludeDoubtful = body.IncludeDoubtful,
+        };
         var report = await book.RedactAsync(request, body.Tenant, body.DryRun, cancellationToken).ConfigureAwait(false);
         return new ActionResult(report.Streams.Count == 0 ? null : report.ToString());
     }

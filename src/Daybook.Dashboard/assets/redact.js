@@ -22,6 +22,7 @@ async function follow(status) {
 function askToRedact(stream, version) {
   const fields = el('textarea', { rows: 2, 'aria-label': 'Fields', placeholder: 'cardNumber\namount=0' });
   const reason = el('input', { type: 'text', 'aria-label': 'Reason' });
+  const doubtful = el('input', { type: 'checkbox', 'aria-label': 'Include doubtful matches' });
   const report = el('pre', { 'aria-label': 'Dry run' }), status = el('p', { role: 'status' }), problem = el('p.bad', { role: 'alert' });
   const preview = el('button.main', { type: 'button', click: () => send(true) }, 'Dry run');
   const act = el('button.danger', { type: 'button', disabled: true, click: () => send(false) }, 'Redact');
@@ -30,6 +31,7 @@ function askToRedact(stream, version) {
     el('h2', null, `Redact version ${version} of ${stream}${ofTenant}?`),
     el('p', null, 'The old values are permanently removed from the book. The action is recorded with your name and the reason.'),
     el('label', null, 'Fields, one on each line', fields), el('label', null, 'Reason', reason),
+    el('label.check', null, doubtful, 'Also replace the matches that the dry run lists as doubtful'),
     report, status, problem, el('div.acts', null, preview, act, cancel));
   let hasStarted = false;
 
@@ -39,8 +41,10 @@ function askToRedact(stream, version) {
   }
 
   async function send(dryRun) {
-    const body = JSON.stringify({ stream, versions: [version], fields: fieldsOf(fields.value), reason: reason.value, dryRun });
-    act.disabled = preview.disabled = fields.disabled = reason.disabled = true;
+    const body = JSON.stringify({
+      stream, versions: [version], fields: fieldsOf(fields.value), reason: reason.value, dryRun, includeDoubtful: doubtful.checked,
+    });
+    act.disabled = preview.disabled = fields.disabled = reason.disabled = doubtful.disabled = true;
     text(problem, '');
     try {
       const { note } = await fetchJson('api/actions/redact', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
@@ -54,7 +58,7 @@ function askToRedact(stream, version) {
     } catch (error) {
       text(problem, error.message);
     }
-    preview.disabled = fields.disabled = reason.disabled = hasStarted;
+    preview.disabled = fields.disabled = reason.disabled = doubtful.disabled = hasStarted;
   }
 
   openDialog('redact', dialog);

@@ -11,6 +11,8 @@ internal sealed class CommandRedaction(RedactionScope scope)
 {
     private static readonly CommandId s_trial = CommandId.From("daybook.removal", "trial");
 
+    private bool _hasDoubts; // about the command of the event that is being edited
+
     private RedactionPlan Plan => scope.Plan;
 
     /// <summary>The command in an event about timers, as it is stored; null if the event has none.</summary>
@@ -26,6 +28,7 @@ internal sealed class CommandRedaction(RedactionScope scope)
     /// <summary>The body of an event about timers after the redaction; null if it stays as it is.</summary>
     public byte[]? RedactEvent(StreamId stream, long version, CommandId cause, string type, ReadOnlySpan<byte> body)
     {
+        _hasDoubts = false;
         object? changed = Read(type, body) switch
         {
             CommandScheduled e when Redact(e.Command, e.Body, version, cause.Value, Plan.Streams.Contains(stream.Value)) is { } masked =>
@@ -37,6 +40,8 @@ internal sealed class CommandRedaction(RedactionScope scope)
                 e with { Failed = masked },
             _ => null,
         };
+        if (_hasDoubts && !EngineEvents.IsPartitionStream(stream))
+            scope.Findings?.Doubts(Place.Timer, stream.Value, version);
         if (changed is null)
             return null;
         if (!EngineEvents.IsPartitionStream(stream)) // the others are copies
@@ -62,10 +67,12 @@ internal sealed class CommandRedaction(RedactionScope scope)
     {
         var reach = Plan.HasCommand(cause) ? Reach.All : Reach.Long;
         var named = isOwn ? Plan.FieldsOfTimer(version, cause) : null;
-        var changed = new List<string>();
-        if (Replace(_ => true, changed) is not { } masked || !(isOwn || reach == Reach.All || scope.Commands.IsRelated(new(cause))))
+        var (changed, check) = (new List<string>(), scope.CheckOf(CopyPlace.Data, [], cause));
+        var masked = Replace(_ => true, changed);
+        if ((masked is null && !check.HasDoubts) || !(isOwn || reach == Reach.All || scope.Commands.IsRelated(new(cause))))
             return null;
-        if (AggregatesOf(type, body) is not { } aggregates || AggregatesOf(type, masked) == aggregates)
+        _hasDoubts = check.HasDoubts;
+        if (masked is null || AggregatesOf(type, body) is not { } aggregates || AggregatesOf(type, masked) == aggregates)
             return masked;
 
         // The command must still be readable, and go to the same aggregates.
@@ -74,7 +81,7 @@ internal sealed class CommandRedaction(RedactionScope scope)
 
         byte[]? Replace(Predicate<string> isWanted, List<string>? pointers = null) => scope.Encrypted.Replace(body, token =>
         {
-            var json = (token.IsValue ? named?.GetValueOrDefault(token.Pointer) : null) ?? Plan.Old.ReplacementOf(token, reach);
+            var json = (token.IsValue ? named?.GetValueOrDefault(token.Pointer) : null) ?? Plan.Old.ReplacementOf(token, reach, check);
             if (json is null || !isWanted(token.Pointer))
                 return null;
             pointers?.Add(token.Pointer);

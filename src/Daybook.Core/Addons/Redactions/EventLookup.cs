@@ -1,10 +1,11 @@
+using System.Runtime.CompilerServices;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Looks single events up.</summary>
+/// <summary>Reads the events that a redaction needs.</summary>
 internal static class EventLookup
 {
     /// <returns>Null if the stream has no such version.</returns>
@@ -13,6 +14,29 @@ internal static class EventLookup
         this IPartitionClient partitions, StreamId stream, long version, CancellationToken cancellationToken) =>
         await partitions.ReadEventsAsync(stream, new StreamVersion(version), ReadDirection.Backwards, cancellationToken)
             .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false) is { } found && found.Version.Value == version ? found : null;
+
+    /// <summary>The events of a stream that have not been deleted, newest first.</summary>
+    public static async IAsyncEnumerable<RecordedEvent> RemainingEventsAsync(
+        this IPartitionClient partitions, StreamId stream, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var events = partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken)
+            .GetAsyncEnumerator(cancellationToken);
+        await using var disposing = events.ConfigureAwait(false);
+        while (await HasNextAsync().ConfigureAwait(false))
+            yield return events.Current;
+
+        async ValueTask<bool> HasNextAsync()
+        {
+            try
+            {
+                return await events.MoveNextAsync().ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+            {
+                return false;
+            }
+        }
+    }
 }
 
 /// <summary>Finds the partition that has the outcome of an event's command. Only 0.3.0 asks, when it plans a redaction.</summary>

@@ -32,7 +32,15 @@ internal sealed class LetterRedaction(RedactionScope scope)
 
     private bool IsOwn(string stream) => Plan.Streams.Contains(stream) || EngineEvents.IsPartitionStream(new StreamId(stream));
 
-    private string Mask(string error, string stream) => Plan.Old.Mask(error, IsOwn(stream) ? Reach.Long : Reach.Distinctive);
+    /// <summary>Nothing acts on an error, so it is not compared with the values of other events.</summary>
+    private string Mask(string error, string stream, long version)
+    {
+        var check = new CopyCheck(Plan.CertainOnly, IsOwn(stream) ? CopyPlace.Message : CopyPlace.Unrelated, []);
+        var masked = Plan.Old.Mask(error, IsOwn(stream) ? Reach.Long : Reach.Distinctive, check);
+        if (check.HasDoubts)
+            scope.Findings?.Doubts(Place.Letter, stream, version);
+        return masked;
+    }
 
     private SubscriptionState? Redact(SubscriptionState? state)
     {
@@ -44,7 +52,7 @@ internal sealed class LetterRedaction(RedactionScope scope)
     {
         if (note.Partition != scope.Context.Partition.Value || !scope.Covers(new StreamId(note.Stream)))
             return note;
-        var reason = Mask(note.Reason, note.Stream);
+        var reason = Mask(note.Reason, note.Stream, note.Version);
         Note(note.Stream, note.Version, reason != note.Reason, reason);
         return note with { Reason = reason };
     }
@@ -66,12 +74,13 @@ internal sealed class LetterRedaction(RedactionScope scope)
         if (!scope.Covers(recorded.Stream, recorded.Metadata))
             return;
         var body = await scope.LoadedAsync(() => Redact(recorded), cancellationToken).ConfigureAwait(false);
-        var error = Mask(letter.Error, letter.Stream);
+        var error = Mask(letter.Error, letter.Stream, letter.Version);
         Note(letter.Stream, letter.Version, body is not null || error != letter.Error, error);
         if (scope.Findings is not null)
             return;
         var parts = LetterContent.Split(body is null ? recorded : recorded with { Data = body });
-        await _store.ReplaceAsync(entry, parts, stored => Mask(stored, letter.Stream), cancellationToken).ConfigureAwait(false);
+        await _store.ReplaceAsync(entry, parts, stored => Mask(stored, letter.Stream, letter.Version), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private void Note(string stream, long version, bool isChanged, string error)
@@ -89,7 +98,9 @@ internal sealed class LetterRedaction(RedactionScope scope)
             return _timers.RedactEvent(e.Stream, e.Version.Value, e.Metadata.CommandId, e.Type, e.Data.Span);
         var patches = Plan.Events.Where(patch => patch.Command == e.Metadata.CommandId.Value && patch.Type == e.Type).ToList();
         return patches.Count > 0 && IsOwn(e.Stream.Value) && !patches.Exists(patch => patch.Stream == e.Stream.Value)
-            ? Plan.Old.Mask(e.Data.Span, Reach.All)
+            ? JsonValues.Replace(e.Data.Span, token => patches.Exists(patch => patch.Fields.ContainsKey(token.Pointer))
+                ? Plan.Old.ReplacementOf(token, Reach.All, CopyCheck.None)
+                : null)
             : Plan.Redact(e.Stream.Value, e.Version.Value, e.Metadata.CommandId, e.Type, e.Data.Span);
     }
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Which old values are replaced in a place. The closer it is to the redacted events, the less likely a coincidence is.</summary>
+/// <summary>Which old values are matched in a place. A <see cref="CopyCheck"/> then decides whether a match is replaced.</summary>
 internal enum Reach
 {
     /// <summary>Values of at least 12 characters that are not a single word.</summary>
@@ -37,23 +37,25 @@ internal sealed record OldValues(Guid Salt, IReadOnlyList<OldValue> Values)
     public bool AreIn(string? text) => text is not null && Long.Any(value => value.IndexIn(text, 0, Salt) >= 0);
 
     /// <summary>The same for a part of JSON. A name that only contains one as part of a longer word does not count.</summary>
-    public bool AreIn(JsonToken token) => token.IsValue ? AreIn(token.Text) : Mask(token.Text, Reach.Long) != token.Text;
+    public bool AreIn(JsonToken token) => token.IsValue ? AreIn(token.Text) : Mask(token.Text, Reach.Long, CopyCheck.None) != token.Text;
 
     /// <summary>A text for a report or an error, without any long value.</summary>
     public string Hide(string text) => Replace(text, static (_, _) => true);
 
     /// <summary>A text with the long values in it replaced. One that is not distinctive must not be part of a longer word or number.
     /// </summary>
-    public string Mask(string text, Reach reach) => Replace(text, (whole, found) => IsDistinctive(whole.AsSpan(found))
-        || (reach >= Reach.Long && !IsLetterOrDigit(whole, found.Start.Value - 1) && !IsLetterOrDigit(whole, found.End.Value)));
+    public string Mask(string text, Reach reach, CopyCheck check) => Replace(text, (whole, found) => (IsDistinctive(whole.AsSpan(found))
+        || (reach >= Reach.Long && !IsLetterOrDigit(whole, found.Start.Value - 1) && !IsLetterOrDigit(whole, found.End.Value)))
+        && check.Allows(whole, found));
 
     /// <summary>JSON that is not encrypted, with the old values in it replaced.</summary>
     /// <returns>Null if nothing changes.</returns>
-    public byte[]? Mask(ReadOnlySpan<byte> json, Reach reach) => JsonValues.Replace(json, token => ReplacementOf(token, reach));
+    public byte[]? Mask(ReadOnlySpan<byte> json, Reach reach, CopyCheck check) =>
+        JsonValues.Replace(json, token => ReplacementOf(token, reach, check));
 
     /// <summary>The JSON that replaces a token; null if it stays. Names and the structure never change, and a number only as a whole.
     /// </summary>
-    public string? ReplacementOf(JsonToken token, Reach reach)
+    public string? ReplacementOf(JsonToken token, Reach reach, CopyCheck check)
     {
         if (token.IsStructure || token.Token is not (JsonTokenType.String or JsonTokenType.Number))
             return null;
@@ -61,11 +63,11 @@ internal sealed record OldValues(Guid Salt, IReadOnlyList<OldValue> Values)
         foreach (var value in Values.Where(value => value.Length == token.Text.Length && value.IndexIn(token.Text, 0, Salt) == 0))
         {
             if (value.IsNumber == isNumber && Reaches(value, token, reach))
-                return value.Replacement;
+                return check.Allows(token.Text, ..value.Length) ? value.Replacement : null;
             if (isNumber && IsDistinctive(token.Text)) // a card number may be a string in the event and a number elsewhere
-                return "0";
+                return check.Allows(token.Text, ..value.Length) ? "0" : null;
         }
-        return !isNumber && Mask(token.Text, reach) is var masked && masked != token.Text ? JsonValues.Quote(masked) : null;
+        return !isNumber && Mask(token.Text, reach, check) is var masked && masked != token.Text ? JsonValues.Quote(masked) : null;
     }
 
     private static bool Reaches(OldValue value, JsonToken token, Reach reach) => IsDistinctive(token.Text)

@@ -35,10 +35,15 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
     {
         var decoder = new RecordDecoder(texts);
         var (reason, detail) = (decoder.ReadText(), decoder.ReadByte() == 1 ? decoder.ReadText() : null);
-        var reach = MayNameStream(record) ? Reach.Long : Reach.Distinctive;
+        var streams = NamedStreams(record);
+        var isOwn = streams.Exists(scope.Plan.Streams.Contains);
+        var reach = isOwn || streams.Count == 0 ? Reach.Long : Reach.Distinctive;
+        var check = scope.CheckOf(isOwn ? CopyPlace.Message : CopyPlace.Unrelated, streams);
         // Clients act on a reason that is a code, such as "creditCard-expired".
-        var newReason = Old.Mask(reason, reason.Contains(' ', StringComparison.Ordinal) ? reach : Reach.Distinctive);
-        var newDetail = detail is null ? null : Redact(detail, reach);
+        var newReason = Old.Mask(reason, reason.Contains(' ', StringComparison.Ordinal) ? reach : Reach.Distinctive, check);
+        var newDetail = detail is null ? null : Redact(detail, reach, check);
+        if (check.HasDoubts)
+            scope.Findings?.Doubts(Place.Rejection, record.Command.Id.ToString());
         if (newReason == reason && newDetail == detail)
             return false;
         edited.WriteText(newReason);
@@ -50,25 +55,32 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
         return true;
     }
 
-    private string Redact(string detail, Reach reach) => Encoding.UTF8.GetBytes(detail) is var bytes && PersonalValues.IsSealedWhole(bytes)
-        ? Encoding.UTF8.GetString(scope.Mask(bytes, reach) ?? bytes)
-        : Old.Mask(detail, reach);
+    private string Redact(string detail, Reach reach, CopyCheck check) =>
+        Encoding.UTF8.GetBytes(detail) is var bytes && PersonalValues.IsSealedWhole(bytes)
+            ? Encoding.UTF8.GetString(scope.Mask(bytes, reach, check) ?? bytes)
+            : Old.Mask(detail, reach, check);
 
     private byte[]? Redact(in JournalRecord record, EventData result)
     {
-        if (scope.Plan.HasCommand(record.Command.Id.Value))
-            return Mask(result, Reach.All);
-        if (Mask(result, Reach.Long) is not { } masked)
+        var id = record.Command.Id;
+        var reach = scope.Plan.HasCommand(id.Value) ? Reach.All : Reach.Long;
+        if (scope.Mask(result.Data.Span, reach, CopyCheck.None) is null)
             return null;
-        if (record.Groups.Left == 0 || HasStream(record)
-            || (record.Step == TransactionStep.Decided && scope.Commands.IsRelated(record.Command.Id)))
-            return masked;
-        return HasEventWithValue(record) ? null : Mask(result, Reach.Distinctive); // it changes when that event is redacted
+        var streams = WrittenStreams(record);
+        var isOwn = reach == Reach.All || streams.Exists(scope.Plan.Streams.Contains)
+            || (record.Step == TransactionStep.Decided && scope.Commands.IsRelated(id));
+        if (!isOwn && HasEventWithValue(record))
+            return null; // it changes when that event is redacted
+        var check = scope.CheckOf(isOwn ? CopyPlace.Message : CopyPlace.Unrelated, streams, id.Value);
+        var masked = Mask(result, isOwn || streams.Count == 0 ? reach : Reach.Distinctive, check);
+        if (check.HasDoubts)
+            scope.Findings?.Doubts(Place.Result, id.ToString());
+        return masked;
     }
 
     /// <summary>A word stays if a retry could not read the result without it, as with the name of an enum's member or a derived type.
     /// </summary>
-    private byte[]? Mask(EventData result, Reach reach)
+    private byte[]? Mask(EventData result, Reach reach, CopyCheck check)
     {
         var words = new List<string>();
         var masked = Replace(token =>
@@ -83,31 +95,24 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
         return Replace(token => !needed.Contains(token.Pointer));
 
         byte[]? Replace(Predicate<JsonToken> isWanted) => scope.Encrypted.Replace(
-            result.Data.Span, token => Old.ReplacementOf(token, reach) is { } json && isWanted(token) ? json : null);
+            result.Data.Span, token => Old.ReplacementOf(token, reach, check) is { } json && isWanted(token) ? json : null);
 
         bool IsReadable(byte[]? changed) =>
             scope.Model.CanRead(result with { Data = scope.Encrypted.Open(changed ?? result.Data.ToArray()) });
     }
 
-    private bool MayNameStream(in JournalRecord record)
-    {
-        var names = RejectionHeaders.StreamsIn(record);
-        foreach (var name in names.Split(RejectionHeaders.Separator))
-        {
-            if (scope.Has(names[name]))
-                return true;
-        }
-        return names.IsEmpty;
-    }
+    private static List<string> NamedStreams(in JournalRecord record) =>
+    [
+        .. Encoding.UTF8.GetString(RejectionHeaders.StreamsIn(record))
+            .Split((char)RejectionHeaders.Separator, StringSplitOptions.RemoveEmptyEntries),
+    ];
 
-    private bool HasStream(in JournalRecord record)
+    private static List<string> WrittenStreams(in JournalRecord record)
     {
+        var streams = new List<string>();
         for (var groups = record.Groups; groups.Left > 0;)
-        {
-            if (scope.Has(groups.Next().Stream))
-                return true;
-        }
-        return false;
+            streams.Add(Encoding.UTF8.GetString(groups.Next().Stream));
+        return streams;
     }
 
     private bool HasEventWithValue(in JournalRecord record)

@@ -16,9 +16,9 @@ internal sealed class PartitionRedaction : Removal
     private readonly Dictionary<string, SnapshotRedaction> _folds = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Stream, long Version), StoredSnapshot> _snapshots = []; // of the entry that is being edited
 
-    public PartitionRedaction(RedactionPlan plan, RemovalContext context)
+    public PartitionRedaction(RedactionScope scope)
     {
-        (_plan, _context, _scope) = (plan, context, new RedactionScope(plan, context));
+        (_plan, _context, _scope) = (scope.Plan, scope.Context, scope);
         _records = new RecordRedaction(_scope);
     }
 
@@ -68,8 +68,13 @@ internal sealed class PartitionRedaction : Removal
     {
         if (!_scope.Covers(stream))
             return json;
-        var reach = _plan.Streams.Contains(stream.Value) ? Reach.Long : Reach.Distinctive;
-        return await _scope.LoadedAsync(() => _scope.Mask(json, reach), cancellationToken).ConfigureAwait(false) ?? json;
+        var (isOwn, isError) = (IsStale(stream.Value), json is [(byte)'"', ..]);
+        var check = _scope.CheckOf(!isOwn ? CopyPlace.Unrelated : isError ? CopyPlace.Message : CopyPlace.Data, []);
+        var masked = await _scope.LoadedAsync(() => _scope.Mask(json, isOwn ? Reach.Long : Reach.Distinctive, check), cancellationToken)
+            .ConfigureAwait(false);
+        if (check.HasDoubts && (isOwn || isError))
+            _scope.Findings?.Doubts(Place.Feature, stream.Value);
+        return masked ?? json;
     }
 
     public override bool IsStale(string stream) => _plan.Streams.Contains(stream);

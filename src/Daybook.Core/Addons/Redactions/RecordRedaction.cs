@@ -79,7 +79,7 @@ internal sealed class RecordRedaction(RedactionScope scope)
             return null;
         var patched = plan.Redact(stream.Value, version, command, type, body);
         return record.Step == TransactionStep.Prepared
-            && plan.Old.Mask(patched ?? body, plan.HasCommand(command.Value) ? Reach.All : Reach.Long) is { } masked
+            && plan.Old.Mask(patched ?? body, plan.HasCommand(command.Value) ? Reach.All : Reach.Long, CopyCheck.None) is { } masked
             && scope.Commands.Lacks(stream, group.FirstVersion, command)
             ? masked
             : patched;

@@ -53,6 +53,7 @@ public static class RedactionExtensions
     {
         Streams = [.. report.Streams.Select(each => each with { Stream = scope.Local(each.Stream) })],
         OtherChanges = Local(report.OtherChanges, scope),
+        Doubtful = Local(report.Doubtful, scope),
         Remains = Local(report.Remains, scope),
     };
 

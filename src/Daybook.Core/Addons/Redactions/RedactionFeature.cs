@@ -19,7 +19,7 @@ internal sealed class RedactionFeature : BookFeature, IModelFeature
     public override IModelFeature NewModelPart() => this;
 
     public override void Attach(Book book, FeatureParts parts) => book.Removals.Kinds.Add(
-        RedactionPlan.Kind, (order, context) => new PartitionRedaction(RedactionPlan.Parse(order.Content), context));
+        RedactionPlan.Kind, (order, context) => new PartitionRedaction(new(RedactionPlan.Parse(order.Content), context)));
 
     public void Describe(ExaminedTypes types) => types.Add(typeof(EventRedacted), isIdentity: false);
 

@@ -15,7 +15,7 @@ internal abstract partial class BookOperations
             ["stream"] = request.Stream.Value, ["versions"] = new JsonArray([.. request.Versions.Select(each => (JsonNode)each)]),
             ["fields"] = new JsonArray(
                 [.. request.Fields.Select(each => new JsonObject { ["path"] = each.Path, ["replacement"] = each.Replacement })]),
-            ["reason"] = request.Reason, ["tenant"] = tenant, ["dryRun"] = isDryRun,
+            ["reason"] = request.Reason, ["tenant"] = tenant, ["dryRun"] = isDryRun, ["includeDoubtful"] = request.IncludeDoubtful,
         }, cancellationToken);
 
     /// <summary>How far an unfinished redaction is; null if there is none.</summary>

@@ -23,6 +23,11 @@ internal sealed record RedactionPlan(
     /// <summary>The tenant of the streams; null for none.</summary>
     public string? Tenant { get; init; }
 
+    /// <summary>Whether doubtful matches stay. Orders of 0.4.0 and earlier lack it, and their dry run has listed those as changes.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CertainOnly { get; init; }
+
     public static RedactionPlan Parse(string json) => JsonSerializer.Deserialize(json, RedactionJson.Default.RedactionPlan)!;
 
     public string ToJson() => JsonSerializer.Serialize(this, RedactionJson.Default.RedactionPlan);

@@ -11,13 +11,18 @@ public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IRea
     /// <summary>What else changes, each as a sentence: results, rejections, dead letters, and timers of other streams.</summary>
     public IReadOnlyList<string> OtherChanges { get; init; } = [];
 
+    /// <summary>The places that match an old value but may not be copies of it, such as a longer address. They change only with
+    /// <see cref="RedactionRequest.IncludeDoubtful"/>, and this list is then empty.</summary>
+    public IReadOnlyList<string> Doubtful { get; init; } = [];
+
     /// <summary>Whether the current state of any aggregate changes.</summary>
     public bool ChangesState => Streams.Any(stream => stream.ChangedMembers.Count > 0);
 
     /// <summary>The report as lines of text.</summary>
     public override string ToString() => Streams is not { Count: > 0 } ? "The fields already have these values."
         : string.Join('\n', Streams.SelectMany(stream => stream.Describe())
-            .Concat(OtherChanges.Select(place => $"Also changed: {place}")).Concat(Remains.Select(place => $"Not changed: {place}")));
+            .Concat(OtherChanges.Select(place => $"Also changed: {place}")).Concat(Remains.Select(place => $"Not changed: {place}"))
+            .Concat(Doubtful.Select(place => $"Doubtful, changed only on request: {place}")));
 }
 
 /// <summary>What a redaction changes in one stream.</summary>

@@ -9,4 +9,8 @@ public sealed record RedactionRequest(StreamId Stream, IReadOnlyList<long> Versi
 {
     /// <summary>Who is responsible, for the record; null for nobody.</summary>
     public string? User { get; init; }
+
+    /// <summary>Whether to also replace the matches that the dry run lists in <see cref="RedactionReport.Doubtful"/>. Decide before you
+    /// redact: afterwards, the old values are gone and cannot be searched for. Default false.</summary>
+    public bool IncludeDoubtful { get; init; }
 }

@@ -12,6 +12,7 @@ internal sealed class RedactionScope(RedactionPlan plan, RemovalContext context)
 {
     private readonly byte[][] _streams = [.. plan.Streams.Select(Encoding.UTF8.GetBytes)];
     private readonly byte[] _tenant = Encoding.UTF8.GetBytes(plan.Tenant ?? "");
+    private readonly KeptValues _kept = new(plan, context.Host.Partitions, context.Host.Services.Models.Now.Codec);
 
     public RedactionPlan Plan => plan;
 
@@ -31,11 +32,13 @@ internal sealed class RedactionScope(RedactionPlan plan, RemovalContext context)
     {
         Encrypted.Clear();
         Commands.Clear();
+        _kept.Trim();
         while (true)
         {
             var result = attempt();
             if (!await Encrypted.LoadAsync(cancellationToken).ConfigureAwait(false)
-                && !await Commands.LoadAsync(cancellationToken).ConfigureAwait(false))
+                && !await Commands.LoadAsync(cancellationToken).ConfigureAwait(false)
+                && !await _kept.LoadAsync(cancellationToken).ConfigureAwait(false))
                 return result;
         }
     }
@@ -75,5 +78,13 @@ internal sealed class RedactionScope(RedactionPlan plan, RemovalContext context)
     }
 
     /// <summary>A stored result or command with the old values replaced, encrypted or not; null if nothing changes.</summary>
-    public byte[]? Mask(ReadOnlySpan<byte> json, Reach reach) => Encrypted.Replace(json, token => plan.Old.ReplacementOf(token, reach));
+    public byte[]? Mask(ReadOnlySpan<byte> json, Reach reach, CopyCheck check) =>
+        Encrypted.Replace(json, token => plan.Old.ReplacementOf(token, reach, check));
+
+    /// <summary>The check for one place. Use it inside <see cref="LoadedAsync"/>.</summary>
+    /// <param name="place">The place.</param>
+    /// <param name="streams">The streams that its text may come from, in addition to the redacted ones.</param>
+    /// <param name="command">The command that wrote it, if that is known.</param>
+    public CopyCheck CheckOf(CopyPlace place, IEnumerable<string> streams, Guid? command = null) =>
+        new(plan.CertainOnly, place, _kept.In(streams)) { IsOfRedactedCommand = command is { } id && plan.HasCommand(id) };
 }

@@ -14,6 +14,7 @@ namespace Daybook.Core.Features;
 internal sealed class SnapshotRedaction(RedactionPlan plan, RemovalContext context, string stream)
 {
     private readonly long _first = plan.Events.Where(patch => patch.Stream == stream).Min(patch => (long?)patch.Version) ?? 0;
+    private readonly KeptValues _kept = new(plan, context.Host.Partitions, context.Host.Services.Models.Now.Codec);
     private (AggregateModel? Model, object? State, long Version) _folded;
     private bool _isUnfoldable;
 
@@ -30,8 +31,10 @@ internal sealed class SnapshotRedaction(RedactionPlan plan, RemovalContext conte
     {
         if (version >= _first && await TryFoldAsync(view, version, cancellationToken).ConfigureAwait(false) is { } folded)
             return folded;
-        return version >= _first && plan.Old.Mask(stored.State.Span, Reach.All) is { } masked ? stored with { State = masked }
-            : stored;
+        if (version < _first || plan.Old.Mask(stored.State.Span, Reach.All, CopyCheck.None) is null)
+            return stored;
+        var check = await _kept.CheckOfStateAsync(stream, version, cancellationToken).ConfigureAwait(false);
+        return plan.Old.Mask(stored.State.Span, Reach.All, check) is { } masked ? stored with { State = masked } : stored;
     }
 
     /// <summary>A state with a dependency may have decrypted personal data, and must not be stored.</summary>

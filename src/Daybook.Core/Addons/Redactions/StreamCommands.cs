@@ -73,21 +73,13 @@ internal sealed class StreamCommands(RedactionPlan plan, IPartitionClient partit
     /// <returns>The newest version.</returns>
     private async ValueTask<long> ReadAsync(string stream, long after, CancellationToken cancellationToken)
     {
-        var newest = after;
-        try
+        var (newest, events) = (after, partitions.RemainingEventsAsync(new StreamId(stream), cancellationToken));
+        await foreach (var recorded in events.TakeWhile(each => each.Version.Value > after).ConfigureAwait(false))
         {
-            var events = partitions.ReadEventsAsync(new StreamId(stream), null, ReadDirection.Backwards, cancellationToken);
-            await foreach (var recorded in events.TakeWhile(each => each.Version.Value > after).ConfigureAwait(false))
-            {
-                newest = Math.Max(newest, recorded.Version.Value);
-                var id = recorded.Metadata.CommandId;
-                _keepsValue[id] = _keepsValue.GetValueOrDefault(id)
-                    || (!EngineEvents.Has(recorded.Type) && plan.Old.AreIn(Encoding.UTF8.GetString(plan.Redact(recorded).Data.Span)));
-            }
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-        {
-            // It has no earlier events.
+            newest = Math.Max(newest, recorded.Version.Value);
+            var id = recorded.Metadata.CommandId;
+            _keepsValue[id] = _keepsValue.GetValueOrDefault(id)
+                || (!EngineEvents.Has(recorded.Type) && plan.Old.AreIn(Encoding.UTF8.GetString(plan.Redact(recorded).Data.Span)));
         }
         return newest;
     }

@@ -18,11 +18,14 @@ internal sealed class BookSurvey(RedactionPlan plan, IPartitionClient partitions
         _findings.All.Where(each => each.IsChanged && !plan.Streams.Contains(each.Where)).Select(Describe);
 
     /// <summary>The places that keep an old value, as sentences.</summary>
-    public IEnumerable<string> Remains => _findings.All.Where(each => !each.IsChanged).Select(Describe).Concat(_skipped.Count == 0 ? [] :
+    public IEnumerable<string> Remains => Describe(Treatment.Remains).Concat(_skipped.Count == 0 ? [] :
     [
         $"Partition {string.Join(", ", _skipped)} was not searched, and its release leaves old values in timers and encrypted outcomes. " +
         "Finish the rolling upgrade before you redact.",
     ]);
+
+    /// <summary>The places that change only if the operator asks, as sentences.</summary>
+    public IEnumerable<string> Doubtful => Describe(Treatment.Doubtful);
 
     /// <summary>How many timers of a stream change.</summary>
     public int TimersOf(string stream) => (int)_findings.All
@@ -40,6 +43,8 @@ internal sealed class BookSurvey(RedactionPlan plan, IPartitionClient partitions
             _skipped.AddRange(some.Where((_, i) => found[i] is null));
         }
     }
+
+    private IEnumerable<string> Describe(Treatment treatment) => _findings.All.Where(each => each.Treatment == treatment).Select(Describe);
 
     private string Describe(Finding finding) => plan.Old.Hide(FindingTexts.Of(finding));
 

@@ -11,10 +11,21 @@ internal static class FindingTexts
             "Encrypted data could not be searched, because the key store lacks its key. Restore the key before you redact.",
         { Where: "" } => string.Create(CultureInfo.InvariantCulture,
             $"{PluralOf(found.Place)}{(found.IsChanged ? "" : " with an old value that are not listed")}: {found.More}."),
+        { Treatment: Treatment.Doubtful } => Doubtful(found.Place, found.Where, VersionsOf(found)),
         { Place: Place.Feature, IsChanged: true } => string.Create(CultureInfo.InvariantCulture, $"{found.Where}: {found.More}."),
         { Place: Place.Feature } => found.Where,
         { IsChanged: true } => $"The command of the timer in version {VersionsOf(found)} of '{found.Where}'.",
         _ => Remains(found.Place, found.Where, VersionsOf(found)),
+    };
+
+    public static string Doubtful(Place place, string where, string versions = "") => place switch
+    {
+        Place.Timer => $"The command of the timer in version {versions} of '{where}'.",
+        Place.State => $"The stored state of '{where}'.",
+        Place.Result => $"The result of command {where}.",
+        Place.Rejection => $"The rejection of command {where}.",
+        Place.Letter => $"The error of the dead letter or parked event of version {versions} of '{where}'.",
+        _ => $"A queued command for '{where}', or its error.",
     };
 
     private static string Remains(Place place, string where, string versions) => place switch

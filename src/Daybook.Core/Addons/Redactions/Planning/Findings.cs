@@ -19,13 +19,25 @@ internal enum Place : byte
     Feature = 12,
 }
 
+/// <summary>What a redaction does with a place; the numbers cross the network.</summary>
+internal enum Treatment : byte
+{
+    Remains = 0,
+    Changes = 1,
+
+    /// <summary>It changes only if the operator asks. It needs <see cref="RedactionPlan.CertainOnly"/>, so 0.4.0 never gets it.</summary>
+    Doubtful = 2,
+}
+
 /// <summary>The places of one kind in one stream or command, or in all that are not listed.</summary>
 /// <param name="Place">Their kind.</param>
-/// <param name="IsChanged">Whether the redaction changes them; otherwise they keep an old value.</param>
+/// <param name="Treatment">What the redaction does with them.</param>
 /// <param name="Where">The stream or the command id; empty for places that are only counted.</param>
-internal sealed record Finding(Place Place, bool IsChanged, string Where)
+internal sealed record Finding(Place Place, Treatment Treatment, string Where)
 {
     private const int MostVersions = 100;
+
+    public bool IsChanged => Treatment == Treatment.Changes;
 
     /// <summary>The first versions in the stream.</summary>
     public SortedSet<long> Versions { get; } = [];
@@ -48,26 +60,28 @@ internal sealed class Findings
 {
     private const int MostOfKind = 50;
 
-    private readonly Dictionary<(Place Place, bool IsChanged), Dictionary<string, Finding>> _kinds = [];
+    private readonly Dictionary<(Place Place, Treatment Treatment), Dictionary<string, Finding>> _kinds = [];
 
     public IEnumerable<Finding> All => _kinds.Values.SelectMany(kind => kind.Values)
         .OrderBy(each => (each.Place, each.Where.Length == 0)).ThenBy(each => each.Where, StringComparer.Ordinal);
 
-    public void Changes(Place place, string where = "", long version = 0) => Add(place, isChanged: true, where, [version], 0);
+    public void Changes(Place place, string where = "", long version = 0) => Add(place, Treatment.Changes, where, [version], 0);
 
-    public void Remains(Place place, string where = "", long version = 0) => Add(place, isChanged: false, where, [version], 0);
+    public void Remains(Place place, string where = "", long version = 0) => Add(place, Treatment.Remains, where, [version], 0);
+
+    public void Doubts(Place place, string where, long version = 0) => Add(place, Treatment.Doubtful, where, [version], 0);
 
     public void Add(IEnumerable<Finding> others)
     {
         foreach (var other in others)
-            Add(other.Place, other.IsChanged, other.Where, other.Versions, other.More);
+            Add(other.Place, other.Treatment, other.Where, other.Versions, other.More);
     }
 
-    private void Add(Place place, bool isChanged, string where, IEnumerable<long> versions, long more)
+    private void Add(Place place, Treatment treatment, string where, IEnumerable<long> versions, long more)
     {
-        var kind = _kinds.GetValueOrDefault((place, isChanged)) ?? (_kinds[(place, isChanged)] = new(StringComparer.Ordinal));
+        var kind = _kinds.GetValueOrDefault((place, treatment)) ?? (_kinds[(place, treatment)] = new(StringComparer.Ordinal));
         where = kind.Count < MostOfKind || kind.ContainsKey(where) ? where : "";
-        var finding = kind.GetValueOrDefault(where) ?? (kind[where] = new Finding(place, isChanged, where));
+        var finding = kind.GetValueOrDefault(where) ?? (kind[where] = new Finding(place, treatment, where));
         finding.More += more;
         foreach (var version in versions)
             finding.Add(where.Length == 0 ? 0 : version);

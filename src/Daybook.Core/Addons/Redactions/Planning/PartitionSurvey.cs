@@ -12,7 +12,7 @@ internal sealed class PartitionSurvey(RedactionScope scope, IReadOnlyList<IDataP
     private readonly RecordRedaction _editor = new(scope);
     private readonly RecordSearch _search = new(scope);
 
-    public IDataEditor Editor { get; } = new PartitionRedaction(scope.Plan, scope.Context);
+    public IDataEditor Editor { get; } = new PartitionRedaction(scope);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: a ledger was deleted while it was read.</exception>
     public async ValueTask<Findings> RunAsync(PartitionOwner owner, CancellationToken cancellationToken)

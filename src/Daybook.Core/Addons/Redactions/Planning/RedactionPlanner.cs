@@ -42,6 +42,7 @@ internal sealed class RedactionPlanner(
             time.GetUtcNow())
         {
             Tenant = model.Codec.Reserved.ScopeOf(request.Stream).Tenant,
+            CertainOnly = !request.IncludeDoubtful,
             Partitions = [.. partitions.Map.All.Select(partition => partition.Value)],
         };
         if (!plan.ToOrder().Fits())
@@ -136,9 +137,11 @@ internal sealed class RedactionPlanner(
             {
                 Timers = survey.TimersOf(name),
             };
+        var states = effects.Where(each => each.Value.HasDoubts).Select(each => FindingTexts.Doubtful(Place.State, each.Key));
         return new([.. streams], [.. survey.Remains, .. effects.Values.SelectMany(effect => effect.Remains).Select(plan.Old.Hide)])
         {
             OtherChanges = [.. survey.Changes],
+            Doubtful = [.. survey.Doubtful, .. states.Select(plan.Old.Hide)],
         };
     }
 }

@@ -15,6 +15,9 @@ internal sealed class StateEffect(RedactionPlan plan, StreamId stream, Aggregate
     /// <summary>The members of the current state that change.</summary>
     public List<string> ChangedMembers { get; } = [];
 
+    /// <summary>Whether the stored state has a doubtful match.</summary>
+    public bool HasDoubts { get; private set; }
+
     /// <summary>Where an old value may stay.</summary>
     public SortedSet<string> Remains { get; } = new(StringComparer.Ordinal);
 
@@ -68,11 +71,14 @@ internal sealed class StateEffect(RedactionPlan plan, StreamId stream, Aggregate
         {
             var (_, state) = await partitions.ReadStateAsync(stream, model, null, cancellationToken).ConfigureAwait(false);
             var stored = state is null ? [] : model.Form.Serialized(state).ToArray();
-            var masked = plan.Old.Mask(stored, Reach.All);
+            var check = await new KeptValues(plan, partitions, model.Codec)
+                .CheckOfStateAsync(stream.Value, long.MaxValue, cancellationToken).ConfigureAwait(false);
+            var masked = plan.Old.Mask(stored, Reach.All, check);
+            HasDoubts = check.HasDoubts;
             if (masked is not null)
                 Compare(state, Read(masked));
             if (JsonValues.Read(masked ?? stored)?.Exists(plan.Old.AreIn) == true)
-                Remains.Add($"The stored state of '{stream}' keeps an old value in a name, or as part of a longer word.");
+                Remains.Add($"The stored state of '{stream}' keeps an old value in a name, or where it may not be a copy.");
         }
         catch (DaybookException e) when (SnapshotRedaction.IsLasting(e))
         {

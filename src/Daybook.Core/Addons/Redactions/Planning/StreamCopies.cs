@@ -10,16 +10,8 @@ internal sealed class StreamCopies(IReadOnlyList<FieldChoice> chosen)
 
     public async ValueTask ReadAsync(IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken)
     {
-        try
-        {
-            var events = partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken);
-            await foreach (var recorded in events.ConfigureAwait(false))
-                Add(recorded);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-        {
-            // It has no earlier events.
-        }
+        await foreach (var recorded in partitions.RemainingEventsAsync(stream, cancellationToken).ConfigureAwait(false))
+            Add(recorded);
         _alike.Reverse();
     }
 

@@ -33,7 +33,8 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
         var findings = new List<Finding>();
         for (var left = decoder.ReadCount(); left > 0; left--)
         {
-            findings.Add(new((Place)decoder.ReadByte(), decoder.ReadByte() == 1, decoder.ReadText()) { More = decoder.ReadVarint() });
+            var (place, treatment) = ((Place)decoder.ReadByte(), (Treatment)decoder.ReadByte());
+            findings.Add(new(place, treatment, decoder.ReadText()) { More = decoder.ReadVarint() });
             for (var versions = decoder.ReadCount(); versions > 0; versions--)
                 findings[^1].Add(decoder.ReadVarint());
         }
@@ -46,7 +47,7 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
         foreach (var finding in response)
         {
             encoder.WriteByte((byte)finding.Place);
-            encoder.WriteByte(finding.IsChanged ? (byte)1 : (byte)0);
+            encoder.WriteByte((byte)finding.Treatment);
             encoder.WriteText(finding.Where);
             encoder.WriteVarint(finding.More);
             encoder.WriteVarint(finding.Versions.Count);
