@@ -18,14 +18,15 @@ public interface IPersonalData
     /// It need not be the name of a stream.</param>
     /// <param name="cancellationToken">Stops waiting. The key may be erased then.</param>
     /// <returns>When it was forgotten, and where that is recorded.</returns>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book keeps no keys. A transient one:
-    /// call it again.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no key store, or the subject has no key and
+    /// its category cannot have data subjects. After a transient error, call it again.</exception>
     ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default);
 
     /// <summary>Reads all events of the book and returns those with personal data about a subject: what a request for information needs,
     /// and, once the subject is forgotten, the proof that none of them can be read.</summary>
     /// <param name="subject">The subject as events name it.</param>
     /// <param name="cancellationToken">Stops reading.</param>
+    /// <inheritdoc cref="ForgetAsync" path="/exception"/>
     IAsyncEnumerable<PersonalEvent> EventsOfAsync(StreamId subject, CancellationToken cancellationToken = default);
 }
 

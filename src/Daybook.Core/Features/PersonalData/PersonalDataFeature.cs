@@ -7,11 +7,6 @@ namespace Daybook.Core.Features;
 /// <summary>Adds personal data to a model: finds the marked members, and installs the transform that encrypts them.</summary>
 internal sealed class PersonalDataFeature : IModelFeature
 {
-    public static FoldDependency OnKeys { get; } = new("holds personal data, which must not be stored outside of events");
-
-    /// <summary>Equal to <see cref="OnKeys"/>, and used where no mark is direct.</summary>
-    private static readonly FoldDependency s_onKeysIndirectly = OnKeys with { };
-
     /// <summary>The keys under which personal data is encrypted; null in a book without a key store.</summary>
     public SubjectKeyRing? Keys { get; set; }
 
@@ -28,10 +23,27 @@ internal sealed class PersonalDataFeature : IModelFeature
         foreach (var aggregate in model.Aggregates)
         {
             var folded = personal.Types.Where(type => aggregate.Knows(model.ReadAs(type.Type))).ToList();
-            aggregate.Dependency = folded.Count == 0 ? null : folded.Exists(type => type.HasDirectMark) ? OnKeys : s_onKeysIndirectly;
+            aggregate.Dependency = folded.Count == 0 ? null : new KeyDependency(folded);
         }
         codec.Transform = personal;
     }
+}
+
+/// <summary>Marks an aggregate whose events have personal data.</summary>
+internal sealed record KeyDependency : FoldDependency
+{
+    public KeyDependency(List<PersonalType> folded)
+        : base("holds personal data, which must not be stored outside of events")
+    {
+        HasDirectMark = folded.Exists(type => type.HasDirectMark);
+        NeedsLocalFold = folded.Exists(type => type.SubjectCategories.Length > 0); // see StateSubjects
+        IsSubject = folded.Exists(type => type.SubjectCategories.Length == 0 || type.HasIndirectSubject);
+    }
+
+    public bool HasDirectMark { get; }
+
+    /// <summary>Whether some of that data belongs to the aggregate because its event names no subject.</summary>
+    public bool IsSubject { get; }
 }
 
 /// <summary>Gives other features access to personal data.</summary>
@@ -45,10 +57,13 @@ internal static class PersonalDataExtensions
 
     extension(AggregateModel aggregate)
     {
-        public bool HoldsPersonalData => aggregate.Dependency == PersonalDataFeature.OnKeys;
+        public bool HoldsPersonalData => aggregate.Dependency is KeyDependency;
+
+        /// <summary>Whether some of its events name their subjects.</summary>
+        public bool NamesSubjects => aggregate.Dependency is KeyDependency { NeedsLocalFold: true };
 
         /// <summary>Whether it holds personal data for 0.3.0 too.</summary>
-        public bool HoldsDirectlyMarkedData => ReferenceEquals(aggregate.Dependency, PersonalDataFeature.OnKeys);
+        public bool HoldsDirectlyMarkedData => aggregate.Dependency is KeyDependency { HasDirectMark: true };
     }
 }
 

@@ -44,7 +44,8 @@ internal static class SentState
         var bytes = decoder.ReadRaw(decoder.ReadInt32()).ToArray();
         try
         {
-            return aggregate is not null && (isResponse ? fingerprint == aggregate.ShapeFingerprint : aggregate.Trusts(fingerprint))
+            return aggregate is not null && (isResponse ? fingerprint == aggregate.ShapeFingerprint
+                    : aggregate.Trusts(fingerprint) && aggregate.Dependency is not { NeedsLocalFold: true })
                 ? aggregate.Form.ReadKept(bytes)
                 : new ForeignState(bytes, fingerprint);
         }

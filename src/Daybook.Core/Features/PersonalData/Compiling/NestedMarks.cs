@@ -25,6 +25,12 @@ internal static class NestedMarks
     /// <summary>Whether a type, or anything that JSON stores of it, has a mark.</summary>
     public static bool AreIn(Type type, JsonSerializerOptions json) => Find(type, json, directOnly: false).Any();
 
+    /// <summary>Whether the JSON of a type can have member names that are data.</summary>
+    public static bool HasFreeNames(Type type, JsonSerializerOptions json, HashSet<Type> seen) => seen.Add(type)
+        && (type == typeof(object) || type.Namespace?.StartsWith("System.Text.Json", StringComparison.Ordinal) == true
+            || json.ContractOf(type)?.KeyType is { IsEnum: false, IsPrimitive: false }
+            || PartsOf(type, json).Any(part => HasFreeNames(part, json, seen)));
+
     private static IEnumerable<string> Find(Type type, JsonSerializerOptions? json, bool directOnly)
     {
         var (seen, open) = (new HashSet<Type>([type]), new Stack<Type>([type]));

@@ -13,6 +13,9 @@ internal sealed record PersonalType(Type Type, string Name, PersonalMember[] Mem
     /// <summary>Decides which scope its subjects are in.</summary>
     public ReservedKeys Reserved { get; init; }
 
+    /// <summary>The categories of its <see cref="DataSubjectAttribute"/> marks.</summary>
+    public string[] SubjectCategories { get; init; } = [];
+
     /// <summary>Whether one of its marks is direct (<see cref="PropertyMarks"/>).</summary>
     public bool HasDirectMark { get; init; }
 

@@ -43,10 +43,9 @@ internal sealed class PersonalTypes(JsonSerializerOptions json, ReservedKeys res
     };
 
     /// <summary>Reads the name of the subject from its property.</summary>
-    private static Func<object, string?> ReaderOf(Type type, PropertyInfo property, string? category)
+    private static Func<object, string?> ReaderOf(Type type, PropertyInfo property, string category)
     {
         KeyInspector.Check(property.PropertyType);
-        category ??= AggregateModel.KebabCase(property.Name);
         var owner = Expression.Parameter(typeof(object));
         var value = Expression.Convert(Expression.Property(Expression.Convert(owner, type), property), typeof(object));
         var read = Expression.Lambda<Func<object, object?>>(value, owner).Compile();
@@ -67,10 +66,12 @@ internal sealed class PersonalTypes(JsonSerializerOptions json, ReservedKeys res
             {
                 IsDirect = direct.Exists(each => each.Name == found.Stored.ClrName()),
             });
-        var readers = subjects.Select(subject => ReaderOf(type, subject.Property, subject.Marks[0].Category));
+        var categories = Array.ConvertAll(subjects, each => each.Marks[0].Category ?? AggregateModel.KebabCase(each.Property.Name));
+        var readers = subjects.Zip(categories, (subject, category) => ReaderOf(type, subject.Property, category));
         return new PersonalType(type, name, [.. members], subjects.Length == 0 ? [null] : [.. readers])
         {
             Reserved = reserved,
+            SubjectCategories = categories,
             HasDirectMark = direct.Count > 0,
             HasIndirectSubject = subjects.Length > 0 && PersonalMarks.SubjectsOf(type, directOnly: true).Length == 0,
         };

@@ -25,6 +25,7 @@ internal sealed class BookPersonalData(CheckedBook book, IEventStore streams, IR
             && await new TenantRecords(await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false))
                 .ReadAsync(tenant, cancellationToken).ConfigureAwait(false) is { Deletes: true })
             throw ClosedTenants.Deleted();
+        await new SubjectCheck(book).RequireAsync(subject, isErasure: true, cancellationToken).ConfigureAwait(false);
         var forgotten = await Keys.EraseAsync(subject.Value, book.Time.GetUtcNow(), cancellationToken).ConfigureAwait(false);
         Keys.Forget([forgotten]);
         router.Invalidate();
@@ -49,6 +50,7 @@ internal sealed class BookPersonalData(CheckedBook book, IEventStore streams, IR
     {
         RequestCheck.Stream(subject);
         await Keys.LoadAsync([subject.Value], cancellationToken).ConfigureAwait(false);
+        await new SubjectCheck(book).RequireAsync(subject, isErasure: false, cancellationToken).ConfigureAwait(false);
         var state = Keys.Find(subject.Value)?.ForgottenAt is null ? PersonalDataState.Encrypted : PersonalDataState.Erased;
         var aggregates = new HashSet<StreamId> { subject };
         await foreach (var read in streams.ReadAllAsync(cancellationToken: cancellationToken).ConfigureAwait(false))

@@ -42,6 +42,9 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
     /// <summary>The memory for both generations of loaded keys.</summary>
     public int MostBytes { get; set; } = 28 << 20;
 
+    /// <summary>Receives the category of a command whose outcome needs more than half of the keys that one can have.</summary>
+    public Action<string>? OnManySubjects { get; set; }
+
     public long Bytes => (long)(_young.Count + _old.Count) * BytesPerSubject;
 
     /// <summary>Changes whenever keys are evicted.</summary>

@@ -7,8 +7,10 @@ namespace Daybook.Core.Features;
 /// <summary>Finds the text values of JSON, and the places where other text quotes them.</summary>
 internal static class JsonTexts
 {
-    /// <summary>Shorter values occur in any sentence.</summary>
-    private const int Shortest = 3;
+    /// <summary>A shorter value in ASCII is part of many words, so it counts only as a whole word.</summary>
+    private const int ShortestPart = 3;
+
+    private const string Hidden = "***";
 
     /// <summary>The string values at any depth.</summary>
     public static List<string> In(ReadOnlySpan<byte> json)
@@ -16,19 +18,15 @@ internal static class JsonTexts
         var texts = new List<string>();
         for (var reader = new Utf8JsonReader(json); reader.Read();)
         {
-            if (reader.TokenType == JsonTokenType.String && reader.GetString() is { Length: >= Shortest } text)
+            if (reader.TokenType == JsonTokenType.String && reader.GetString() is { Length: > 0 } text)
                 texts.Add(text);
         }
         return texts;
     }
 
-    /// <summary>Whether one of the texts contains one of the values, ignoring case.</summary>
-    public static bool Quotes(List<string> texts, IEnumerable<string> values) =>
-        values.Any(value => texts.Exists(text => text.Contains(value, StringComparison.OrdinalIgnoreCase)));
-
     /// <summary>A text with asterisks in place of the values.</summary>
     public static string Redact(string text, IEnumerable<string> values) => values.OrderByDescending(value => value.Length)
-        .Aggregate(text, (rest, value) => rest.Replace(value, "***", StringComparison.OrdinalIgnoreCase));
+        .Aggregate(text, Hide);
 
     /// <summary>JSON with asterisks in place of the values, wherever one of its strings quotes them.</summary>
     public static byte[] Redact(ReadOnlySpan<byte> json, List<string> values)
@@ -36,7 +34,7 @@ internal static class JsonTexts
         var (redacted, copied) = (new ArrayBufferWriter<byte>(), 0);
         for (var reader = new Utf8JsonReader(json); values.Count > 0 && reader.Read();)
         {
-            if (reader.TokenType != JsonTokenType.String || reader.GetString() is not { } text || !Quotes([text], values))
+            if (reader.TokenType != JsonTokenType.String || reader.GetString() is not { } text || Redact(text, values) == text)
                 continue;
             redacted.Write(json[copied..(int)reader.TokenStartIndex]);
             redacted.Write(Quote(Redact(text, values)));
@@ -48,4 +46,18 @@ internal static class JsonTexts
     /// <summary>A text as a JSON string.</summary>
     public static byte[] Quote(string text) =>
         [(byte)'"', .. JsonEncodedText.Encode(Encoding.UTF8.GetBytes(text)).EncodedUtf8Bytes, (byte)'"'];
+
+    private static string Hide(string text, string value)
+    {
+        if (value.Length >= ShortestPart || !Ascii.IsValid(value))
+            return text.Replace(value, Hidden, StringComparison.OrdinalIgnoreCase);
+        for (var at = text.Length - value.Length; at >= 0 && value.Any(char.IsAsciiLetterOrDigit); at--)
+        {
+            if (text.AsSpan(at).StartsWith(value, StringComparison.OrdinalIgnoreCase) && !IsInWord(at - 1) && !IsInWord(at + value.Length))
+                text = string.Concat(text.AsSpan(0, at), Hidden, text.AsSpan(at + value.Length));
+        }
+        return text;
+
+        bool IsInWord(int at) => (uint)at < text.Length && char.IsAsciiLetterOrDigit(text[at]);
+    }
 }

@@ -26,20 +26,6 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
     public static List<string> PlainSubjects(PersonalType type, object value, ReadOnlySpan<byte> body, StreamId stream) =>
         SealedBody.Is(body) ? [] : BySubject(type, value, body, stream, []).ConvertAll(found => found.Subject);
 
-    /// <summary>The text in the personal members of a body that is not encrypted, with its subject.</summary>
-    /// <exception cref="DaybookException">The value names no subject (<see cref="ErrorCode.HandlerFailed"/>).</exception>
-    public static List<(string Subject, string Text)> TextsBySubject(
-        PersonalType type, object value, ReadOnlySpan<byte> body, StreamId stream)
-    {
-        var texts = new List<(string, string)>();
-        foreach (var (subject, members) in BySubject(type, value, body, stream, []))
-        {
-            foreach (var member in members)
-                texts.AddRange(JsonTexts.In([(byte)'{', .. body[member], (byte)'}']).Select(text => (subject, text)));
-        }
-        return texts;
-    }
-
     /// <summary>The keys under which to encrypt something, including erased ones.</summary>
     /// <exception cref="KeysNeededException">A key is not loaded.</exception>
     public List<SubjectKey> KeysToWrite(List<string> subjects)

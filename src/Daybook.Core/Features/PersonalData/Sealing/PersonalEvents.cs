@@ -14,8 +14,8 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
 
     public SubjectKeyRing? Keys => keys;
 
-    /// <summary>Whose text the states in memory have.</summary>
-    public StateSubjects States => LazyInitializer.EnsureInitialized(ref field, () => new(SubjectTextsOf));
+    /// <summary>Whose data the states in memory have.</summary>
+    public StateSubjects States { get; } = new(keys);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no key store.</exception>
     public SubjectKeyRing RequiredKeys => keys ?? throw new DaybookException(ErrorCode.InvalidArgument,
@@ -105,15 +105,12 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
             : [];
 
     /// <summary>The text in the encrypted members of an event, as far as their keys are loaded.</summary>
-    public IEnumerable<string> TextsOf(EventData stored) => SubjectTextsOf(stored).Select(each => each.Text);
-
-    /// <summary>The same with the subject of each text.</summary>
-    public IEnumerable<(string Subject, string Text)> SubjectTextsOf(EventData stored) =>
+    public IEnumerable<string> TextsOf(EventData stored) =>
         from part in SealedPart.In(stored.Type, stored.Data.Span)
         let members = keys?.Find(part.Subject) is { Key.IsEmpty: false } key ? part.TryDecrypt(key) : null
         where members is not null
         from text in JsonTexts.In([(byte)'{', .. members, (byte)'}'])
-        select (part.Subject, text);
+        select text;
 
     public string Redact(RecordedEvent? recorded, string text)
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Subjects;
@@ -6,38 +7,26 @@ using Daybook.Subjects;
 namespace Daybook.Core.Features;
 
 /// <summary>
-/// Keeps personal data out of the record of a command's outcome. The marked members of a result are encrypted like those of an event. A
-/// result without marks and the detail of a rejection are encrypted as a whole if they quote text that may be personal, so that
-/// forgetting anybody whom they quote erases them.
+/// Keeps personal data out of the record of a command's outcome. The marked members of a result are encrypted like those of an event. Any
+/// other text is encrypted for all <see cref="SeenSubjects"/>, whatever it says, so that forgetting one of them erases it.
 /// </summary>
 internal static class PersonalOutcomes
 {
     /// <inheritdoc cref="IValueTransform.SealOutcome"/>
     public static object? Seal(PersonalEvents personal, in DecidedCommand decided)
     {
-        var (decision, first) = (decided.Decision, decided.Targets[0]);
-        var result = decision.IsRejected ? null : decided.Result;
-        if (personal.Values is not { } values || (result is null && decision.Detail is null))
+        if (personal.Values is null)
             return null;
-        var events = SealedEvents(decided.Events).ToArray();
-        var json = result?.Data ?? JsonTexts.Quote(decision.Detail!);
-        var texts = JsonTexts.In(json.Span);
-        var isWhole = result is { } declared && values.Wholes.Contains(declared.Type);
-        var isMarked = result is not null && decision.Result is { } value && values.Has(value.GetType());
-        var inStates = QuotedSubjects.InStates(texts, personal, decided);
-        // A result of an order may quote its customer, who is the one that gets forgotten.
-        var subject = (isWhole || isMarked) && events.Length == 0 && !first.Model.HoldsPersonalData && inStates is [var quoted, ..]
-            ? new StreamId(quoted.Subject)
-            : SubjectOf(events, first.Stream);
-        List<Quote> quotes = [.. QuotedSubjects.InMarked(texts, personal, decided, events, subject), .. inStates];
-        if (isWhole)
-            quotes.Insert(0, new Quote(subject.Value, [], IsFromState: false));
-        var canShare = decided.Level >= BookLevels.V04;
-        if (isMarked && !isWhole)
-            return result!.Value with { Data = SealMarked(values, decision.Result!, json, subject, canShare ? quotes : null) };
-        if (SealWhole(values, json.Span, quotes, canShare, isDetail: result is null) is not { } stored)
-            return null;
-        return result is { } whole ? whole with { Data = stored } : Encoding.UTF8.GetString(stored);
+        if (!decided.Decision.IsRejected)
+        {
+            return decided.Result is { } result && SealResult(personal, decided, result) is { } stored
+                ? result with { Data = stored }
+                : null;
+        }
+        return decided.Decision.Detail is { Length: > 0 } detail
+            && SealWhole(personal, decided, new(personal, decided), JsonTexts.Quote(detail)) is { } encrypted
+            ? Encoding.UTF8.GetString(encrypted)
+            : null;
     }
 
     /// <summary>The events with encrypted members, among events in the form in which they are written.</summary>
@@ -52,53 +41,82 @@ internal static class PersonalOutcomes
         return subjects.Count == 0 || subjects.Contains(aggregate.Value) ? aggregate : new StreamId(subjects[0]);
     }
 
-    /// <summary>Encrypts the marked members, and then the whole result if those would not erase all that it quotes: a marked member has
-    /// the text of somebody else, or an unmarked one has marked text.</summary>
-    /// <remarks>Below level 0.4.0 there are no quotes, and only the members are encrypted.</remarks>
-    private static byte[] SealMarked(PersonalValues values, object result, ReadOnlyMemory<byte> json, StreamId subject, List<Quote>? quotes)
+    /// <returns>Null if the result can stay readable.</returns>
+    private static byte[]? SealResult(PersonalEvents personal, in DecidedCommand decided, EventData result)
     {
-        var stored = values.Seal(result, json, subject);
-        if (quotes is null)
+        var values = personal.Values!;
+        var isWhole = values.Wholes.Contains(result.Type);
+        if (!isWhole && decided.Decision.Result is { } value && values.Has(value.GetType()))
+            return SealMarked(personal, decided, value, result);
+        if (!isWhole && !HasText(values, decided, result))
+            return null;
+        var seen = new SeenSubjects(personal, decided);
+        if (isWhole)
+            seen.InValues.Insert(0, seen.Default.Value);
+        return SealWhole(personal, decided, seen, result.Data.Span);
+    }
+
+    /// <summary>Encrypts the marked members, and from level 0.4.0 on the whole result if that is not enough: it has unmarked text, or the
+    /// handler could see somebody else's data.</summary>
+    private static byte[] SealMarked(PersonalEvents personal, in DecidedCommand decided, object value, EventData result)
+    {
+        var (values, seen) = (personal.Values!, new SeenSubjects(personal, decided));
+        var stored = values.Seal(value, result.Data, seen.Default);
+        if (decided.Level < BookLevels.V04)
             return stored;
-        var (marked, unmarked) = (values.SubjectTextsOf(result, subject), JsonTexts.In(json.Span));
-        marked.ForEach(each => unmarked.Remove(each.Text));
-        var others = quotes.FindAll(quote => quote.Texts.Exists(text =>
-            marked.Exists(each => JsonTexts.Quotes([each.Text], [text]) && !IsOf(each.Subject, text))
-            || (!quote.IsFromState && JsonTexts.Quotes(unmarked, [text]))));
-        others.AddRange(QuotedSubjects.Among(unmarked, marked, isState: true));
-        return KeysOf(values, others) switch
+        var own = values.SubjectsOf(value, seen.Default);
+        return KeysOf(personal, decided, seen, HasText(values, decided, result) ? seen.All.Union(own) : seen.All.Except(own)) switch
         {
             null => PersonalValues.ErasedWhole,
             [] => stored,
             var keys => SharedValue.Encrypt(keys, stored),
         };
-
-        bool IsOf(string owner, string text) => quotes.Exists(quote => quote.Subject == owner && quote.Texts.Contains(text));
     }
 
-    /// <summary>Below level 0.4.0 a value has one subject. A detail then has asterisks for the text of the others.</summary>
+    /// <summary>Below level 0.4.0 a value has one subject. A detail that needs several is then not recorded.</summary>
     /// <returns>Null if the value can stay readable.</returns>
-    private static byte[]? SealWhole(PersonalValues values, ReadOnlySpan<byte> json, List<Quote> quotes, bool canShare, bool isDetail)
+    private static byte[]? SealWhole(PersonalEvents personal, in DecidedCommand decided, SeenSubjects seen, ReadOnlySpan<byte> json) =>
+        KeysOf(personal, decided, seen, seen.All) switch
+        {
+            null => PersonalValues.ErasedWhole,
+            [] => null,
+            { Count: > 1 } keys when decided.Level >= BookLevels.V04 => SharedValue.Encrypt(keys, json),
+            { Count: > 1 } when decided.Decision.IsRejected => PersonalValues.ErasedWhole,
+            var keys => personal.Values!.SealWhole(json, new StreamId(keys[0].Subject)) ?? PersonalValues.ErasedWhole,
+        };
+
+    private static List<SubjectKey>? KeysOf(
+        PersonalEvents personal, in DecidedCommand decided, SeenSubjects seen, IEnumerable<string> subjects)
     {
-        var named = quotes.FindAll(quote => !quote.IsFromState || quote.Texts.Count > 0);
-        if (KeysOf(values, named.Count > 0 ? named : [.. quotes.Take(1)]) is not { } keys)
-            return PersonalValues.ErasedWhole;
-        if (keys.Count == 0)
-            return null;
-        if (keys.Count > 1 && canShare)
-            return SharedValue.Encrypt(keys, json);
-        var others = named.Where(quote => keys.Skip(1).Any(key => key.Subject == quote.Subject)).SelectMany(quote => quote.Texts);
-        return values.SealWhole(isDetail ? JsonTexts.Redact(json, [.. others]) : json, new StreamId(keys[0].Subject))
-            ?? PersonalValues.ErasedWhole;
+        List<string> all = [.. subjects];
+        if (all.Count > SeenSubjects.Most / 2)
+            personal.Keys!.OnManySubjects?.Invoke(decided.Targets[0].Model.Category);
+        return seen.KeysOf(all, personal.Values!);
     }
 
-    /// <summary>A state has no personal data of a forgotten subject left, so a quote from it needs no key.</summary>
-    /// <returns>Null if marked text belongs to a forgotten subject.</returns>
-    private static List<SubjectKey>? KeysOf(PersonalValues values, List<Quote> quotes)
+    /// <summary>Whether a result has unmarked text. The keys of the command's aggregates are stored in plain text anyway.</summary>
+    private static bool HasText(PersonalValues values, in DecidedCommand decided, EventData result)
     {
-        var keys = values.KeysToWrite([.. quotes.Select(quote => quote.Subject).Distinct()]);
-        return keys.Exists(key => key.ForgottenAt is not null && quotes.Exists(quote => quote.Subject == key.Subject && !quote.IsFromState))
-            ? null
-            : keys.FindAll(key => key.ForgottenAt is null);
+        if (values.WithFreeNames.Contains(result.Type))
+            return true;
+        var marked = values.MarksOf(decided.Decision.Result);
+        for (var reader = new Utf8JsonReader(result.Data.Span); reader.Read();)
+        {
+            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && marked?.MemberAt(ref reader) is not null)
+                reader.Skip();
+            else if (reader is { TokenType: JsonTokenType.String, ValueSpan.IsEmpty: false } && !IsKey(ref reader, decided.Targets))
+                return true;
+        }
+        return false;
+    }
+
+    private static bool IsKey(ref Utf8JsonReader reader, ReadOnlySpan<Target> targets)
+    {
+        foreach (var target in targets)
+        {
+            if (reader.ValueTextEquals(target.Key))
+                return true;
+        }
+        return false;
     }
 }

@@ -35,6 +35,13 @@ internal sealed class PersonalValues(
     /// collection or in derived types.</summary>
     public IReadOnlySet<string> Wholes { get; init; } = FrozenSet<string>.Empty;
 
+    /// <summary>The names of the results whose JSON can have data as member names, such as the keys of a dictionary.</summary>
+    public IReadOnlySet<string> WithFreeNames { get; init; } = FrozenSet<string>.Empty;
+
+    public IEnumerable<PersonalType> Types => _types.Values;
+
+    public PersonalType? MarksOf(object? value) => value is null ? null : _types.GetValueOrDefault(value.GetType());
+
     public bool Has(Type type) => _types.ContainsKey(type);
 
     public Type? CommandNamed(string name) => Commands.Keys.FirstOrDefault(type => type.ToString() == name);
@@ -126,14 +133,14 @@ internal sealed class PersonalValues(
         return options.With(PreparedAttribute.Header, Encoding.UTF8.GetString(JsonTexts.Redact(json, TextsOf(command))));
     }
 
-    /// <summary>The personal text of what was prepared for a command, with its subject.</summary>
-    public List<(string Subject, string Text)> PreparedTextsOf(object? command, CommandOptions options, StreamId subject)
+    /// <summary>The subjects of the personal data that was prepared for a command.</summary>
+    public List<string> PreparedSubjectsOf(object? command, CommandOptions options, StreamId subject)
     {
         if (command is null || options.Headers?.GetValueOrDefault(PreparedAttribute.Header) is not { } header
             || prepared.GetValueOrDefault(command.GetType()) is not { } type)
             return [];
-        return Wholes.Contains(type.ToString()) ? JsonTexts.In(Encoding.UTF8.GetBytes(header)).ConvertAll(text => (subject.Value, text))
-            : Has(type) ? SubjectTextsOf(serializer.Deserialize(type, Encoding.UTF8.GetBytes(header)), subject)
+        return Wholes.Contains(type.ToString()) ? [subject.Value]
+            : Has(type) ? SubjectsOf(serializer.Deserialize(type, Encoding.UTF8.GetBytes(header)), subject)
             : [];
     }
 
@@ -155,22 +162,22 @@ internal sealed class PersonalValues(
         return texts;
     }
 
-    /// <summary>The same with the subject of each text.</summary>
+    /// <summary>The subjects of the marked members that have a value.</summary>
     /// <param name="value">A command or result.</param>
     /// <param name="subject">Whom it is about if it names nobody.</param>
-    public List<(string Subject, string Text)> SubjectTextsOf(object? value, StreamId subject)
+    public List<string> SubjectsOf(object? value, StreamId subject)
     {
-        if (value is null || !_types.TryGetValue(value.GetType(), out var type))
+        if (value is null || MarksOf(value) is not { } type)
             return [];
         try
         {
             var json = new ArrayBufferWriter<byte>();
             serializer.Serialize(value, json);
-            return MemberCipher.TextsBySubject(type, value, json.WrittenSpan, subject);
+            return MemberCipher.PlainSubjects(type, value, json.WrittenSpan, subject);
         }
         catch (DaybookException)
         {
-            return TextsOf(value).ConvertAll(text => (subject.Value, text));
+            return [subject.Value]; // it cannot be serialized, or its [DataSubject] is null
         }
     }
 
