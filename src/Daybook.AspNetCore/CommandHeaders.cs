@@ -64,8 +64,12 @@ public static class CommandHeaders
         CausationId = TextOf(request, CausationId),
         Tenant = tenant,
         WaitFor = ProjectionConventions.WaitedAt(request.HttpContext),
-        User = ServedBook.OptionsOf(request.HttpContext) is { RecordUser: true } ? UserOf(request.HttpContext.User) : null,
+        User = UserOf(request.HttpContext),
     };
+
+    /// <summary>The user to record; null for none.</summary>
+    internal static string? UserOf(HttpContext context) =>
+        ServedBook.OptionsOf(context) is { RecordUser: true } ? UserOf(context.User) : null;
 
     /// <summary>Ignores the claims of identities that are not authenticated.</summary>
     private static string? UserOf(ClaimsPrincipal user) =>

@@ -35,11 +35,13 @@ public static partial class DaybookEndpoints
             $"call builder.{nameof(DaybookHostingExtensions.AddDaybook)}(…) before the application is built.");
         options.Check(catalog.Commands.Concat(catalog.Aggregates.Select(aggregate => aggregate.StateType)).ToHashSet());
         OpenGatewayWarning.Register(endpoints.ServiceProvider, prefix, options);
+        IdleSettingWarning.Register(endpoints.ServiceProvider, options, [.. catalog.Commands]);
         SchemaNames.KeepDistinct(endpoints.ServiceProvider);
 
         var json = new GatewayJson(endpoints.ServiceProvider, catalog);
         var group = endpoints.MapGroup(prefix).WithTags("Daybook").WithMetadata(options);
         group.AddEndpointFilter(ProblemFilter.InvokeForClientAsync);
+        ((IEndpointConventionBuilder)group).Finally(endpoint => EndpointSettings.Apply(endpoint, options));
         if (options.SeparatesTenants)
             RequestTenant.Attach(group, options);
         new CommandEndpoints(group, catalog.WithCommands(options.ServesCommand), options, json).Map();

@@ -23,8 +23,9 @@ public sealed class DaybookHttpOptions
     /// the book that was added without a key.</summary>
     public string? Book { get; set; }
 
-    /// <summary>The largest body of a command, in bytes. Default 1 MiB. It replaces the server's own limit.</summary>
-    public long MaxBodyBytes { get; set; } = 1024 * 1024;
+    /// <summary>The largest body of a command, in bytes. Default 1 MiB. It replaces the server's own limit. If you set it, it also
+    /// applies to the group's <c>MapCommand</c> routes.</summary>
+    public long MaxBodyBytes { get; set => (field, HasBodyLimit) = (value, true); } = 1024 * 1024;
 
     /// <summary>How long <see cref="DaybookEndpoints.MapEvents"/> stays silent before it sends a comment, so that proxies keep the
     /// connection open. Default 15 s.</summary>
@@ -94,7 +95,8 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>Requires an authorization policy of the application for a command, or for an aggregate by the type of its state. It adds to
-    /// the policies that were required of all endpoints.</summary>
+    /// the policies that were required of all endpoints. For a command that the gateway does not serve, it applies to the group's
+    /// <c>MapCommand</c> routes.</summary>
     /// <param name="policy">The name of the policy.</param>
     public DaybookHttpOptions Authorize<T>(string policy)
     {
@@ -115,6 +117,12 @@ public sealed class DaybookHttpOptions
             _pluginPolicies.Add(new AuthorizeAttribute(policy));
         return this;
     }
+
+    internal bool HasBodyLimit { get; private set; }
+
+    internal IEnumerable<Type> Authorized => _policies.Select(required => required.Type).Distinct();
+
+    internal IEnumerable<Type> Creating => _creating;
 
     internal bool SeparatesTenants { get; private set; }
 

@@ -67,7 +67,7 @@ internal static class Descriptions
             var body = result is null ? typeof(AcceptedCommand) : typeof(AcceptedCommand<>).MakeGenericType(result);
             built.Metadata.Add(new ProducesResponseTypeMetadata(status, body, ["application/json"]));
         });
-        return endpoint;
+        return endpoint.WithMetadata(new SentType(command));
     }
 
     /// <summary>States the errors that an endpoint answers with.</summary>

@@ -8,7 +8,8 @@ public static class ProjectionConventions
 {
     /// <summary>
     /// Responds to an accepted command only when these projections show it. If one is late or parked, the status is the same, and the body
-    /// names it in <see cref="AcceptedCommand.Behind"/>.
+    /// names it in <see cref="AcceptedCommand.Behind"/>. It covers every command and append that the endpoint sends without its own
+    /// <see cref="CommandOptions.WaitFor"/>.
     /// </summary>
     /// <param name="builder">A route or a group. A route's own list replaces its group's.</param>
     /// <param name="projections">Their names. They replace those marked <c>RepliesWait</c>, so an empty list turns waiting off.</param>
@@ -18,6 +19,7 @@ public static class ProjectionConventions
         ArgumentNullException.ThrowIfNull(projections);
         foreach (var projection in projections)
             ArgumentException.ThrowIfNullOrEmpty(projection, nameof(projections));
+        builder.Finally(EndpointSettings.PassToCommands);
         return builder.WithMetadata(new Waited([.. projections]));
     }
 

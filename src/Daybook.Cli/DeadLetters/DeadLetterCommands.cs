@@ -74,6 +74,7 @@ internal sealed class DeadLetterCommands
         command.SetAction(async (words, token) =>
         {
             await using var book = node.Connect(words);
+            await TenantOption.WarnIfUnknownAsync(book, words, token).ConfigureAwait(false);
             var chosen = await ChosenAsync(book, words, token).ConfigureAwait(false);
             await act(book, chosen, token).ConfigureAwait(false);
             if (chosen.Count == 0 && words.GetValue(_stream) is { } stream)

@@ -6,7 +6,23 @@ namespace Daybook.Cli.Views;
 /// <summary>The option <c>--tenant</c>. It limits a command to one tenant's scope, and lets it take that tenant's plain keys.</summary>
 internal sealed class TenantOption(string description = "Only this tenant. Stream names and prefixes then have its plain keys.")
 {
-    private readonly Option<string?> _tenant = new("--tenant") { HelpName = "NAME", Description = description };
+    private readonly ScopeOption _tenant = new() { HelpName = "NAME", Description = description };
+
+    /// <summary>Warns if the command names a tenant that the book does not have, which would look like a tenant without data.</summary>
+    public static async Task WarnIfUnknownAsync(BookOperations book, ParseResult words, CancellationToken cancellationToken)
+    {
+        if (words.CommandResult.Command.Options.OfType<ScopeOption>().Select(words.GetValue).FirstOrDefault() is not { } tenant)
+            return;
+        try
+        {
+            await book.QueryAsync<IReadOnlyList<TenantStatus>>(cancellationToken, ("tenant", tenant)).ConfigureAwait(false);
+        }
+        catch (DaybookException e)
+        {
+            if (e.Code == ErrorCode.InvalidArgument) // the command itself reports any other error that concerns it
+                await words.InvocationConfiguration.Error.WriteLineAsync($"Warning: {e.Message}").ConfigureAwait(false);
+        }
+    }
 
     public void AddTo(Command command) => command.Options.Add(_tenant);
 
@@ -27,4 +43,6 @@ internal sealed class TenantOption(string description = "Only this tenant. Strea
     public StreamId Stream(ParseResult words, string name) => Prefix(words, name) is var stored && Filter(words)(stored)
         ? new StreamId(stored)
         : throw new DaybookException(ErrorCode.InvalidArgument, "A tenant's stream must be named CATEGORY/KEY, such as 'order/17'.");
+
+    private sealed class ScopeOption() : Option<string?>("--tenant");
 }

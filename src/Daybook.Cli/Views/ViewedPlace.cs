@@ -24,6 +24,28 @@ internal sealed class ViewedPlace(Func<string, string?> variable, bool isWritabl
     /// <inheritdoc cref="BookPlace.OpenAsync"/>
     public async Task<BookOperations> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true)
     {
+        var book = await ConnectAsync(words, readsAll, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await TenantOption.WarnIfUnknownAsync(book, words, cancellationToken).ConfigureAwait(false);
+            return book;
+        }
+        catch
+        {
+            await book.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <inheritdoc cref="BookAddress.Stored.OpenKeys"/>
+    public (ISubjectKeyStore Store, string Place)? OpenKeys(ParseResult words) =>
+        AddressSchemes.Parse(_place.Name(words)!) is BookAddress.AtNode ? null : _place.Find(words)!.OpenKeys();
+
+    /// <summary>Whether the book is closed while it is looked at.</summary>
+    public bool IsClosed(ParseResult words) => AddressSchemes.Parse(_place.Name(words)!) is BookAddress.InFolder;
+
+    private async Task<BookOperations> ConnectAsync(ParseResult words, bool readsAll, CancellationToken cancellationToken)
+    {
         if (AddressSchemes.Parse(_place.Name(words)!) is BookAddress.AtNode node)
             return BookOperations.Of(node.Page, _token.Find(words));
         try
@@ -36,11 +58,4 @@ internal sealed class ViewedPlace(Func<string, string?> variable, bool isWritabl
             throw new DaybookException(e.Code, $"{e.Message} If it serves the dashboard, you can use --book http://HOST:PORT.", e);
         }
     }
-
-    /// <inheritdoc cref="BookAddress.Stored.OpenKeys"/>
-    public (ISubjectKeyStore Store, string Place)? OpenKeys(ParseResult words) =>
-        AddressSchemes.Parse(_place.Name(words)!) is BookAddress.AtNode ? null : _place.Find(words)!.OpenKeys();
-
-    /// <summary>Whether the book is closed while it is looked at.</summary>
-    public bool IsClosed(ParseResult words) => AddressSchemes.Parse(_place.Name(words)!) is BookAddress.InFolder;
 }

@@ -31,8 +31,8 @@ public sealed class CopiedValueTests
         var old = OldValues.Of(Guid.NewGuid(), [(JsonValues.Read(Encoding.UTF8.GetBytes($"\"{value}\""))![0], "\"x\"")]);
         var ofEarlierRelease = old with { Values = [old.Values[0] with { Hint = null }] };
 
-        Assert.All([old, ofEarlierRelease], values => Assert.Equal(
-            expected, values.Mask(Encoding.UTF8.GetBytes(json), Reach.All) is { } masked ? Encoding.UTF8.GetString(masked) : null));
+        Assert.All([old, ofEarlierRelease], values => Assert.Equal(expected,
+            values.Mask(Encoding.UTF8.GetBytes(json), Reach.All, CopyCheck.None) is { } masked ? Encoding.UTF8.GetString(masked) : null));
     }
 
     [Theory, InlineData("till-number-1"), InlineData("CreditCard")]

@@ -45,7 +45,7 @@ public sealed class SeveralSubjectsTests
     }
 
     [Fact]
-    public async Task Book_at_an_earlier_level_records_a_detail_without_the_second_subject()
+    public async Task Book_at_an_earlier_level_does_not_record_a_detail_that_needs_two_keys()
     {
         await using var book = await OpenAsync(BookLevels.V03);
         var id = Books.NewId();
@@ -53,7 +53,7 @@ public sealed class SeveralSubjectsTests
         var sent = await book.SendAsync(new Introduce("ann", "bob"), id);
 
         Assert.Equal("Name of ann knows Name of bob", Assert.IsType<Outcome.Rejected>(sent).Detail);
-        Assert.Equal("Name of ann knows ***", await DetailAsync(book, id));
+        Assert.Null(await DetailAsync(book, id));
     }
 
     [Fact]

@@ -20,6 +20,9 @@ public sealed class RemovalTests
         var (before, control) = (await Readings.OfAsync(book.Book, marked), await Readings.OfAsync(book.Book, book.Control));
         Assert.Superset(new HashSet<string> { "IDaybook.OutcomeOfAsync", "export", "bytes", "outbox" }, await FindAsync(book, marked.Card));
 
+        var strict = await marked.In(book.Book).Admin.PreviewRedactionAsync(request);
+        Assert.Contains("Commands in the outbox: 1.", strict.OtherChanges);
+        request = request with { IncludeDoubtful = true };
         var report = await marked.In(book.Book).Admin.PreviewRedactionAsync(request);
         await RedactWithFaultsAsync(book, request);
 
@@ -138,7 +141,8 @@ public sealed class RemovalTests
         }
 
         Task RedactAsync(StreamId stream, long[] versions, string field) =>
-            marked.In(book.Book).Admin.RedactAsync(new(stream, versions, [new(field)], "Ticket 2")).AsTask().WaitAsync(Wait.Limit);
+            marked.In(book.Book).Admin.RedactAsync(new(stream, versions, [new(field)], "Ticket 2") { IncludeDoubtful = true })
+                .AsTask().WaitAsync(Wait.Limit);
     }
 
     private static bool Names(RedactionReport report, string place) => report.Remains.Any(line => place.Split(' ', 2) switch

@@ -77,6 +77,20 @@ public sealed class RedactActionTests(SharedBrowser shared) : IClassFixture<Shar
         Assert.Contains(Card, await BodyAsync(shop.Book), StringComparison.Ordinal);
     }
 
+    [Theory, InlineData(false, "Doubtful, changed only on request: The rejection"), InlineData(true, "Also changed: Rejections: 1.")]
+    public async Task Tool_includes_doubtful_matches_on_request(bool includes, string expected)
+    {
+        await using var shop = await RunningShop.StartWithOperatorAsync(book => book.AddHandlers(typeof(CardHandlers)).AddTimers());
+        await shop.SendAsync(new ChargeCard("ann", "inn", Card, 1));
+        await shop.SendAsync(new ChargeCard("ann", "inn", $"{Card}123", 1));
+        await shop.SendAsync(new BlockCard("ann"));
+
+        var (_, output) = await InProcessTool.ToolAsync("redact", "payer/ann", "1", "--field", "card", "--reason", "PCI", "--dry-run",
+            $"--include-doubtful={includes}", "--book", $"{shop.Address}", "--token", "ada");
+
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+    }
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task Page_redacts_after_a_dry_run_and_only_for_an_operator()
     {
@@ -96,6 +110,11 @@ public sealed class RedactActionTests(SharedBrowser shared) : IClassFixture<Shar
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Dry run" }).ClickAsync();
         await Expect(dialog.Locator("pre")).ToContainTextAsync("order/42, version 3: /note");
         Assert.Contains(Card, await BodyAsync(shop.Book), StringComparison.Ordinal);
+        await dialog.GetByRole(AriaRole.Checkbox).CheckAsync();
+        await Expect(redact).ToBeDisabledAsync();
+        var sent = await page.RunAndWaitForRequestAsync(
+            () => dialog.GetByRole(AriaRole.Button, new() { Name = "Dry run" }).ClickAsync(), "**/actions/redact");
+        Assert.Contains("\"includeDoubtful\":true", sent.PostData, StringComparison.Ordinal);
         await redact.ClickAsync();
         await Expect(dialog.GetByRole(AriaRole.Status)).ToContainTextAsync("The redaction is complete", new() { Timeout = 60_000 });
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Close" }).ClickAsync();

@@ -110,6 +110,7 @@ public sealed partial class DaybookBuilder
             Options = _projectionOptions,
             Documents = projections.Documents,
             Names = [.. projections.Names.Select(each => each.Name)],
+            Classes = [.. projections.Names],
             Waited = projections.Waited,
             Reactions = projections.Starts,
             SendsTimers = projections.SendsTimers,

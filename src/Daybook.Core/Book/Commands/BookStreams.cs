@@ -17,10 +17,10 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         ReadOnlyMemory<EventData> events,
         CommandId id,
         CommandOptions? options = null,
-        CancellationToken cancellationToken = default) => options?.WaitFor is { Count: > 0 } names
+        CancellationToken cancellationToken = default) => replies.NamedFor(options = CallerDefaults.Fill(options)) is { Count: > 0 } names
         ? replies.SendAsync(names,
             static sent => sent.store.AppendAsync(sent.stream, sent.expected, sent.events, sent.id, sent.options, sent.token),
-            (store: this, stream, expected, events, id, options: options with { WaitFor = null }, token: cancellationToken),
+            (store: this, stream, expected, events, id, options: (options ?? new()) with { WaitFor = [] }, token: cancellationToken),
             cancellationToken)
         : telemetry.IsOn ? AppendTracedAsync(stream, expected, events, id, options, cancellationToken)
         : AppendPlainAsync(stream, expected, events, id, options, cancellationToken);
@@ -87,11 +87,15 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         if (!Enum.IsDefined(direction))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{direction} is not a valid read direction. Read forwards or backwards.");
+        var isAbsent = from is null;
         await foreach (var recorded in partitions.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
         {
+            isAbsent = false;
             if (EngineEvents.IsShownInStream(recorded))
                 yield return recorded;
         }
+        if (isAbsent && Misspelling.OfCategory(models.Now, stream.Value.Split('/')[0]) is { IsCertain: true } mistake)
+            models.UnknownNames.Report(nameof(ReadAsync), mistake, mayFail: false); // the caller may be about to create the stream
     }
 
     public IAsyncEnumerable<BookEvent> ReadAllAsync(BookPosition? from = null, EventFilter? filter = null,
@@ -124,7 +128,13 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        var isEmpty = true;
         await foreach (var stream in partitions.StreamsAsync(EventSelection.Prefix(category), cancellationToken).ConfigureAwait(false))
+        {
+            isEmpty = false;
             yield return stream;
+        }
+        if (isEmpty && Misspelling.OfCategory(models.Now, category) is { } mistake)
+            models.UnknownNames.Report(nameof(StreamsAsync), mistake);
     }
 }

@@ -10,14 +10,14 @@ internal sealed class ScopedClient(BookClient client)
 
     public ValueTask<Outcome> SendAsync<TCommand>(
         TCommand command, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
-        where TCommand : notnull => client.Replies.NamesFor(options) is { } names
+        where TCommand : notnull => client.Replies.NamesFor(options = CallerDefaults.Fill(options)) is { } names
         ? client.Replies.SendAsync(names, static sent => sent.self.DecideAsync(sent.command, sent.id, sent.options, sent.token),
             (self: this, command, id, options, token: cancellationToken), cancellationToken)
         : DecideAsync(command, id, options, cancellationToken);
 
     public ValueTask<Outcome> SendAsync(
         string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options, CancellationToken cancellationToken) =>
-        client.Replies.NamesFor(options) is { } names
+        client.Replies.NamesFor(options = CallerDefaults.Fill(options)) is { } names
             ? client.Replies.SendAsync(names, static sent => sent.self.DecideAsync(sent.name, sent.body, sent.id, sent.options, sent.token),
                 (self: this, name, body, id, options, token: cancellationToken), cancellationToken)
             : DecideAsync(name, body, id, options, cancellationToken);

@@ -36,9 +36,12 @@ internal sealed partial class WaitedReplies(
 
     /// <summary>What a command of the calling code waits for; null for nothing. Background work waits only if it asks to.</summary>
     public IReadOnlyList<string>? NamesFor(CommandOptions? options) =>
-        options?.WaitFor is { } named ? (named.Count > 0 ? named : null)
+        NamedFor(options) is { } named ? (named.Count > 0 ? named : null)
         : setup.Defaults() is { Length: > 0 } marked && Job.Current is null && CommandCause.Time == 0 ? marked
         : null;
+
+    /// <summary>What the command or its endpoint asks to wait for; null if neither says.</summary>
+    public IReadOnlyList<string>? NamedFor(CommandOptions? options) => options?.WaitFor ?? CallerDefaults.Current?.WaitedIn(setup.MayExist);
 
     /// <summary>Checks the names, sends a command, and waits if it is accepted.</summary>
     public async ValueTask<Outcome> SendAsync<TSent>(

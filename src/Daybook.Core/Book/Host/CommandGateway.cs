@@ -35,6 +35,10 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     /// <summary>The tenant whose scope the calling code has entered last, for whichever book; null for none.</summary>
     public static string? InnermostTenant => AmbientTenant.Innermost.Tenant;
 
+    /// <inheritdoc cref="CallerDefaults"/>
+    public static IDisposable EnterDefaults(IReadOnlyList<string>? waitFor, string? user, IReadOnlyList<IBookHost> books) =>
+        new CallerDefaults(waitFor, user, books).Enter();
+
     /// <summary>Whether <see cref="TenantExtensions.ForTenant"/> works on a book.</summary>
     public static bool SeparatesTenants(IDaybook book) => ITenantHost.Behind(book) is not null;
 

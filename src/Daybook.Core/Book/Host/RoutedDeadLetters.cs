@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
@@ -12,9 +13,12 @@ internal sealed class RoutedDeadLetters(IBookHost host) : IDeadLetters
     {
         var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
         var name = reaction is null ? null : WithoutPrefix(reaction);
-        return host.Local is { } book
+        var letters = host.Local is { } book
             ? await book.LocalLetters.ListAsync(name, cancellationToken).ConfigureAwait(false)
             : await client.Partitions.QueryAsync(new DeadLettersQuery(new PartitionId(0), name), cancellationToken).ConfigureAwait(false);
+        if (letters.Count == 0 && name is not null && host.Local is { } local)
+            ReportIfUnknown(local, name);
+        return letters;
     }
 
     public ValueTask<ReplayResult> ReplayAsync(
@@ -29,6 +33,22 @@ internal sealed class RoutedDeadLetters(IBookHost host) : IDeadLetters
     internal static string WithoutPrefix(string reaction) => reaction.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal)
         ? reaction[ProjectionId.ReactionPrefix.Length..]
         : reaction;
+
+    /// <summary>The letters of a removed reaction can still be listed, so an unknown name is not always a mistake.</summary>
+    private static void ReportIfUnknown(Book book, string name)
+    {
+        if (book.Running.MayHave(ProjectionId.ReactionPrefix + name)
+            || book.Features.Services.OfType<ILetterSource>().Any(source => WithoutPrefix(source.Name) == name))
+            return;
+        var reactions =
+            from consumer in book.Running.Models.Plan.Classes
+            where consumer.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal)
+            select (WithoutPrefix(consumer.Name), consumer.Class);
+        var meant = Misspelling.Of("reaction", name, reactions);
+        if (meant is { IsCertain: true })
+            throw new DaybookException(ErrorCode.UnknownType, $"The reaction '{name}' does not exist; use its name, '{meant.Meant}'.");
+        book.Client.Models.UnknownNames.Warn("A request for dead letters", "reaction", name);
+    }
 
     private async ValueTask<T> AskOwnerAsync<T>(
         string reaction, StreamId stream, StreamVersion version, Func<LetterAddress, RpcRequest<T>> request,

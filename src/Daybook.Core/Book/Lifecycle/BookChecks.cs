@@ -16,7 +16,8 @@ internal static class BookChecks
         var plan = engine.Plan;
         if (!plan.Seams.IsChecked)
             return () => Task.CompletedTask;
-        var checks = engine.Parts.Own(OpeningChecks.For(book.Checked, plan.AllowsMissingKeys, plan.Logger, book.Closing));
+        var checks = engine.Parts.Own(
+            OpeningChecks.For(book.Checked, plan.ReadModels.Classes, plan.AllowsMissingKeys, plan.Logger, book.Closing));
         checks.Start(
             plan.Jobs, token => plan.Seams.Network is null ? engine.Router.Owned.WaitAsync(token) : FirstOwnedAsync(book, token));
         return () => checks.WaitAsync(TimeSpan.FromTicks(Math.Min(s_longestChecks.Ticks, plan.Options.OwnershipTimeout.Ticks / 4)));

@@ -22,6 +22,9 @@ internal sealed record ReadModelPlan
     /// <summary>The names of the projections, reactions and outlets, as far as they are known before the sink is open.</summary>
     public required IReadOnlyCollection<string> Names { get; init; }
 
+    /// <summary>The same with their classes.</summary>
+    public IReadOnlyList<(string Name, Type Class)> Classes { get; init; } = [];
+
     /// <summary>The projections that replies wait for by default, as far as they are known before the sink is open.</summary>
     public string[] Waited { get; init; } = [];
 

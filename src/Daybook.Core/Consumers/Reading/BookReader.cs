@@ -12,6 +12,8 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
     /// <summary>About the most records that all partitions together read ahead.</summary>
     private const int RecordsAhead = 65_536;
 
+    public CurrentModel Models => models;
+
     /// <summary>Checks a filter.</summary>
     public EventSelection SelectionOf(EventFilter? filter) => new(filter, feeds.Map, models);
 
@@ -36,6 +38,7 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
     public async IAsyncEnumerable<BookEvent> ReadAsync(
         BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        await FilterNames.CheckAsync(this, filter, mayFail: true, cancellationToken).ConfigureAwait(false);
         await foreach (var batch in ReadBatchesAsync(from, filter, isEndless, cancellationToken).ConfigureAwait(false))
         {
             foreach (var found in batch.Events)

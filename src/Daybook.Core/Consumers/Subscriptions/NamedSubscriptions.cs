@@ -23,9 +23,11 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         cancellationToken.ThrowIfCancellationRequested();
         var selection = reader.SelectionOf(filter);
         var record = new SubscriptionRecord(partitions, name);
-        var position = await record.ReadAsync(cancellationToken).ConfigureAwait(false) is { } found
-            ? found.Position
-            : (await reader.StartOfAsync(from, selection, cancellationToken).ConfigureAwait(false)).ToString();
+        var found = await record.ReadAsync(cancellationToken).ConfigureAwait(false);
+
+        // An existing subscription cannot change its filter.
+        await FilterNames.CheckAsync(reader, filter, mayFail: found is null, cancellationToken).ConfigureAwait(false);
+        var position = found?.Position ?? (await reader.StartOfAsync(from, selection, cancellationToken).ConfigureAwait(false)).ToString();
         var handover = new Handover(scheduler, time);
         var context = new SubscriptionContext(scheduler.NewId().ToString("N"), record, reader, filter ?? new EventFilter(), handover,
             scheduler, time)
@@ -54,6 +56,8 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
     {
         var record = new SubscriptionRecord(partitions, name);
         var state = await record.ReadAsync(cancellationToken).ConfigureAwait(false);
+        if (state is null)
+            reader.Models.UnknownNames.Warn(nameof(ParkedAsync), "subscription", name);
         var all = await new ParkedEvents(record, partitions).ListAsync(state, cancellationToken).ConfigureAwait(false);
         return [.. all.Select(parked => new ParkedEvent(
             name, new Position(new PartitionId(parked.Partition), new JournalOffset(parked.Offset)),

@@ -27,6 +27,8 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
         token.ThrowIfCancellationRequested();
         var (readers, models) = await _store.TransactionsAsync(token).ConfigureAwait(false);
         var selection = new EventSelection(_request.Filter, readers.Feeds.Map, models);
+        await FilterNames.CheckAsync(new(readers.Feeds, models, readers.Retries, readers.Scheduler), _request.Filter, mayFail: true, token)
+            .ConfigureAwait(false);
         Func<RecordedEvent, object> decode = recorded => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
         var filtered = readers with { Ranges = selection.Ranges };
         var reader = _reader = await filtered.OpenAsync(_request.From, _request.IsEndless, token).ConfigureAwait(false);

@@ -21,11 +21,12 @@ internal sealed partial class OpeningChecks(IOpeningCheck[] checks, CheckedBook 
     private int _failures;
 
     /// <summary>The checks of the engine's features. A new <see cref="IOpeningCheck"/> is listed here.</summary>
-    public static OpeningChecks For(CheckedBook book, bool mayLackKeys, ILogger logger, CancellationToken closing)
+    public static OpeningChecks For(
+        CheckedBook book, IEnumerable<(string Name, Type Class)> consumers, bool mayLackKeys, ILogger logger, CancellationToken closing)
     {
         IOpeningCheck[] keys = KeyStoreCheck.Attach(book, mayLackKeys, logger, closing) is { } check ? [check] : [];
         IOpeningCheck[] stored = [new RenamedStates(book, logger), new UniqueCheck(book, logger), new StoredMarksCheck(book, logger)];
-        return new([new ExposedKeyCheck(book, logger), .. keys, .. stored], book, logger, closing);
+        return new([new ExposedKeyCheck(book, logger), .. keys, .. stored, new DeclaredCategories(book, consumers)], book, logger, closing);
     }
 
     /// <param name="jobs">The book's supervisor.</param>

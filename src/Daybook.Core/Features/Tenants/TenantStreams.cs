@@ -59,8 +59,14 @@ internal sealed class TenantStreams(ITenantHost host, TenantScope scope) : IEven
     {
         var prefix = EventSelection.Prefix(category) + scope.Prefix;
         var partitions = await host.PartitionsAsync(cancellationToken).ConfigureAwait(false);
+        var isEmpty = true;
         await foreach (var summary in partitions.StreamsAsync(prefix, cancellationToken).ConfigureAwait(false))
+        {
+            isEmpty = false;
             yield return summary with { Stream = scope.Local(summary.Stream) };
+        }
+        if (isEmpty) // the whole book reports a misspelled category
+            _ = await All.StreamsAsync(category, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The engine acts on its own events for all tenants: one could set or end another tenant's timers.</summary>

@@ -7,6 +7,8 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     private volatile BookModel _now = first;
     private volatile BookNaming? _naming;
 
+    public UnknownNames UnknownNames => LazyInitializer.EnsureInitialized(ref field, () => new(Objects));
+
     /// <summary>Raised after <see cref="Now"/> was set.</summary>
     public event Action? Changed;
 

@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using Daybook.Diagnostics;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Core.Model;
+
+/// <summary>A name that is not registered, and resembles one that is.</summary>
+/// <param name="Kind">What it names, such as "category".</param>
+/// <param name="Name">The name.</param>
+/// <param name="Meant">The registered name.</param>
+/// <param name="IsCertain">Whether it is that name's class, or differs only in case and punctuation.</param>
+internal sealed record Misspelling(string Kind, string Name, string Meant, bool IsCertain)
+{
+    public static Misspelling? OfCategory(BookModel model, string name) =>
+        Of("category", name, model.Aggregates.Select(each => (each.Category, each.StateType)));
+
+    public static Misspelling? OfEventType(BookModel model, string name) =>
+        model.Codec.IsIgnored(name) ? null : Of("event type", name, model.Codec.Registered.Types.Select(each => (each.Key, each.Value)));
+
+    /// <returns>Null if the name is registered, or like none that is.</returns>
+    public static Misspelling? Of(string kind, string name, IEnumerable<(string Name, Type Class)> registered)
+    {
+        var all = registered.ToList();
+        if (all.Exists(each => each.Name == name))
+            return null;
+        if (all.Find(each => Spelling.AreAlike(each.Name, name) || each.Class.Name == name || each.Class.FullName == name).Name is { } same)
+            return new(kind, name, same, IsCertain: true);
+        return all.Find(each => Spelling.AreSimilar(each.Name, name) || Spelling.AreAlike(each.Class.Name, name)).Name is { } similar
+            ? new(kind, name, similar, IsCertain: false)
+            : null;
+    }
+}
+
+/// <summary>Reports names that select nothing. Raw streams, their events and subscriptions need no registration and may appear later, so
+/// only a certain mistake is an error. Any other is logged once.</summary>
+internal sealed partial class UnknownNames(InjectedObjects objects)
+{
+    private const int MostNames = 100;
+
+    private readonly ConcurrentDictionary<(string User, string Kind, string Name), bool> _logged = new();
+    private readonly ConcurrentDictionary<Misspelling, bool> _accepted = new();
+
+    public bool NeedsSearch(Misspelling suspect) => !_accepted.ContainsKey(suspect);
+
+    /// <summary>Notes that a name may be used, so that the book is not searched for it again.</summary>
+    public void Accept(Misspelling suspect)
+    {
+        if (_accepted.Count < MostNames)
+            _accepted[suspect] = true;
+    }
+
+    /// <param name="user">What has the name, such as "A filter".</param>
+    /// <param name="mistake">A name that no stored data has.</param>
+    /// <param name="mayFail">False if the caller must continue.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the mistake is certain.</exception>
+    public void Report(string user, Misspelling mistake, bool mayFail = true)
+    {
+        if (mayFail && mistake.IsCertain)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{user} names the {mistake.Kind} '{mistake.Name}', which the book does not have. Use its stored name, '{mistake.Meant}'.");
+        Warn(user, mistake.Kind, mistake.Name, $"Did you mean '{mistake.Meant}'?");
+    }
+
+    public void Warn(string user, string kind, string name, string advice = "Check the spelling.")
+    {
+        if (_logged.Count < MostNames && _logged.TryAdd((user, kind, name), true))
+            LogUnknown(objects.Logger, user, kind, name, advice);
+    }
+
+    [LoggerMessage(1506, LogLevel.Warning, "{User} names the {Kind} '{Name}', which the book does not have. {Advice}")]
+    private static partial void LogUnknown(ILogger logger, string user, string kind, string name, string advice);
+}
