@@ -58,25 +58,27 @@ public sealed class RedactionTests
     {
         await using var cards = await new CardBook().OpenAsync();
         await cards.SpreadAsync();
-        await cards.Book.Send(new ChargeCard("bob", "inn", Card, 1));
+        var other = await cards.Book.Send(new ChargeCard("bob", "inn", Card, 1));
         var before = await cards.BodyAsync("payer/ann");
 
         var report = await cards.Book.Admin.PreviewRedactionAsync(Request);
         var harmless = await cards.Book.Admin.PreviewRedactionAsync(Request with { Fields = [new("merchant", "x")] });
 
-        Assert.Equal("""
+        Assert.Equal($"""
             payer/ann, version 1: /card
               The state changes: card.
               Commands of timers that change too: 1.
             merchant/inn, version 1: /card
               No state changes.
-            Also changed: Results of commands: 7.
+            Also changed: Results of commands: 6.
             Also changed: Rejections: 1.
             Also changed: Dead letters and parked events: 1.
             Not changed: Version 2 of 'merchant/inn' has an old value in a field that is not named.
             Not changed: Version 1 of 'payer/bob' has an old value in a field that is not named.
             Not changed: Version 2 of 'payer/bob' is a timer with an old value, which it sends if it is pending.
             Not changed: The stored state of 'payer/bob' has an old value.
+            Not changed: The result of command {other.CommandId} has an old value.
+            Doubtful, changed only on request: The result of command {other.CommandId}.
             """, report.ToString());
         Assert.Equal((true, false), (report.ChangesState, harmless.ChangesState));
         Assert.Equal(before, await cards.BodyAsync("payer/ann"));

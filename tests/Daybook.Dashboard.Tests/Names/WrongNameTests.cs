@@ -87,7 +87,6 @@ public sealed class WrongNameTests
         await (result switch
         {
             IAsyncEnumerable<object> items => items.AnyAsync().AsTask(),
-            IAsyncEnumerable<StreamSummary> items => items.AnyAsync().AsTask(),
             _ => result as Task ?? result?.GetType().GetMethod("AsTask")?.Invoke(result, null) as Task ?? Task.CompletedTask,
         });
     }

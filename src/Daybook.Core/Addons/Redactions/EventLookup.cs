@@ -16,11 +16,15 @@ internal static class EventLookup
             .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false) is { } found && found.Version.Value == version ? found : null;
 
     /// <summary>The events of a stream that have not been deleted, newest first.</summary>
-    public static async IAsyncEnumerable<RecordedEvent> RemainingEventsAsync(
-        this IPartitionClient partitions, StreamId stream, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public static IAsyncEnumerable<RecordedEvent> RemainingEventsAsync(
+        this IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken) =>
+        partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken).UntilDeletedAsync(cancellationToken);
+
+    /// <summary>Ends a backward read at the first event that was deleted.</summary>
+    public static async IAsyncEnumerable<RecordedEvent> UntilDeletedAsync(
+        this IAsyncEnumerable<RecordedEvent> backwards, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var events = partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken)
-            .GetAsyncEnumerator(cancellationToken);
+        var events = backwards.GetAsyncEnumerator(cancellationToken);
         await using var disposing = events.ConfigureAwait(false);
         while (await HasNextAsync().ConfigureAwait(false))
             yield return events.Current;

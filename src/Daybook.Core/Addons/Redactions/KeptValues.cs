@@ -11,7 +11,7 @@ internal sealed record KeptValue(string Text, bool IsOfRedactedCommand, bool IsE
 
 /// <summary>Finds the other values that a match may have been copied from. A stream that has not been read yet yields none and is noted, so
 /// repeat the work while <see cref="LoadAsync"/> returns true. Not thread-safe.</summary>
-internal sealed class KeptValues(RedactionPlan plan, IPartitionClient partitions, EventCodec codec)
+internal sealed class KeptValues(RedactionPlan plan, EventCodec codec)
 {
     private const int MostStreams = 1000;
 
@@ -25,10 +25,10 @@ internal sealed class KeptValues(RedactionPlan plan, IPartitionClient partitions
             _firstVersions.Clear();
     }
 
-    /// <summary>Those of the redacted streams and some others.</summary>
-    public IEnumerable<KeptValue> In(IEnumerable<string> others)
+    /// <summary>Those of some streams. If none of them is redacted, any redacted stream may have been read too.</summary>
+    public IEnumerable<KeptValue> In(IReadOnlyList<string> streams)
     {
-        foreach (var stream in plan.Streams.Union(others))
+        foreach (var stream in streams.Any(plan.Streams.Contains) ? streams : plan.Streams.Union(streams))
         {
             if (!_firstVersions.TryGetValue(stream, out var values))
                 _wanted.Add(stream);
@@ -37,29 +37,35 @@ internal sealed class KeptValues(RedactionPlan plan, IPartitionClient partitions
         }
     }
 
-    /// <summary>The check for the state of a stream at a version.</summary>
-    public async ValueTask<CopyCheck> CheckOfStateAsync(string stream, long version, CancellationToken cancellationToken)
+    /// <summary>The check for the state of a stream at a version. Only the first call reads the events, which come newest first.
+    /// </summary>
+    public async ValueTask<CopyCheck> CheckOfStateAsync(
+        string stream, long version, IAsyncEnumerable<RecordedEvent> events, CancellationToken cancellationToken)
     {
         if (!_firstVersions.TryGetValue(stream, out var values))
-            _firstVersions[stream] = values = await ReadAsync(stream, cancellationToken).ConfigureAwait(false);
+            _firstVersions[stream] = values = await ReadAsync(events, cancellationToken).ConfigureAwait(false);
         return new(plan.CertainOnly, CopyPlace.Data, values.Where(each => each.Value <= version).Select(each => each.Key));
     }
 
     /// <returns>False if nothing was needed.</returns>
-    public async ValueTask<bool> LoadAsync(CancellationToken cancellationToken)
+    public async ValueTask<bool> LoadAsync(IPartitionClient partitions, CancellationToken cancellationToken)
     {
         if (_wanted.Count == 0)
             return false;
         foreach (var stream in _wanted)
-            _firstVersions[stream] = await ReadAsync(stream, cancellationToken).ConfigureAwait(false);
+        {
+            var events = partitions.RemainingEventsAsync(new StreamId(stream), cancellationToken);
+            _firstVersions[stream] = await ReadAsync(events, cancellationToken).ConfigureAwait(false);
+        }
         _wanted.Clear();
         return true;
     }
 
-    private async ValueTask<Dictionary<KeptValue, long>> ReadAsync(string stream, CancellationToken cancellationToken)
+    private async ValueTask<Dictionary<KeptValue, long>> ReadAsync(
+        IAsyncEnumerable<RecordedEvent> events, CancellationToken cancellationToken)
     {
         var (values, encrypted) = (new Dictionary<KeptValue, long>(), new EncryptedValues(codec.Personal.Keys));
-        await foreach (var recorded in partitions.RemainingEventsAsync(new StreamId(stream), cancellationToken).ConfigureAwait(false))
+        await foreach (var recorded in events.ConfigureAwait(false))
         {
             if (EngineEvents.Has(recorded.Type))
                 continue;

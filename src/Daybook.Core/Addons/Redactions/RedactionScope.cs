@@ -12,7 +12,7 @@ internal sealed class RedactionScope(RedactionPlan plan, RemovalContext context)
 {
     private readonly byte[][] _streams = [.. plan.Streams.Select(Encoding.UTF8.GetBytes)];
     private readonly byte[] _tenant = Encoding.UTF8.GetBytes(plan.Tenant ?? "");
-    private readonly KeptValues _kept = new(plan, context.Host.Partitions, context.Host.Services.Models.Now.Codec);
+    private readonly KeptValues _kept = new(plan, context.Host.Services.Models.Now.Codec);
 
     public RedactionPlan Plan => plan;
 
@@ -38,7 +38,7 @@ internal sealed class RedactionScope(RedactionPlan plan, RemovalContext context)
             var result = attempt();
             if (!await Encrypted.LoadAsync(cancellationToken).ConfigureAwait(false)
                 && !await Commands.LoadAsync(cancellationToken).ConfigureAwait(false)
-                && !await _kept.LoadAsync(cancellationToken).ConfigureAwait(false))
+                && !await _kept.LoadAsync(context.Host.Partitions, cancellationToken).ConfigureAwait(false))
                 return result;
         }
     }
@@ -83,8 +83,8 @@ internal sealed class RedactionScope(RedactionPlan plan, RemovalContext context)
 
     /// <summary>The check for one place. Use it inside <see cref="LoadedAsync"/>.</summary>
     /// <param name="place">The place.</param>
-    /// <param name="streams">The streams that its text may come from, in addition to the redacted ones.</param>
+    /// <param name="streams">The streams that its record names.</param>
     /// <param name="command">The command that wrote it, if that is known.</param>
-    public CopyCheck CheckOf(CopyPlace place, IEnumerable<string> streams, Guid? command = null) =>
+    public CopyCheck CheckOf(CopyPlace place, IReadOnlyList<string> streams, Guid? command = null) =>
         new(plan.CertainOnly, place, _kept.In(streams)) { IsOfRedactedCommand = command is { } id && plan.HasCommand(id) };
 }

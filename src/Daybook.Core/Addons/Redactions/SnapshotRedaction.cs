@@ -14,7 +14,7 @@ namespace Daybook.Core.Features;
 internal sealed class SnapshotRedaction(RedactionPlan plan, RemovalContext context, string stream)
 {
     private readonly long _first = plan.Events.Where(patch => patch.Stream == stream).Min(patch => (long?)patch.Version) ?? 0;
-    private readonly KeptValues _kept = new(plan, context.Host.Partitions, context.Host.Services.Models.Now.Codec);
+    private readonly KeptValues _kept = new(plan, context.Host.Services.Models.Now.Codec);
     private (AggregateModel? Model, object? State, long Version) _folded;
     private bool _isUnfoldable;
 
@@ -33,7 +33,11 @@ internal sealed class SnapshotRedaction(RedactionPlan plan, RemovalContext conte
             return folded;
         if (version < _first || plan.Old.Mask(stored.State.Span, Reach.All, CopyCheck.None) is null)
             return stored;
-        var check = await _kept.CheckOfStateAsync(stream, version, cancellationToken).ConfigureAwait(false);
+
+        // A read through the partition would wait for the stream's lock, whose holder may be waiting for this state.
+        var events = context.Owner.Reads.Streams.BackwardsAsync(stream, view, view.Version, cancellationToken)
+            .UntilDeletedAsync(cancellationToken);
+        var check = await _kept.CheckOfStateAsync(stream, version, events, cancellationToken).ConfigureAwait(false);
         return plan.Old.Mask(stored.State.Span, Reach.All, check) is { } masked ? stored with { State = masked } : stored;
     }
 

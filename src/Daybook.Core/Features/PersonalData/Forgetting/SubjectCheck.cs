@@ -18,8 +18,10 @@ internal sealed partial class SubjectCheck(CheckedBook book)
         var known = personal.Types.Concat(personal.Values?.Types ?? []).SelectMany(type => type.SubjectCategories)
             .Union(model.Aggregates.Where(each => each.Dependency is not KeyDependency { IsSubject: false }).Select(each => each.Category))
             .Order(StringComparer.Ordinal).ToList();
-        var isRetry = stored.Count > 0 && !known.Exists(each => Spelling.AreAlike(each, category));
-        if (!isRetry && !known.Exists(each => subject.Value.StartsWith($"{each}/", StringComparison.Ordinal))
+
+        // A retry must be able to finish, and a program without marks may only want the notice for its read models.
+        var isExempt = (stored.Count > 0 || !personal.IsActive) && !known.Exists(each => Spelling.AreAlike(each, category));
+        if (!isExempt && !known.Exists(each => subject.Value.StartsWith($"{each}/", StringComparison.Ordinal))
             && (model.AggregateOf(subject) is not null
                 || !await HasRawStreamsAsync(subject, category, cancellationToken).ConfigureAwait(false)))
             throw new DaybookException(ErrorCode.InvalidArgument,
