@@ -18,8 +18,8 @@ public sealed class WrongNameTests
     /// <summary>The class of the category <c>stock</c>, and the name of nothing.</summary>
     private const string Wrong = nameof(Stock);
 
-    /// <summary>A tenant needs no registration, and <c>DropAsync</c> returns false.</summary>
-    private static readonly string[] s_takeAnyName = ["ForTenant", "EnterTenant", "DropAsync"];
+    /// <summary>A tenant needs no registration, and the others return false.</summary>
+    private static readonly string[] s_takeAnyName = ["ForTenant", "EnterTenant", "DropAsync", "RetireOutboxAsync"];
 
     [Fact]
     public async Task Every_call_reports_a_wrong_name()
@@ -31,7 +31,7 @@ public sealed class WrongNameTests
             shop.Book, shop.Book.Streams, shop.Book.Admin, shop.Services.GetRequiredService<IProjections>(),
             shop.Services.GetRequiredService<IDeadLetters>(), shop.Services.GetRequiredService<IPersonalData>(),
             await shop.SendAsync(new Order("tea", 1)), Wrong, StreamId.For(Wrong, "tea"), new EventFilter { Category = Wrong },
-            new CommandId(Guid.NewGuid()), new StreamVersion(1),
+            new CommandId(Guid.NewGuid()), new StreamVersion(1), new Position[1],
         ];
         var (calls, silent) = (Calls().ToList(), new List<string>());
 
@@ -87,6 +87,7 @@ public sealed class WrongNameTests
         await (result switch
         {
             IAsyncEnumerable<object> items => items.AnyAsync().AsTask(),
+            IAsyncEnumerable<BookEvent> events => events.AnyAsync().AsTask(),
             _ => result as Task ?? result?.GetType().GetMethod("AsTask")?.Invoke(result, null) as Task ?? Task.CompletedTask,
         });
     }
