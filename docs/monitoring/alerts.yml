@@ -35,6 +35,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.daybook_projection }} has {{ $value }} dead letters to be replayed or dropped"
+      - alert: DaybookOutboxBacklog
+        expr: max by (daybook_outbox) (daybook_outbox_backlog) > 10000 or max by (daybook_outbox) (daybook_outbox_age_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Commands wait in the outbox {{ $labels.daybook_outbox }}; daybook jobs shows why"
       - alert: DaybookProjectionFallsBehind
         expr: min_over_time(daybook_projection_lag[10m]) > 1000 and deriv(daybook_projection_lag[10m]) > 0
         for: 10m

@@ -6,7 +6,7 @@ namespace Bookings;
 [EventType("booking.paid.v1")] public sealed record Paid(string Customer);
 [EventType("booking.expired.v1")] public sealed record Expired;
 
-public sealed record Hold(string Booking, string Customer, decimal Price);
+public sealed record Hold(string Booking, string Customer, decimal Price, DateOnly Night);
 public sealed record Pay(string Booking, string Customer);
 [InternalCommand] public sealed record Expire(string Booking);
 
@@ -26,8 +26,9 @@ public sealed record Booking(string? Customer, decimal Price, bool IsPaid)
 
 public static class BookingHandlers
 {
-    public static Decision Handle(Hold c, Booking? booking, CommandContext context) => booking?.Customer is not null
-        ? Decision.Reject("taken")
+    public static Decision Handle(Hold c, Booking? booking, CommandContext context) =>
+        c.Night < DateOnly.FromDateTime(context.Time.UtcDateTime) ? Decision.Reject("in-the-past") // these hotels use UTC
+        : booking?.Customer is not null ? Decision.Reject("taken")
         : Decision.Emit(new Held(c.Customer, c.Price)).Schedule(new Expire(c.Booking), context.Time.AddMinutes(15), "expiry");
 
     // It names two aggregates, so it is a transaction: the wallet is charged only if the booking is paid.

@@ -27,23 +27,29 @@ public static class HotelEndpoints
             (id, request) => new Pay(request.Route("booking"), request.Route("customer")));
     }
 
-    /// <summary>The row and the command are saved in one transaction, so there is never one without the other.</summary>
+    /// <summary>The row and the command are saved in one transaction, so there is never one without the other. Repeating a
+    /// sign-up gives the same response.</summary>
     private static async Task<IResult> SignUpAsync(string hotel, SignUp body, HotelDb db, CancellationToken token)
     {
         if (body.Id is not { Length: > 0 and <= 40 } id || !id.All(char.IsAsciiLetterOrDigit) || !MailAddress.TryCreate(body.Email, out _))
             return Results.Problem("Send an 'id' of up to 40 letters and digits, and an 'email' address.", statusCode: 400);
 
+        var (command, commandId) = (new OpenWallet(id, WelcomeCredit), CommandId.From("open-wallet", id));
         db.Customers.Add(new Customer(hotel, id, body.Email));
-        var opening = db.Enqueue(new OpenWallet(id, WelcomeCredit));
+        var opening = db.Enqueue(command, commandId);
         try
         {
             await db.SaveChangesAsync(token);
         }
         catch (DbUpdateException)
         {
-            if (await db.Customers.AnyAsync(c => c.Id == id, token))
+            db.ChangeTracker.Clear();
+            if (await db.Customers.SingleOrDefaultAsync(c => c.Id == id, token) is not { } existing)
+                throw;
+            if (existing.Email != body.Email)
                 return Results.Problem($"The id '{id}' is taken.", statusCode: 409);
-            throw;
+            opening = db.Enqueue(command, commandId); // a retry: the id makes the book return the first outcome
+            await db.SaveChangesAsync(token);
         }
         var outcome = await opening.OutcomeAsync(token); // optional: the wallet is opened even if this process dies now
         return outcome is Outcome.Accepted ? Results.Created($"/hotels/{hotel}/customers/{id}/wallet", null) : new OutcomeResult(outcome);
@@ -57,7 +63,7 @@ public static class HotelEndpoints
             throw HttpProblemException.NotFound($"There is no customer '{customer}'.");
         var room = await db.Rooms.SingleOrDefaultAsync(r => r.Number == body.Room, token)
             ?? throw HttpProblemException.NotFound($"There is no room {body.Room}.");
-        return new Hold(Booking.KeyOf(room.Number, body.Night), customer, room.Price);
+        return new Hold(Booking.KeyOf(room.Number, body.Night), customer, room.Price, body.Night);
     }
 
     private static async Task<object> ListAsync(string customer, string? cursor, IReadModel<BookingRow> bookings, CancellationToken token)

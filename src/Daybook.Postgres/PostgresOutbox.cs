@@ -54,8 +54,14 @@ public static class PostgresOutbox
         ArgumentNullException.ThrowIfNull(transaction);
         var draft = new OutboxDraft(book, Name, command, id, options);
         var (table, content) = ((PostgresOutboxTable)draft.Table, await draft.SealAsync(cancellationToken).ConfigureAwait(false));
-        (draft.Key, var transactionId) = await table.InsertAsync(transaction, content, cancellationToken).ConfigureAwait(false);
+        (draft.Key, var transactionId) = await table.InsertAsync(transaction, content, draft.AllowsKeyPrefix, cancellationToken)
+            .ConfigureAwait(false);
         draft.Announce(); // Npgsql does not report the commit
-        return draft.ToQueued(token => table.HasEndedAsync(transactionId, token));
+        return draft.ToQueued(async token =>
+        {
+            var hasRolledBack = await table.HasRolledBackAsync(transactionId, token).ConfigureAwait(false);
+            draft.HasRolledBack = hasRolledBack == true;
+            return hasRolledBack is not null;
+        });
     }
 }

@@ -7,13 +7,13 @@ public sealed class BookingTests
     private static ProcessScenario Ann => ProcessScenario.For(book => book.AddHandlersFrom<Booking>()).When(new OpenWallet("ann", 200));
 
     [Fact]
-    public async Task Hold_expires_after_15_minutes() => await Ann.When(new Hold("b", "ann", 80))
+    public async Task Hold_expires_after_15_minutes() => await Ann.When(new Hold("b", "ann", 80, DateOnly.MaxValue))
         .After(TimeSpan.FromMinutes(14)).ThenSentNothing()
         .After(TimeSpan.FromMinutes(1)).ThenSent(new Expire("b"))
         .ThenState<Booking>("b", booking => booking.Customer is null);
 
     [Fact]
-    public async Task Payment_charges_the_wallet_and_cancels_the_expiry() => await Ann.When(new Hold("b", "ann", 80))
+    public async Task Payment_charges_the_wallet_and_cancels_the_expiry() => await Ann.When(new Hold("b", "ann", 80, DateOnly.MaxValue))
         .When(new Pay("b", "ann")).ThenState<Wallet>("ann", wallet => wallet.Balance == 120)
         .After(TimeSpan.FromHours(1)).ThenSentNothing();
 

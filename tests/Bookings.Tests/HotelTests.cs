@@ -13,9 +13,9 @@ namespace Bookings.Tests;
 public sealed class HotelTests : IDisposable
 {
     private const string Anns = "north/customers/ann/bookings";
-    private const string Payment = $"{Anns}/2030-05-01-room-1/payment";
+    private const string Payment = $"{Anns}/2130-05-01-room-1/payment";
 
-    private static readonly RoomRequest s_room = new(1, new DateOnly(2030, 5, 1));
+    private static readonly RoomRequest s_room = new(1, new DateOnly(2130, 5, 1));
 
     private readonly TemporaryFolder _folder = new();
     private readonly ManualTime _time = new();
@@ -90,7 +90,10 @@ public sealed class HotelTests : IDisposable
     {
         Assert.Equal(BadRequest, await app.PostAsync("north/customers", new SignUp("ann", null)));
         Assert.Equal(Created, await app.SignUpAsync("north", "ann"));
-        Assert.Equal(Conflict, await app.SignUpAsync("north", "ann"));
+        Assert.Equal(Created, await app.SignUpAsync("north", "ann"));
+        Assert.Equal(Conflict, await app.PostAsync("north/customers", new SignUp("ann", "another@example.com")));
+        Assert.Equal(UnprocessableEntity, await app.PostAsync(Anns, s_room with { Night = new(2020, 1, 1) }));
+        Assert.Equal("Healthy", await app.Client.GetStringAsync(new Uri("/health/live", UriKind.Relative)));
 
         Assert.Equal(OK, await app.PostAsync(Anns, s_room));
         Assert.False(Assert.Single(await app.ListAsync(Anns)).IsPaid);

@@ -65,14 +65,19 @@ internal sealed class OutboxScenario : IScenario
             return (count / committing, count / watch.Elapsed.TotalSeconds, (Cpu - cpu).TotalMicroseconds / count);
         }
 
-        /// <summary>Copies a row in the server, each copy with its own id and as its own transaction, and has them relayed.</summary>
+        /// <summary>Copies a row in the server, each copy with its own id and transaction and the next account, and has them relayed.
+        /// </summary>
         public async Task FillAsync(long count)
         {
             var prefix = Guid.CreateVersion7().ToString()[..24];
+            var accounts = string.Join(',', BenchmarkBook.AccountNames(arguments.Accounts));
+            var original = BenchmarkBook.AccountName((int)((_queued + 1) % arguments.Accounts));
             await CommitAsync($"""
                 insert into daybook_outbox
                 select left(key, 16) || 'f' || lpad(to_hex(n), 15, '0') || right(key, 10),
-                    overlay(content placing '{prefix}' || lpad(to_hex(n), 12, '0') from strpos(content, '"id":"') + 6)
+                    overlay(regexp_replace(content, '(?<=["/]){original}(?=")',
+                        (string_to_array('{accounts}', ','))[1 + n % {arguments.Accounts}], 'g')
+                        placing '{prefix}' || lpad(to_hex(n), 12, '0') from strpos(content, '"id":"') + 6)
                 from (select * from daybook_outbox order by key desc limit 1) last, generate_series(2, {count}) n
                 """);
             _queued += count - 1;

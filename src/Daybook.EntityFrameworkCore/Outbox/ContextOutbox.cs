@@ -1,112 +1,84 @@
 using Daybook.Outboxes;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Daybook.EntityFrameworkCore;
 
-/// <summary>The commands that one context has queued. Their rows are tracked entities, so they share the fate of its other changes.
+/// <summary>
+/// The commands that one context has queued. Their rows are tracked entities, so they share the fate of its other changes. EF Core's
+/// callbacks can nest or be skipped, so each call reads the rows' states and the transaction from the context.
 /// </summary>
 internal sealed class ContextOutbox(DbContext context)
 {
-    private readonly List<Queued> _tracked = [];
-    private readonly HashSet<Queued> _unrepeated = []; // queued outside _strategy, and saved inside it
-    private ExecutionStrategy? _strategy;
+    private readonly TrackedRows _rows = new(context);
     private OutboxTransaction? _transaction;
     private string? _lastKey;
-    private bool _isSaving;
+    private bool _hasNewRows;
+
+    /// <summary>A failed save leaves it too high. That only makes a later command encrypt its personal data synchronously.</summary>
+    private int _openSaves;
 
     public DbContextId Lease { get; } = context.ContextId;
 
     /// <summary>The last transaction that was passed to <c>UseTransaction</c>.</summary>
     public Guid? Borrowed { get; set; }
 
+    /// <summary>Null outside a transaction.</summary>
+    private OutboxTransaction? Current => OutboxTransaction.IdentityIn(context) is not { } identity ? null
+        : identity.Equals(_transaction?.Identity) ? _transaction
+        : _transaction = new(context, Borrowed);
+
+    public OutboxTransaction? Find(Guid transaction) => transaction.Equals(_transaction?.Identity) ? _transaction : null;
+
     public QueuedCommand Add(OutboxDraft draft)
     {
-        var (queued, rows) = (new Queued(draft), EntityOutboxTable.RowsOf(context));
-        if (_isSaving) // the caller is an interceptor that runs after ours
-            FillAsync(queued, CancellationToken.None).GetAwaiter().GetResult();
-        rows.Add(queued.Row);
-        _tracked.Add(queued);
-        return draft.ToQueued(_ => new(queued.Transaction!.HasEnded()));
+        var row = new QueuedRow(context, draft) { Origin = Current, FollowsSave = Current is { HasSaved: true } };
+        if (_openSaves > 0) // the caller may be an interceptor that runs after ours
+            FillAsync(row, CancellationToken.None).GetAwaiter().GetResult();
+        _rows.Add(row);
+        return row.ToQueued();
     }
 
     public async Task BeginSaveAsync(CancellationToken cancellationToken)
     {
-        _tracked.RemoveAll(TryDetach);
-        RequireNoneLostByRetry();
-        if (_transaction?.IsCurrent() != true)
+        _openSaves++;
+        if (_rows.IsEmpty)
+            return;
+        foreach (var row in _rows.PrepareSave(Current))
         {
-            // The rows of a failed save keep their keys, and later ones follow them.
-            (_transaction, _lastKey) = (null, _tracked.Exists(each => each.Draft.Key is not null) ? _lastKey : null);
+            _hasNewRows = true;
+            if (row.Key is null)
+                await FillAsync(row, cancellationToken).ConfigureAwait(false);
+            row.PublishKey();
         }
-        foreach (var queued in _tracked)
-            await FillAsync(queued, cancellationToken).ConfigureAwait(false);
-        _isSaving = true;
-        context.SaveChangesFailed += OnSaveFailed; // interceptors are not told of a concurrency conflict
+    }
+
+    /// <summary>Precedes each statement of a save. Only then are the connection and the transaction final.</summary>
+    public async Task BeginStatementAsync(bool isAsync, CancellationToken cancellationToken)
+    {
+        Current?.HasSaved = true;
+        if (_rows.IsEmpty || (!_hasNewRows && Current is { Written: not null }) || _rows.Unsaved() is not [var first, ..] rows)
+            return;
+        await ((EntityOutboxTable)first.Draft.Table).Check.RequireTableAsync(context, isAsync, cancellationToken).ConfigureAwait(false);
+        var transaction = Current ?? (_transaction = new(context, null));
+        rows.ForEach(row => row.NoteWriter(transaction));
+        _hasNewRows = false;
     }
 
     public void EndSave(Exception? failure)
     {
-        _isSaving = false;
-        context.SaveChangesFailed -= OnSaveFailed;
+        if (failure is null)
+            _openSaves--;
         _transaction?.EndSave(failure);
     }
 
-    public void EndCommit(Guid transaction, Exception? failure)
+    /// <summary>The context is disposed, or returns to its pool.</summary>
+    public void End() => _rows.End();
+
+    /// <summary>Rows that are saved together, or in one transaction, have consecutive keys.</summary>
+    private async Task FillAsync(QueuedRow row, CancellationToken cancellationToken)
     {
-        if (_transaction?.Id == transaction)
-            _transaction.End(failure);
-    }
-
-    private void OnSaveFailed(object? sender, SaveChangesFailedEventArgs e) => EndSave(e.Exception);
-
-    /// <summary>A retry does not write a row again that an earlier attempt has saved, so it would commit without the command.</summary>
-    private void RequireNoneLostByRetry()
-    {
-        var strategy = ExecutionStrategy.Current;
-        if (strategy != _strategy)
-            _unrepeated.Clear();
-        _strategy = strategy;
-        if (strategy is not { RetriesOnFailure: true })
-            return;
-        if (_unrepeated.Except(_tracked).Any(each => each.Transaction?.MayHaveUndoneSaves() == true))
-        {
-            _unrepeated.Clear();
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                "A command was queued before the execution strategy started, and saved in an attempt that may have rolled back. This " +
-                "attempt would commit without it. Call Enqueue inside the strategy, with a CommandId that is created outside.");
-        }
-        _unrepeated.UnionWith(_tracked.Where(each => !each.IsInStrategy));
-    }
-
-    private bool TryDetach(Queued queued)
-    {
-        var entry = EntityOutboxTable.RowsOf(context).Entry(queued.Row);
-        if (entry.State == EntityState.Added)
-            return false;
-        entry.State = EntityState.Detached;
-        return true;
-    }
-
-    private async Task FillAsync(Queued queued, CancellationToken cancellationToken)
-    {
-        (queued.Transaction = _transaction ??= new(context, Borrowed)).Add(queued.Draft);
-        if (queued.Draft.Key is not null)
-            return;
-        queued.Row[EntityOutboxTable.Content] = await queued.Draft.SealAsync(cancellationToken).ConfigureAwait(false);
-        queued.Row[EntityOutboxTable.Key] = _lastKey = queued.Draft.Key = queued.Draft.KeyAfter(_lastKey);
-    }
-
-    private sealed class Queued(OutboxDraft draft)
-    {
-        public OutboxDraft Draft => draft;
-
-        public bool IsInStrategy { get; } = ExecutionStrategy.Current is not null;
-
-        /// <summary>Until it is filled, the database rejects it.</summary>
-        public Dictionary<string, object> Row { get; } = [];
-
-        /// <summary>The last transaction that has tried to save it.</summary>
-        public OutboxTransaction? Transaction { get; set; }
+        var key = row.Draft.KeyAfter(Current is { Written: not null } || _rows.HasUnsavedKey() ? _lastKey : null);
+        await row.FillAsync(key, cancellationToken).ConfigureAwait(false);
+        (_lastKey, _hasNewRows) = (key, true);
     }
 }

@@ -1,104 +1,81 @@
-using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Daybook.Outboxes;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Rows = System.Linq.IQueryable<System.Collections.Generic.Dictionary<string, object>>;
 
 namespace Daybook.EntityFrameworkCore;
 
-/// <summary>The outbox table of a context. Each call has its own scope and context.</summary>
-internal sealed class EntityOutboxTable(IServiceProvider services, Func<IServiceProvider, DbContext> resolve) : IOutboxTable
+/// <summary>The outbox table of a context.</summary>
+internal sealed class EntityOutboxTable(RelayContexts contexts) : IOutboxTable
 {
     public const string Entity = "DaybookOutbox", Id = "id", Key = "key", Content = "content";
 
-    private readonly ConcurrentDictionary<TableAddress, bool> _verified = new();
+    public TableCheck Check { get; } = new(contexts);
 
     public static IOutboxTable Of<TContext>(IServiceProvider services)
         where TContext : DbContext => services.GetService<IServiceProviderIsService>()?.IsService(typeof(TContext)) == false
         ? throw new DaybookException(ErrorCode.InvalidArgument, $"The outbox needs {typeof(TContext).Name}; call AddDbContext.")
-        : new EntityOutboxTable(services, scope => scope.GetRequiredService<TContext>());
+        : new EntityOutboxTable(new(services, scope => scope.GetRequiredService<TContext>()));
 
     public static DbSet<Dictionary<string, object>> RowsOf(DbContext context) => context.Model.FindEntityType(Entity) is not null
         ? context.Set<Dictionary<string, object>>(Entity)
         : throw new DaybookException(ErrorCode.InvalidArgument,
             $"The model of {context.GetType().Name} has no outbox table. Call AddDaybookOutbox in OnModelCreating, and add a migration.");
 
-    /// <summary>Rejects a context whose database depends on the request, since the relay would never see its rows.</summary>
-    public void RequireSameDatabase(DbContext context)
+    public async Task ReserveAsync(CancellationToken cancellationToken)
     {
-        var address = TableAddress.Of(context);
-        if (_verified.ContainsKey(address))
-            return;
-        if (IdentifyUnlessAt(address) is { } relayed && relayed != address.Identify(context))
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"This {context.GetType().Name} uses another database or schema than one that is created outside a request, so the " +
-                "relay would not find the command. An outbox needs one table for all requests.");
-        _verified[address] = true;
+        contexts.Reserve();
+        await Check.RefreshAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    public async IAsyncEnumerable<OutboxRow> ReadAsync(
-        string first, int limit, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var scope = services.CreateAsyncScope();
-        await using var disposing = scope.ConfigureAwait(false);
-        var context = resolve(scope.ServiceProvider);
-        // The command is run directly, or each poll would appear in the application's log.
+    public Task ReleaseAsync() => contexts.ReleaseAsync();
+
 #pragma warning disable CA1309, CA1310 // translated to SQL
-        using var command = RowsOf(context).IgnoreQueryFilters()
-            .Select(row => new { Key = EF.Property<string>(row, Key), Content = EF.Property<string>(row, Content) })
-            .Where(row => string.Compare(row.Key, first) >= 0).OrderBy(row => row.Key).Take(limit).CreateDbCommand();
+    public IAsyncEnumerable<OutboxRow> ReadAsync(string first, int limit, CancellationToken cancellationToken) => QueryAsync(
+        rows => rows.Where(row => string.Compare(EF.Property<string>(row, Key), first) >= 0)
+            .OrderBy(row => EF.Property<string>(row, Key)).Take(limit),
+        cancellationToken);
 #pragma warning restore CA1309, CA1310
-        await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-            await using var reading = reader.ConfigureAwait(false);
-            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
-                yield return new(reader.GetString(0), reader.GetString(1));
-        }
-        finally
-        {
-            await context.Database.CloseConnectionAsync().ConfigureAwait(false);
-        }
-    }
+
+    /// <summary>The database generates the ids, so the order does not depend on the clocks of processes.</summary>
+    public IAsyncEnumerable<OutboxRow> ReadInOrderAsync(int limit, CancellationToken cancellationToken) =>
+        QueryAsync(rows => rows.OrderBy(row => EF.Property<long>(row, Id)).Take(limit), cancellationToken);
+
+    public Task<long> CountAsync(CancellationToken cancellationToken) =>
+        UseAsync(rows => rows.LongCountAsync(cancellationToken), cancellationToken);
 
     public Task<bool> ContainsAsync(string key, CancellationToken cancellationToken) =>
-        UseAsync(rows => rows.AnyAsync(row => EF.Property<string>(row, Key) == key, cancellationToken));
+        UseAsync(rows => rows.AnyAsync(row => EF.Property<string>(row, Key) == key, cancellationToken), cancellationToken);
 
-    public Task UpdateAsync(OutboxRow row, CancellationToken cancellationToken) => UseAsync(rows => rows
-        .Where(each => EF.Property<string>(each, Key) == row.Key)
-        .ExecuteUpdateAsync(set => set.SetProperty(each => EF.Property<string>(each, Content), row.Content), cancellationToken));
+    public Task UpdateAsync(OutboxRow row, CancellationToken cancellationToken) => UseAsync(
+        rows => rows.Where(each => EF.Property<string>(each, Key) == row.Key)
+            .ExecuteUpdateAsync(set => set.SetProperty(each => EF.Property<string>(each, Content), row.Content), cancellationToken),
+        cancellationToken);
 
     public Task DeleteAsync(IReadOnlyList<string> keys, CancellationToken cancellationToken)
     {
         var list = keys.ToList();
-        return UseAsync(rows => rows.Where(row => list.Contains(EF.Property<string>(row, Key))).ExecuteDeleteAsync(cancellationToken));
+        return UseAsync(
+            rows => rows.Where(row => list.Contains(EF.Property<string>(row, Key))).ExecuteDeleteAsync(cancellationToken),
+            cancellationToken);
     }
 
-    /// <returns>The identity of the relay's table; null if it has this address, which needs no query.</returns>
-    private string? IdentifyUnlessAt(TableAddress address)
+    private async IAsyncEnumerable<OutboxRow> QueryAsync(Func<Rows, Rows> query, [EnumeratorCancellation] CancellationToken token)
     {
-        // The relay sees neither the caller's transaction, nor a tenant that flows with the request.
-        Task<string?> identifying;
-#pragma warning disable RS0030 // Enqueue is synchronous, so this must not wait for a thread of the pool
-        using (ExecutionContext.SuppressFlow())
-            identifying = Task.Factory.StartNew<string?>(Identify, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-#pragma warning restore RS0030
-        return identifying.GetAwaiter().GetResult();
-
-        string? Identify()
-        {
-            using var scope = services.CreateScope();
-            var context = resolve(scope.ServiceProvider);
-            var own = TableAddress.Of(context);
-            return own == address ? null : own.Identify(context);
-        }
+        if (contexts.Facts is { SharesConnection: true, IsInMemory: true })
+            yield break; // nothing can be queued there, and a test that queues nothing may use it
+        var lease = await contexts.TakeAsync(token).ConfigureAwait(false);
+        await using var returning = lease.ConfigureAwait(false);
+        // The command is run directly, or each poll would appear in the application's log.
+        using var command = query(RowsOf(lease.Context).IgnoreQueryFilters())
+            .Select(row => new { Key = EF.Property<string>(row, Key), Content = EF.Property<string>(row, Content) }).CreateDbCommand();
+        var reader = lease.Succeeded(await command.ExecuteReaderAsync(token).ConfigureAwait(false));
+        await using var reading = reader.ConfigureAwait(false);
+        while (await reader.ReadAsync(token).ConfigureAwait(false))
+            yield return new(reader.GetString(0), reader.GetString(1));
     }
 
-    private async Task<T> UseAsync<T>(Func<IQueryable<Dictionary<string, object>>, Task<T>> use)
-    {
-        var scope = services.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
-            return await use(RowsOf(resolve(scope.ServiceProvider)).IgnoreQueryFilters()).ConfigureAwait(false);
-    }
+    private Task<T> UseAsync<T>(Func<Rows, Task<T>> use, CancellationToken cancellationToken) =>
+        contexts.UseAsync(context => use(RowsOf(context).IgnoreQueryFilters()), cancellationToken);
 }

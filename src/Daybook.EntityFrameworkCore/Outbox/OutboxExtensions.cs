@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Daybook.EntityFrameworkCore;
 
@@ -21,8 +22,7 @@ public static class OutboxExtensions
                 throw new DaybookException(ErrorCode.InvalidArgument, $"{name} is the outbox of two books. Give each its own context.");
             services.AddKeyedSingleton(
                 typeof(TContext), (root, _) => new OutboxInterceptor(name, () => root.GetRequiredKeyedService<IDaybook>(key)));
-            services.ConfigureDbContext<TContext>(
-                (provider, options) => options.AddInterceptors(provider.GetRequiredKeyedService<OutboxInterceptor>(typeof(TContext))));
+            services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(OutboxConfiguration<>)));
         });
         return builder;
     }
@@ -51,17 +51,18 @@ public static class OutboxExtensions
     /// if that transaction commits, and never otherwise.</summary>
     /// <param name="context">A context from the container.</param>
     /// <param name="command">The command. It runs in the scope of the caller's tenant.</param>
-    /// <param name="id">Its id; null for a new one. Inside a retrying execution strategy, pass one that was created outside.</param>
+    /// <param name="id">Its id; null for a new one. Inside a retrying execution strategy, pass one that was created outside. It
+    /// replaces an unsaved command with the same id.</param>
     /// <param name="options">Its user, correlation and other options.</param>
     /// <exception cref="DaybookException">The command is invalid, or the context has no outbox. Nothing was added.</exception>
     public static QueuedCommand Enqueue(this DbContext context, object command, CommandId? id = null, CommandOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(context);
         ArgumentNullException.ThrowIfNull(command);
-        var interceptors = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors;
-        var outbox = interceptors?.OfType<OutboxInterceptor>().FirstOrDefault() ?? throw new DaybookException(ErrorCode.InvalidArgument,
+        var outbox = OutboxInterceptor.AllOf(context).OfType<OutboxInterceptor>().FirstOrDefault() ?? throw new DaybookException(
+            ErrorCode.InvalidArgument,
             $"This context has no outbox. Call AddOutbox<{context.GetType().Name}>() inside AddDaybook, and take the context from the " +
-            "container. Its constructor must accept DbContextOptions.");
+            "container. Its constructor must accept the DbContextOptions that AddDbContext registers.");
         if (id is null && ExecutionStrategy.Current is { RetriesOnFailure: true })
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "The execution strategy may run this code again, which would queue the command twice. Create a CommandId before the " +

@@ -3,18 +3,23 @@ using System.Runtime.CompilerServices;
 using Daybook.Outboxes;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Daybook.EntityFrameworkCore;
 
 /// <summary>Reports the saves and transactions of each context to its <see cref="ContextOutbox"/>.</summary>
-internal sealed class OutboxInterceptor(string name, Func<IDaybook> book) : ISaveChangesInterceptor, IDbTransactionInterceptor
+internal sealed class OutboxInterceptor(string name, Func<IDaybook> book)
+    : ISaveChangesInterceptor, IDbCommandInterceptor, IDbTransactionInterceptor
 {
     private readonly ConditionalWeakTable<DbContext, ContextOutbox> _contexts = [];
+
+    public static IEnumerable<IInterceptor> AllOf(DbContext context) =>
+        context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
 
     public QueuedCommand Enqueue(DbContext context, object command, CommandId? id, CommandOptions? options)
     {
         var draft = new OutboxDraft(book(), name, command, id, options);
-        ((EntityOutboxTable)draft.Table).RequireSameDatabase(context);
+        ((EntityOutboxTable)draft.Table).Check.RequireAddress(context);
         return Of(context).Add(draft);
     }
 
@@ -28,6 +33,23 @@ internal sealed class OutboxInterceptor(string name, Func<IDaybook> book) : ISav
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
     {
         await Of(eventData.Context!).BeginSaveAsync(cancellationToken).ConfigureAwait(false);
+        return result;
+    }
+
+    public InterceptionResult<DbDataReader> ReaderExecuting(
+        DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result)
+    {
+        if (eventData is { CommandSource: CommandSource.SaveChanges, Context: { } context })
+            Of(context).BeginStatementAsync(isAsync: false, CancellationToken.None).GetAwaiter().GetResult();
+        return result;
+    }
+
+    public async ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
+        DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result,
+        CancellationToken cancellationToken = default)
+    {
+        if (eventData is { CommandSource: CommandSource.SaveChanges, Context: { } context })
+            await Of(context).BeginStatementAsync(isAsync: true, cancellationToken).ConfigureAwait(false);
         return result;
     }
 
@@ -46,11 +68,6 @@ internal sealed class OutboxInterceptor(string name, Func<IDaybook> book) : ISav
     public Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default) =>
         Run(() => SaveChangesFailed(eventData));
 
-    public void SaveChangesCanceled(DbContextEventData eventData) => Of(eventData.Context!).EndSave(new OperationCanceledException());
-
-    public Task SaveChangesCanceledAsync(DbContextEventData eventData, CancellationToken cancellationToken = default) =>
-        Run(() => SaveChangesCanceled(eventData));
-
     public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
         if (eventData.Context is { } context)
@@ -62,16 +79,26 @@ internal sealed class OutboxInterceptor(string name, Func<IDaybook> book) : ISav
         DbConnection connection, TransactionEventData eventData, DbTransaction result, CancellationToken cancellationToken = default) =>
         new(TransactionUsed(connection, eventData, result));
 
-    public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) => EndCommit(eventData, null);
+    public InterceptionResult TransactionCommitting(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
+    {
+        Find(eventData)?.BeginCommit();
+        return result;
+    }
+
+    public ValueTask<InterceptionResult> TransactionCommittingAsync(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
+        CancellationToken cancellationToken = default) => new(TransactionCommitting(transaction, eventData, result));
+
+    public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) => Find(eventData)?.EndCommit(null);
 
     public Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) =>
-        Run(() => EndCommit(eventData, null));
+        Run(() => TransactionCommitted(transaction, eventData));
 
     public void TransactionFailed(DbTransaction transaction, TransactionErrorEventData eventData)
     {
         if (eventData.Action == "Commit")
-            EndCommit(eventData, eventData.Exception);
+            Find(eventData)?.EndCommit(eventData.Exception);
     }
 
     public Task TransactionFailedAsync(
@@ -84,17 +111,17 @@ internal sealed class OutboxInterceptor(string name, Func<IDaybook> book) : ISav
         return Task.CompletedTask;
     }
 
-    private void EndCommit(TransactionEventData eventData, Exception? failure)
-    {
-        if (eventData.Context is { } context)
-            Of(context).EndCommit(eventData.TransactionId, failure);
-    }
+    private OutboxTransaction? Find(TransactionEventData eventData) =>
+        eventData.Context is { } context ? Of(context).Find(eventData.TransactionId) : null;
 
     /// <summary>Each lease of a pooled context starts afresh.</summary>
     private ContextOutbox Of(DbContext context)
     {
         if (!_contexts.TryGetValue(context, out var outbox) || outbox.Lease != context.ContextId)
+        {
             _contexts.AddOrUpdate(context, outbox = new(context));
+            ContextEnd.Watch(context, outbox.End);
+        }
         return outbox;
     }
 }

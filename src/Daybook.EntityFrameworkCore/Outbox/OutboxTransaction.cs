@@ -1,77 +1,71 @@
-using System.Collections.Concurrent;
 using System.Transactions;
 using Daybook.Outboxes;
 using Microsoft.EntityFrameworkCore;
 
 namespace Daybook.EntityFrameworkCore;
 
-/// <summary>Follows the transaction in which a context saves commands: an explicit one, an ambient one, or that of a single save.</summary>
+/// <summary>
+/// A transaction of a context: an explicit one, an ambient one, or a single statement. It only explains why a command has neither a row
+/// nor an outcome, and wakes the relay. A commit is in doubt from its start, so a skipped callback never makes it look rolled back.
+/// </summary>
 internal sealed class OutboxTransaction
 {
-    private readonly ConcurrentQueue<OutboxDraft> _drafts = [];
     private readonly DbContext _context;
     private readonly DbContextId _lease;
-    private readonly Transaction? _ambient;
     private readonly bool _isBorrowed;
-    private volatile bool _hasEnded, _hasCommitted;
+    private volatile bool _hasEnded, _hasCommitted, _isInDoubt;
 
     public OutboxTransaction(DbContext context, Guid? borrowed)
     {
-        (_context, _lease, Id) = (context, context.ContextId, context.Database.CurrentTransaction?.TransactionId);
-        (_isBorrowed, _ambient) = (Id is not null && Id == borrowed, Id is null ? Ambient : null);
-        if (_ambient is not null)
-            _ambient.TransactionCompleted += (_, e) => EndAmbient(e.Transaction?.TransactionInformation.Status);
+        (_context, _lease, Identity) = (context, context.ContextId, IdentityIn(context));
+        _isBorrowed = Identity is Guid id && id == borrowed; // its owner ends it without telling the context
+        _isInDoubt = _isBorrowed || Identity is null;
+        if (Identity is Transaction ambient)
+            ambient.TransactionCompleted += (_, e) => End(e.Transaction?.TransactionInformation.Status);
     }
 
-    /// <summary>Null unless it is explicit.</summary>
-    public Guid? Id { get; }
+    /// <summary>The id of an explicit transaction, an ambient transaction, or null for a single statement.</summary>
+    public object? Identity { get; }
 
-    private Transaction? Ambient => _context.Database.GetEnlistedTransaction() ?? Transaction.Current;
+    /// <summary>One of the commands that it has written.</summary>
+    public OutboxDraft? Written { get; set; }
 
-    public void Add(OutboxDraft draft)
-    {
-        draft.IsInDoubt |= _isBorrowed; // its owner ends it without telling the context
-        _drafts.Enqueue(draft);
-    }
+    /// <summary>Whether a save has written anything in it.</summary>
+    public bool HasSaved { get; set; }
 
-    /// <summary>Whether the context's next save joins it.</summary>
-    public bool IsCurrent() => !_hasEnded && (_ambient is not null ? _ambient == Ambient : Id is not null && IsOpenInContext());
+    public bool HasCommitted => _hasCommitted;
 
-    public bool HasEnded() => _hasEnded || _isBorrowed || (Id is not null && !IsOpenInContext());
+    public bool IsInDoubt => _isInDoubt;
 
-    /// <summary>Whether it spanned saves, and has ended without a commit that is known to have succeeded.</summary>
-    public bool MayHaveUndoneSaves() => !_isBorrowed && (Id is not null || _ambient is not null) && HasEnded() && !_hasCommitted;
+    public bool HasEnded => _hasEnded || _isBorrowed || Identity is null || (Identity is Guid && !IsOpenInContext());
+
+    /// <summary>Whether it has ended without a commit that is known to have succeeded.</summary>
+    public bool MayHaveRolledBack => !_isBorrowed && HasEnded && !_hasCommitted;
+
+    public static object? IdentityIn(DbContext context) =>
+        (object?)context.Database.CurrentTransaction?.TransactionId ?? context.Database.GetEnlistedTransaction() ?? Transaction.Current;
+
+    public void BeginCommit() => _isInDoubt = true;
+
+    public void EndCommit(Exception? failure) => End(failure is null ? TransactionStatus.Committed
+        : OutboxDraft.MayHaveCommitted(failure) ? TransactionStatus.InDoubt
+        : TransactionStatus.Aborted);
 
     public void EndSave(Exception? failure)
     {
-        if (Id is null && _ambient is null)
-            End(failure);
+        if (Identity is null)
+            EndCommit(failure);
         else if (_isBorrowed)
-            Announce();
+            Written?.Announce();
     }
 
-    public void End(Exception? failure) => End(failure, hasCommitted: failure is null);
-
-    private void EndAmbient(TransactionStatus? status) =>
-        End(status == TransactionStatus.InDoubt ? new TimeoutException() : null, status == TransactionStatus.Committed);
-
-    private void End(Exception? failure, bool hasCommitted)
+    private void End(TransactionStatus? status)
     {
-        foreach (var draft in _drafts)
-        {
-            draft.HasCommitted |= hasCommitted;
-            if (failure is not null)
-                draft.NoteFailure(failure);
-        }
-        _hasCommitted = hasCommitted;
+        if (_hasEnded)
+            return;
+        (_hasCommitted, _isInDoubt) = (status == TransactionStatus.Committed, status is TransactionStatus.InDoubt or null);
         _hasEnded = true;
-        Announce();
-    }
-
-    private void Announce()
-    {
-        if (_drafts.TryPeek(out var first))
-            first.Announce();
+        Written?.Announce();
     }
 
     /// <summary>Disposing a transaction rolls it back without any event.</summary>
@@ -79,7 +73,7 @@ internal sealed class OutboxTransaction
     {
         try
         {
-            return _context.ContextId == _lease && _context.Database.CurrentTransaction?.TransactionId == Id;
+            return _context.ContextId == _lease && Equals(_context.Database.CurrentTransaction?.TransactionId, Identity);
         }
         catch (ObjectDisposedException)
         {

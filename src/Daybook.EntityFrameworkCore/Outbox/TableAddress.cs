@@ -5,20 +5,31 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Daybook.EntityFrameworkCore;
 
-/// <summary>How a context reaches its outbox table. Different addresses can lead to one table, as through a pooler.</summary>
+/// <summary>How a context is configured to reach its outbox table. Different addresses can lead to one table, as through a pooler, and
+/// one address to different tables, as with an interceptor.</summary>
 internal sealed record TableAddress(string Database, string Table, string? Connection)
 {
-    public static TableAddress Of(DbContext context)
+    public static bool IsSqlite(DbContext context) => context.Database.ProviderName == "Microsoft.EntityFrameworkCore.Sqlite";
+
+    public static TableAddress Of(DbContext context) =>
+        new(context.Database.GetDbConnection().Database, TableOf(context), context.Database.GetConnectionString());
+
+    /// <summary>Finds out which table an open connection leads to. PostgreSQL is asked; elsewhere only the names are known.</summary>
+    public static async Task<string> IdentifyAsync(DbContext context, bool isAsync, CancellationToken cancellationToken)
     {
-        var (entity, connection) = (EntityOutboxTable.RowsOf(context).EntityType, context.Database.GetDbConnection());
-        var isSqlite = context.Database.ProviderName == "Microsoft.EntityFrameworkCore.Sqlite"; // all its databases are called "main"
-        return new(isSqlite ? connection.ConnectionString : connection.Database,
-            context.GetService<ISqlGenerationHelper>().DelimitIdentifier(entity.GetTableName()!, entity.GetSchema()),
-            context.Database.GetConnectionString());
+        var (connection, table) = (context.Database.GetDbConnection(), TableOf(context));
+        if (context.Database.ProviderName != "Npgsql.EntityFrameworkCore.PostgreSQL")
+            return $"{(connection.DataSource is "" ? connection.ConnectionString : connection.DataSource)}/{connection.Database}/{table}";
+        using var command = connection.CreateCommand();
+        var name = command.CreateParameter();
+        (command.CommandText, name.Value) = (TableIdentity.Query("$1"), table);
+        command.Parameters.Add(name);
+        return (string)(isAsync ? await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) : command.ExecuteScalar())!;
     }
 
-    /// <summary>Asks PostgreSQL which table it is. With other providers, only the names are known.</summary>
-    public string Identify(DbContext context) => context.Database.ProviderName != "Npgsql.EntityFrameworkCore.PostgreSQL"
-        ? $"{Database}/{Table}"
-        : context.Database.SqlQueryRaw<string>(TableIdentity.Query("{0}"), Table).AsEnumerable().Single();
+    private static string TableOf(DbContext context)
+    {
+        var entity = EntityOutboxTable.RowsOf(context).EntityType;
+        return context.GetService<ISqlGenerationHelper>().DelimitIdentifier(entity.GetTableName()!, entity.GetSchema());
+    }
 }

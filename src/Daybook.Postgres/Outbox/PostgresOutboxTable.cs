@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using System.Transactions;
 using Daybook.Outboxes;
+using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
 using Npgsql;
 
@@ -10,20 +10,31 @@ namespace Daybook.Postgres.Outbox;
 /// <summary>The statements of the outbox. None keeps anything in its session, so they work through a pooler.</summary>
 internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table) : IOutboxTable
 {
-    private static readonly string s_identity = TableIdentity.Query("$1");
-
-    /// <summary>The connection strings that are known to lead to the table.</summary>
-    private readonly ConcurrentDictionary<string, bool> _verified = new() { [source.ConnectionString] = true };
-
-    // The server makes the key, because Npgsql reuses its transaction objects. The setting counts within the transaction.
-    private readonly string _insert = $"""
-        insert into {table} (key, content) values (
-            lpad(to_hex((extract(epoch from now()) * 1000000)::bigint), 16, '0')
-                || lpad(to_hex(pg_current_xact_id()::text::bigint), 16, '0') || '-'
-                || lpad(set_config('daybook.queued', (concat('0', current_setting('daybook.queued', true))::int + 1)::text, true), 9, '0'),
-            $1)
+    // The server makes the key, because Npgsql reuses its transaction objects. A setting holds the transaction's previous key.
+    // A row's place is the server's time, or follows the last row if that clock was set back. Serializable transactions do not look for
+    // that row, since they would all conflict.
+    private readonly string _insert = $$"""
+        insert into {{table}} (key, content)
+        select set_config('daybook.key', case
+            when previous = '' then place || lpad(to_hex(pg_current_xact_id()::text::bigint), 16, '0') || '-000000001'
+            else concat(case when $2 or length(previous) > 42 then place || '.' end,
+                left(right(previous, 42), 33), lpad((right(previous, 9)::int + 1)::text, 9, '0')) end, true), $1
+        from (
+            select previous, lpad(to_hex(('x' || left(greatest(clock, previous, (
+                select key from {{table}}
+                where key > clock and key < '001' and current_setting('transaction_isolation') <> 'serializable'
+                order by key desc limit 1)), 16))::bit(64)::bigint + 1), 16, '0') as place
+            from (select concat(current_setting('daybook.key', true)) as previous,
+                lpad(to_hex((extract(epoch from clock_timestamp()) * 1000000)::bigint), 16, '0') as clock) given
+            offset 0) placed
+        where $3 in ('', ({{TableIdentity.Query("$4")}}))
         returning key, pg_current_xact_id()::text
         """;
+
+    private readonly ConcurrentDictionary<string, bool> _verified = new();
+    private volatile string? _identity;
+
+    private ApplicationSource Connections { get; } = new(source);
 
     public static string NameOf(string table, string? schema)
     {
@@ -31,30 +42,42 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table)
         return string.IsNullOrEmpty(schema) ? Identifier.Quoted(table) : $"{Identifier.Quoted(schema)}.{Identifier.Quoted(table)}";
     }
 
+    /// <summary>The insert checks that its table is the relay's, which a pooler or an alias may reach under other names. A process without
+    /// an open book trusts the data source's connection string, rather than wait for a second connection.</summary>
     public async ValueTask<(string Key, string Transaction)> InsertAsync(
-        NpgsqlTransaction transaction, string content, CancellationToken cancellationToken)
+        NpgsqlTransaction transaction, string content, bool allowsPrefix, CancellationToken cancellationToken)
     {
         _ = transaction.IsolationLevel; // throws once the transaction has ended, when the insert would commit on its own
         var connection = transaction.Connection!;
-        if (!_verified.ContainsKey(connection.ConnectionString))
+        if (connection.ConnectionString != source.ConnectionString && !_verified.ContainsKey(connection.ConnectionString))
             await VerifyAsync(connection, cancellationToken).ConfigureAwait(false);
-        using var command = new NpgsqlCommand(_insert, connection, transaction) { Parameters = { new() { Value = content } } };
-        var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        await using (reader.ConfigureAwait(false))
-        {
-            await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
-            return (reader.GetString(0), reader.GetString(1));
-        }
+        if (await TryAsync(_identity ?? "").ConfigureAwait(false) is [var row])
+            return row;
+        return await TryAsync(await IdentifyAsync(cancellationToken).ConfigureAwait(false)).ConfigureAwait(false) is [var verified]
+            ? verified
+            : throw OtherTable(connection);
+
+        Task<List<(string, string)>> TryAsync(string identity) => connection.QueryAsync(
+            _insert, reader => (reader.GetString(0), reader.GetString(1)), cancellationToken, content, allowsPrefix, identity, table);
     }
 
-    public async ValueTask<bool> HasEndedAsync(string transaction, CancellationToken cancellationToken) =>
-        await RunAsync("select pg_visible_in_snapshot($1::xid8, pg_current_snapshot())", [transaction], cancellationToken)
-            .ConfigureAwait(false) is true;
+    /// <returns>Null while the transaction is open.</returns>
+    public async ValueTask<bool?> HasRolledBackAsync(string transaction, CancellationToken cancellationToken) => (bool?)await RunAsync(
+        "select (pg_xact_status($1::xid8) = 'aborted') is true where pg_visible_in_snapshot($1::xid8, pg_current_snapshot())",
+        [transaction], cancellationToken).ConfigureAwait(false);
+
+    public Task ReserveAsync(CancellationToken cancellationToken) =>
+        _identity is null ? IdentifyAsync(cancellationToken) : Task.CompletedTask;
+
+    public Task ReleaseAsync() => Connections.DisposeAsync().AsTask();
+
+    public async Task<long> CountAsync(CancellationToken cancellationToken) =>
+        (long)(await RunAsync($"select count(*) from {table}", [], cancellationToken).ConfigureAwait(false))!;
 
     public async IAsyncEnumerable<OutboxRow> ReadAsync(
         string first, int limit, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var connection = await source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        var connection = await Connections.OpenPromptlyAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = connection.ConfigureAwait(false);
         using var command = Command(connection, $"select key, content from {table} where key >= $1 order by key limit $2", [first, limit]);
         var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
@@ -80,22 +103,26 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table)
         return command;
     }
 
-    /// <summary>Asks the server, because a pooler, an alias or a list of hosts can lead to the same table under other names.</summary>
+    private static DaybookException OtherTable(NpgsqlConnection connection) => new(ErrorCode.InvalidArgument,
+        $"The transaction is in the database '{connection.Database}' on '{connection.Host}', but the outbox is in another " +
+        "server, database or schema. Open the connection from the data source of AddPostgresOutbox.");
+
+    /// <summary>Checks a new connection string first, because an insert into a missing table would abort the transaction.</summary>
     private async Task VerifyAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        using var outside = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
-        using var command = Command(connection, s_identity, [table]);
-        var found = await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
-        if (!Equals(found, await RunAsync(s_identity, [table], cancellationToken).ConfigureAwait(false)))
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The transaction is in the database '{connection.Database}' on '{connection.Host}', but the outbox is in another " +
-                "server, database or schema. Open the connection from the data source of AddPostgresOutbox.");
+        var found = (string?)await connection.ScalarAsync(TableIdentity.Query("$1"), cancellationToken, table).ConfigureAwait(false);
+        if (found != _identity && found != await IdentifyAsync(cancellationToken).ConfigureAwait(false))
+            throw OtherTable(connection);
         _verified[connection.ConnectionString] = true;
     }
 
+    /// <summary>The identity changes when the server restarts or the table is created again.</summary>
+    private async Task<string> IdentifyAsync(CancellationToken cancellationToken) =>
+        _identity = (string)(await RunAsync(TableIdentity.Query("$1"), [table], cancellationToken).ConfigureAwait(false))!;
+
     private async Task<object?> RunAsync(string sql, object[] values, CancellationToken cancellationToken)
     {
-        var connection = await source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        var connection = await Connections.OpenPromptlyAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = connection.ConfigureAwait(false);
         using var command = Command(connection, sql, values);
         return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);

@@ -66,7 +66,7 @@ internal sealed class ConnectionPool
             throw new PoolBusyException(_longestWait, consumer);
         try
         {
-            var connection = await ConnectAsync(cancellationToken).ConfigureAwait(false);
+            var connection = await ConnectAsync(use, cancellationToken).ConfigureAwait(false);
             WhenClosed(connection, () => Budget.Leave(use, consumer));
             return connection;
         }
@@ -104,8 +104,11 @@ internal sealed class ConnectionPool
             Interlocked.Exchange(ref pending, null)?.Invoke();
     }
 
-    private ValueTask<NpgsqlConnection> ConnectAsync(CancellationToken cancellationToken) =>
-        (_source ?? throw new ObjectDisposedException(nameof(ConnectionPool))).OpenAsync(cancellationToken);
+    /// <summary>Projections and queries may need the type mappings of the application's data source.</summary>
+    private ValueTask<NpgsqlConnection> ConnectAsync(ConnectionUse use, CancellationToken cancellationToken) =>
+        _source is not { } source ? throw new ObjectDisposedException(nameof(ConnectionPool))
+        : use is ConnectionUse.Writer or ConnectionUse.Query ? source.OpenAsync(cancellationToken)
+        : source.OpenPromptlyAsync(cancellationToken);
 
     /// <summary>A book whose ledgers are stored elsewhere cannot tell, and counts as an owner.</summary>
     private bool IsFollower() => _plan.LimitsFollowers && _holds is var holds

@@ -8,6 +8,9 @@ internal abstract class ConnectionSource : IAsyncDisposable
 {
     internal abstract ValueTask<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken);
 
+    /// <summary>The same for work that the application may be waiting for while it holds a connection.</summary>
+    internal virtual ValueTask<NpgsqlConnection> OpenPromptlyAsync(CancellationToken cancellationToken) => OpenAsync(cancellationToken);
+
     /// <summary>Closes the idle connections, and the others when they are returned.</summary>
     internal abstract void Clear();
 
@@ -18,6 +21,10 @@ internal abstract class ConnectionSource : IAsyncDisposable
 internal sealed class ApplicationSource(NpgsqlDataSource source) : ConnectionSource
 {
     private volatile bool _isChecked;
+    private SpareConnections? _spare;
+
+    internal override ValueTask<NpgsqlConnection> OpenPromptlyAsync(CancellationToken cancellationToken) =>
+        LazyInitializer.EnsureInitialized(ref _spare, () => new(source, OpenAsync)).OpenAsync(cancellationToken);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the data source has no arrays.</exception>
     internal override async ValueTask<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken)
@@ -36,9 +43,17 @@ internal sealed class ApplicationSource(NpgsqlDataSource source) : ConnectionSou
         }
     }
 
-    internal override void Clear() => source.Clear();
+    internal override void Clear()
+    {
+        source.Clear();
+        _spare?.Clear();
+    }
 
-    public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public override ValueTask DisposeAsync()
+    {
+        _spare?.Clear();
+        return ValueTask.CompletedTask;
+    }
 
     private async Task CheckAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {

@@ -16,6 +16,7 @@ internal static class AdminCases
         new("AreSideEffectsOffAsync", async book => await book.Admin.AreSideEffectsOffAsync()),
         new("TurnOnSideEffectsAsync", async book => await book.Admin.TurnOnSideEffectsAsync()),
         new("RetireOutboxAsync", async book => await book.Admin.RetireOutboxAsync("postgres")),
+        new("AdoptOutboxRowsAsync", async book => await book.Admin.AdoptOutboxRowsAsync(Guid.NewGuid())),
         new("BackfillUniqueValuesAsync", async book => await book.Admin.BackfillUniqueValuesAsync()),
         new("FindMissingSubjectKeysAsync", async book => await book.Admin.FindMissingSubjectKeysAsync()),
         new("FindUnprotectedEventsAsync", async book => await book.Admin.FindUnprotectedEventsAsync()),

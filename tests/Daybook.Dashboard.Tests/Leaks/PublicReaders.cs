@@ -15,7 +15,7 @@ internal sealed class PublicReaders(MarkedBook book)
         "SendAsync", "AppendAsync", "TruncateAsync", "DisposeAsync", "ForgetAsync", "ReplayAsync", "DropAsync", "Retry", "Skip",
         "AcceptIncompleteAsync", "WaitForAsync", "FinalizeUpgradeAsync", "TurnOnSideEffectsAsync", "RetireReactionAsync", "RedactAsync",
         "BackfillUniqueValuesAsync", "SuspendTenantAsync", "ResumeTenantAsync", "DeleteTenantAsync", "EnterTenant", "LeaveTenant",
-        "RetireOutboxAsync",
+        "RetireOutboxAsync", "AdoptOutboxRowsAsync",
     ];
 
     private static readonly MethodInfo[] s_extensions =

@@ -41,7 +41,8 @@ public sealed partial class MonitoringTests
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
-        builder.AddDaybook(book => book.UseMemory().AddHandlers(typeof(JarHandlers)).AddProjection<Jars, JarRow>().AddReaction<Idle>());
+        builder.AddDaybook(book => new Daybook.Servers.MemoryOutbox().AddTo(
+            book.UseMemory().AddHandlers(typeof(JarHandlers)).AddProjection<Jars, JarRow>().AddReaction<Idle>()));
         builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("Daybook").AddPrometheusExporter());
         await using var app = builder.Build();
         app.MapPrometheusScrapingEndpoint();
@@ -113,7 +114,7 @@ public sealed partial class MonitoringTests
     private static IEnumerable<string> Alerts() =>
         Metric().Matches(File.ReadAllText(Path.Combine(s_files, "alerts.yml"))).Select(found => found.Value).Distinct();
 
-    [GeneratedRegex(@"\bdaybook_(?!book\b|job\b|partition\b|projection\b)\w+")]
+    [GeneratedRegex(@"\bdaybook_(?!book\b|job\b|outbox\b|partition\b|projection\b)\w+")]
     private static partial Regex Metric();
 
     [Reaction("idle")]

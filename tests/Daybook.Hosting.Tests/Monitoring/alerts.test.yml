@@ -12,7 +12,17 @@ tests:
       - { series: 'daybook_projection_lag{daybook_projection="good",daybook_partition="0"}', values: '5000-10x60' }
       - { series: 'daybook_reaction_dead_letters{daybook_projection="reaction:pay",daybook_partition="0"}', values: '0x20 2x20' }
       - { series: 'daybook_job_stuck{daybook_job="retention"}', values: '0x20 2x20' }
+      - { series: 'daybook_outbox_backlog{daybook_outbox="large"}', values: '5x20 20000x20' }
+      - { series: 'daybook_outbox_age_seconds{daybook_outbox="old"}', values: '1x20 90x20' }
     alert_rule_test:
+      - { eval_time: 9m, alertname: DaybookOutboxBacklog, exp_alerts: [] }
+      - eval_time: 19m
+        alertname: DaybookOutboxBacklog
+        exp_alerts:
+          - exp_labels: { severity: warning, daybook_outbox: large }
+            exp_annotations: { summary: 'Commands wait in the outbox large; daybook jobs shows why' }
+          - exp_labels: { severity: warning, daybook_outbox: old }
+            exp_annotations: { summary: 'Commands wait in the outbox old; daybook jobs shows why' }
       - { eval_time: 4m, alertname: DaybookJobStuck, exp_alerts: [] }
       - eval_time: 19m
         alertname: DaybookJobStuck

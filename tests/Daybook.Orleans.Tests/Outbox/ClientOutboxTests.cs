@@ -59,6 +59,7 @@ public sealed class ClientOutboxTests
         await db.SaveChangesAsync();
         var rows = await db.Database.SqlQuery<string>($"select content from entity_outbox").ToListAsync();
         Assert.Equal(3, rows.Count(row => !row.Contains("Annabel", StringComparison.Ordinal)));
+        Assert.All(rows, row => Assert.Contains("\"book\":", row, StringComparison.Ordinal));
         await transaction.CommitAsync();
 
         Assert.True(await early.OutcomeAsync() is Outcome.Rejected { Reason: "not-found" });

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Daybook.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore;
 
@@ -20,8 +21,17 @@ public sealed record Amend(string Diary, string Text);
 
 public sealed record Sign(string Diary, [property: PersonalData] string? Name);
 
+public sealed record Share(string From, string To, string Text)
+{
+    [JsonIgnore]
+    public int Note { get; init; }
+}
+
 public static class DiaryHandlers
 {
+    public static Decision Handle(Share c, Diary? from, Diary? to) =>
+        Decision.On(c.From).Emit(new DiaryNoted(c.Text)).On(c.To).Emit(new DiaryNoted(c.Text));
+
     public static Decision Handle(Jot c, Diary? diary) => Decision.Emit(new DiaryNoted(c.Text));
 
     public static Decision Handle(Amend c, Diary diary) =>
@@ -37,9 +47,13 @@ public sealed class ClubMember
     public required string Id { get; init; }
 }
 
+public sealed record Customer(string Id);
+
 public sealed class ClubDb(DbContextOptions<ClubDb> options) : DbContext(options)
 {
     public DbSet<ClubMember> Members => Set<ClubMember>();
+
+    public DbSet<Customer> Customers => Set<Customer>();
 
     protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddDaybookOutbox();
 }

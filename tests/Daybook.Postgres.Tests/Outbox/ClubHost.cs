@@ -6,6 +6,7 @@ using Daybook.Reactions;
 using Daybook.Servers;
 using Daybook.Subjects;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -13,16 +14,22 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Postgres.Tests.Outbox;
 
 /// <summary>An application with pooled contexts, and a book in a folder. Its database is SQLite unless a test chooses another.</summary>
-internal sealed class ClubHost : IAsyncDisposable
+/// <param name="owner">The application whose standby it is, if any.</param>
+internal sealed class ClubHost(ClubHost? owner = null) : IAsyncDisposable
 {
-    private readonly TemporaryFolder _folder = new();
-    private readonly MemorySubjectKeyStore _keys = new();
+    private readonly TemporaryFolder _folder = owner?._folder ?? new();
+    private readonly MemorySubjectKeyStore _keys = owner?._keys ?? new();
     private IHost? _host;
 
     public Doorman Doorman { get; } = new();
 
     /// <summary>Takes effect at the next start.</summary>
     public bool HasOutbox { get; set; } = true;
+
+    public Action<IServiceCollection>? TestServices { get; set; }
+
+    /// <summary>Runs once the tables exist.</summary>
+    public Func<Task> BeforeStart { get; set; } = () => Task.CompletedTask;
 
     public LogLines Log { get; } = new();
 
@@ -41,7 +48,7 @@ internal sealed class ClubHost : IAsyncDisposable
         builder.ConfigureContainer(new DefaultServiceProviderFactory(new() { ValidateScopes = true }));
         builder.Services.AddSingleton(Doorman).AddPooledDbContextFactory<ClubDb>(options =>
         {
-            database?.Invoke(options);
+            database?.Invoke(options.ConfigureWarnings(warnings => warnings.Ignore(CoreEventId.ManyServiceProvidersCreatedWarning)));
             if (!options.IsConfigured)
                 options.UseSqlite($"Data Source={_folder["club.db"]};Pooling=false");
         });
@@ -49,11 +56,14 @@ internal sealed class ClubHost : IAsyncDisposable
             (HasOutbox ? daybook.AddOutbox<ClubDb>() : daybook)
             .UseEmbedded(_folder["book"]).UseSubjectKeys(_keys).AddBehavior<Doorman>()
             .Configure(options => (options.Partitions, options.RequestTimeout, options.HandlerTimeout) = (2, Wait.Limit, Wait.Limit))));
+        TestServices?.Invoke(builder.Services);
         _host = builder.Build();
         await using (var db = Open())
             await db.Database.EnsureCreatedAsync();
+        await BeforeStart();
         await _host.StartAsync();
-        await Book.ReadyAsync().AsTask().WaitAsync(Wait.Limit);
+        if (owner is null)
+            await Book.ReadyAsync().AsTask().WaitAsync(Wait.Limit);
     }
 
     public ClubDb Open() => Services.GetRequiredService<IDbContextFactory<ClubDb>>().CreateDbContext();
@@ -111,7 +121,8 @@ internal sealed class ClubHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
-        _folder.Dispose();
+        if (owner is null)
+            _folder.Dispose();
     }
 
     private async Task StopAsync()

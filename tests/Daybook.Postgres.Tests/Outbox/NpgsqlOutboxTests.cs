@@ -121,6 +121,9 @@ public sealed class NpgsqlOutboxTests(SharedPostgres postgres)
 
         await Assert.ThrowsAsync<DaybookException>(() => other.EnqueueAsync(book, new Jot("ann", "x")).AsTask());
         var queued = await same.EnqueueAsync(book, new Jot("ann", "a"));
+        await using var redirect = new NpgsqlCommand("set local search_path = north", direct);
+        await redirect.ExecuteNonQueryAsync();
+        await Assert.ThrowsAsync<DaybookException>(() => same.EnqueueAsync(book, new Jot("ann", "y")).AsTask());
         await same.CommitAsync();
         Assert.IsType<Outcome.Accepted>(await queued.OutcomeAsync());
     }
@@ -139,6 +142,31 @@ public sealed class NpgsqlOutboxTests(SharedPostgres postgres)
         Assert.True(await queued.DismissAsync());
 
         Assert.Equal("discarded", Assert.IsType<Outcome.Rejected>(await queued.OutcomeAsync()).Reason);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Command_follows_what_committed_before_it_although_its_transaction_and_the_clock_are_earlier()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var source = NpgsqlDataSource.Create(database);
+        await using var book = await OpenAsync(source);
+        var north = book.ForTenant("north");
+        await north.SendAsync(new Jot("ann", "a"), ClubHost.NewId());
+        await book.Admin.SuspendTenantAsync("north");
+        await using NpgsqlConnection slow = await source.OpenConnectionAsync(), quick = await source.OpenConnectionAsync();
+        await using NpgsqlTransaction first = await slow.BeginTransactionAsync(), second = await quick.BeginTransactionAsync();
+        await first.EnqueueAsync(north, new Jot("bob", "x"));
+        await second.EnqueueAsync(north, new Jot("cy", "x"));
+        await second.EnqueueAsync(north, new Jot("ann", "b"));
+        await second.CommitAsync();
+        await Sql.QueryAsync(database, "update \"Queued Commands\" set key = '000f' || substr(key, 5) returning key");
+        var last = await first.EnqueueAsync(north, new Jot("ann", "c"));
+        await first.CommitAsync();
+
+        await book.Admin.ResumeTenantAsync("north");
+        await last.OutcomeAsync();
+
+        Assert.Equal("abc", (await north.ReadAsync<Diary>("ann")).State?.Text);
     }
 
     private static async Task<Book> OpenAsync(NpgsqlDataSource source)

@@ -35,6 +35,19 @@ public sealed class OutboxFormatTests
     }
 
     [Fact]
+    public void Members_and_keys_of_level_0_5_0_have_their_golden_form()
+    {
+        var row = Least.Replace("\"body\":{}", """
+            "others":["t"],"book":"019b76da-a800-7000-8000-000000000002","body":{},"expected":9223372036854775806,"expectedSet":"!,0,"
+            """, StringComparison.Ordinal);
+
+        Assert.Equal(row, OutboxEntry.Parse(row).ToJson());
+        Assert.Equal(OutboxKey.LetterOf(Key, default), OutboxKey.LetterOf($"0006474846204001.{Key}", default));
+        Assert.Equal($"0006474846204001.{Key[..^1]}2", OutboxKey.Next($"0006474846204001.{Key}"));
+        Assert.Equal("126 00", BytesOf(new RowBookQuery()));
+    }
+
+    [Fact]
     public void Requests_have_their_golden_bytes()
     {
         var (entry, address) = (OutboxEntry.Parse(Least), new LetterAddress(new(1), "r", new("s"), new(2)));

@@ -65,7 +65,7 @@ public sealed class OutboxLetterTests
     }
 
     [Fact]
-    public async Task Transient_failure_holds_back_only_the_rest_of_its_transaction()
+    public async Task Transient_failure_holds_back_the_rest_of_its_transaction_and_its_aggregate()
     {
         await using var club = new ClubHost { Doorman = { Holds = command => command is Jot { Text: "b" } } };
         await club.StartAsync();
@@ -75,11 +75,12 @@ public sealed class OutboxLetterTests
             await db.SaveChangesAsync();
         }
         await club.BlockedAsync("The doorman is away");
-        await club.RelayAsync(new Jot("ann", "x"));
+        await club.QueueAsync(new Jot("ann", "x"));
+        await club.RelayAsync(new Jot("bob", "y"));
 
         await club.ReleaseAsync();
 
-        Assert.Equal("axbc", await club.TextAsync("ann"));
+        Assert.Equal("abcx", await club.TextAsync("ann"));
     }
 
     [Fact]

@@ -114,6 +114,61 @@ public sealed class PostgresEntityOutboxTests(SharedPostgres postgres)
         var queued = same.Enqueue(new Jot("ann", "a"));
         await same.SaveChangesAsync();
         Assert.IsType<Outcome.Accepted>(await queued.OutcomeAsync());
+
+        same.Enqueue(new Jot("ann", "y"));
+        await using var redirected = await same.Database.BeginTransactionAsync();
+        await same.Database.ExecuteSqlRawAsync("set local search_path = north");
+        Assert.Matches("or schema", (await Assert.ThrowsAsync<DbUpdateException>(() => same.SaveChangesAsync())).InnerException!.Message);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Standby_learns_each_kind_of_outcome()
+    {
+        await using var club = new ClubHost();
+        var database = await postgres.DatabaseAsync();
+        Action<DaybookBuilder> configure = book => book.AddHandlers(typeof(DiaryHandlers))
+            .UsePostgres(database, options => options with { RequiresFsync = false, LeaseTime = Servers.Wait.Limit });
+        await club.StartAsync(book: configure);
+        await club.QueueAsync(new Sign("dan", "Daniel")); // a standby can check its key store only once the book has a key
+        await using var standby = new ClubHost(club);
+        await standby.StartAsync(book: configure);
+        await using var db = standby.Open();
+        var undone = db.Enqueue(new Jot("ann", "x"));
+        await using (await db.Database.BeginTransactionAsync())
+            await db.SaveChangesAsync();
+        var accepted = db.Enqueue(new Jot("ann", "a"), ClubHost.NewId());
+        var (rejected, failed) = (db.Enqueue(new Amend("bob", "b")), db.Enqueue(new Sign("cy", "Cyril")));
+        await db.SaveChangesAsync();
+
+        Assert.IsType<Outcome.Accepted>(await accepted.OutcomeAsync());
+        Assert.True(await rejected.OutcomeAsync() is Outcome.Rejected { Reason: "not-found" });
+        Assert.True(await undone.OutcomeAsync() is Outcome.Rejected { Reason: "rolled-back" });
+        Assert.Equal(ErrorCode.HandlerFailed, (await Assert.ThrowsAsync<DaybookException>(() => failed.OutcomeAsync().AsTask())).Code);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Retry_of_a_first_save_keeps_the_command_that_came_with_its_entity()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var club = new ClubHost();
+        await club.StartAsync(options => options.UseNpgsql(database, npgsql => npgsql.EnableRetryOnFailure(3, TimeSpan.Zero, null)));
+        await using var db = club.Open();
+        db.Add(new ClubMember { Id = "ann" });
+        QueuedCommand? queued = null;
+
+        await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            if (queued is null) // as with domain events, which are cleared once they are queued
+            {
+                queued = db.Enqueue(new Jot("ann", "a"), ClubHost.NewId());
+                throw new TimeoutException();
+            }
+            await db.SaveChangesAsync();
+            await transaction.CommitAsync();
+        });
+
+        Assert.IsType<Outcome.Accepted>(await queued!.OutcomeAsync());
     }
 
     private static void LoseNextAcknowledgement(FaultProxy proxy) => proxy.BeforeClients = bytes =>

@@ -61,6 +61,13 @@ public sealed class FaultProxy : IAsyncDisposable
         set => _toClient.Before = value;
     }
 
+    /// <summary>The same before the server gets what a client has sent.</summary>
+    public Func<ReadOnlyMemory<byte>, Task>? BeforeServer
+    {
+        get => _toServer.Before;
+        set => _toServer.Before = value;
+    }
+
     /// <summary>Starts a proxy for a server on the loopback address.</summary>
     /// <param name="serverPort">The port of the server, which need not run yet.</param>
     public static FaultProxy Start(int serverPort)

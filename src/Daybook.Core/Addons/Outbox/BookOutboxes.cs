@@ -23,6 +23,10 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
 
     public OutboxLetters Letters { get; } = new(book);
 
+    public OutboxBooks Books { get; } = new(book);
+
+    public StandbyOutcomes Standby { get; } = new(book);
+
     public static BookOutboxes? Find(LocalPartitionClient owner, string name) =>
         owner.Features.Find<BookOutboxes>() is { } found && found.Tables.ContainsKey(name) ? found : null;
 
@@ -37,7 +41,7 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
     /// <summary>Describes each outbox that the book has recorded and this process lacks.</summary>
     public async ValueTask<List<string>> DescribeMissingAsync(CancellationToken cancellationToken)
     {
-        var recorded = await new RecordedOutboxes(book).ReadAsync(cancellationToken).ConfigureAwait(false);
+        var recorded = await RecordedNames.OfOutboxes(book).ReadAsync(cancellationToken).ConfigureAwait(false);
         return [.. recorded.Except(tables.Keys).Select(name =>
             $"The outbox '{name}' cannot be searched, because the owner of partition {Lead} runs without it. Add it to every process. " +
             $"If its table is gone, call book.Admin.{nameof(OutboxAdminExtensions.RetireOutboxAsync)}.")];
@@ -49,8 +53,8 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
             return;
         foreach (var (name, table) in tables)
         {
-            var relay = _relays[name] = new OutboxRelay(book, name, table, owner.Ended);
-            relay.Wake(null);
+            var relay = _relays[name] = new OutboxRelay(book, name, table, Books, owner.Ended);
+            relay.Wake();
         }
     }
 
@@ -62,9 +66,9 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
 
     public async ValueTask<string?> DescribeAsync(PartitionId partition, CancellationToken cancellationToken)
     {
-        foreach (var (name, table) in partition == Lead ? tables : [])
+        foreach (var (name, _) in partition == Lead ? tables : [])
         {
-            if (await HasWorkAsync(table, cancellationToken).ConfigureAwait(false))
+            if (await PendingRows.ExistAsync(book.Client, RelayOf(name), cancellationToken).ConfigureAwait(false))
                 return $"Commands wait in the outbox '{name}'.";
         }
         return null;
@@ -92,28 +96,10 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
 
     private async ValueTask<bool> TryRecordAsync(CancellationToken cancellationToken)
     {
+        await Books.RecordAsync(cancellationToken).ConfigureAwait(false);
         if (_isRecorded || book.Storage.Value is null || book.Level.Value < BookLevels.V04)
             return _isRecorded;
-        await new RecordedOutboxes(book).AddAsync(tables.Keys, cancellationToken).ConfigureAwait(false);
+        await RecordedNames.OfOutboxes(book).AddAsync(tables.Keys, cancellationToken).ConfigureAwait(false);
         return _isRecorded = true;
-    }
-
-    /// <summary>A row of a suspended tenant waits for an operator, and so does the rest of its transaction.</summary>
-    private async ValueTask<bool> HasWorkAsync(IOutboxTable table, CancellationToken cancellationToken)
-    {
-        var tenants = book.Client.Models.Tenants;
-        if (!tenants.HasSuspended)
-            return await table.ReadAsync("", 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
-        string? last = null; // a transaction may continue on the next page
-        await foreach (var rows in OutboxPage.ReadAllAsync(table, cancellationToken).ConfigureAwait(false))
-        {
-            foreach (var batch in rows.GroupBy(row => OutboxKey.BatchOf(row.Key)))
-            {
-                if (batch.Key != last && !tenants.IsSuspended(OutboxEntry.TryParse(batch.First())?.ScopeName()))
-                    return true;
-                last = batch.Key;
-            }
-        }
-        return false;
     }
 }

@@ -6,7 +6,7 @@ using Daybook.Core.Rpc;
 namespace Daybook.Outboxes;
 
 /// <summary>
-/// Records a rejection under the id of a command that has become a dead letter, unless the id has an outcome. A failure or a behavior's
+/// Records a rejection under the id of a command that was not accepted, unless the id has an outcome. A failure or a behavior's
 /// rejection leaves no record, so a restored row would be decided again. It responds whether the command was accepted after all.
 /// </summary>
 internal sealed class CloseIdQuery(PartitionId partition, OutboxEntry entry) : RpcRequest<bool>(Number, partition)
@@ -61,7 +61,8 @@ internal sealed class CloseIdQuery(PartitionId partition, OutboxEntry entry) : R
 
         public override string Name { get; } = failed.Type.Split('[')[0].Split('.', '+')[^1];
 
-        public override Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context) => Decision.Reject(Reason);
+        public override Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context) =>
+            Decision.Reject(failed.Rejection ?? Reason);
 
         public override void Write(RecordEncoder encoder, EventCodec codec) =>
             throw new InvalidOperationException("The request is created in the process that owns its partition.");

@@ -12,6 +12,20 @@ public interface IOutboxTable
     /// <summary>Reads the first rows whose keys are at least <paramref name="first"/>, in key order and from one snapshot.</summary>
     IAsyncEnumerable<OutboxRow> ReadAsync(string first, int limit, CancellationToken cancellationToken);
 
+    /// <summary>Reads the first rows from one snapshot, in the order in which they were inserted. By default that is key order.</summary>
+    IAsyncEnumerable<OutboxRow> ReadInOrderAsync(int limit, CancellationToken cancellationToken) => ReadAsync("", limit, cancellationToken);
+
+    /// <summary>Counts the rows.</summary>
+    Task<long> CountAsync(CancellationToken cancellationToken) =>
+        ReadAsync("", int.MaxValue, cancellationToken).LongCountAsync(cancellationToken).AsTask();
+
+    /// <summary>Prepares the table to work while the application holds all connections of its pool. An open book calls it every few
+    /// seconds.</summary>
+    Task ReserveAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Releases what <see cref="ReserveAsync"/> holds, because the book closes.</summary>
+    Task ReleaseAsync() => Task.CompletedTask;
+
     /// <summary>Whether a row has the key.</summary>
     Task<bool> ContainsAsync(string key, CancellationToken cancellationToken);
 
@@ -24,7 +38,7 @@ public interface IOutboxTable
 
 /// <summary>A row of an outbox table.</summary>
 /// <param name="Key">32 hexadecimal digits that name the transaction and begin with its time, a hyphen, and the command's number in that
-/// transaction as 9 decimal digits, from 1.</param>
+/// transaction as 9 decimal digits, from 1. A prefix that ends with a dot may give the row a later place in key order.</param>
 /// <param name="Content">The command with its metadata, as JSON.</param>
 [Experimental("DAYBOOK900")]
 public readonly record struct OutboxRow(string Key, string Content);

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Outboxes;
 
 namespace Daybook;
@@ -22,10 +23,27 @@ public static class OutboxAdminExtensions
         if (book.Features.Services.Find<BookOutboxes>()?.Tables.ContainsKey(name) == true)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The outbox '{name}' is registered in this program. Remove it from the application before you retire it.");
-        var recorded = new RecordedOutboxes(book);
+        var recorded = RecordedNames.OfOutboxes(book);
         if (!(await recorded.ReadAsync(cancellationToken).ConfigureAwait(false)).Contains(name))
             return false;
         await recorded.RemoveAsync(name, cancellationToken).ConfigureAwait(false);
         return true;
+    }
+
+    /// <summary>Lets this book send the rows that were queued for another one, which it replaces. A restored, promoted or re-partitioned
+    /// book does not normally need it.</summary>
+    /// <param name="admin">The book's administration.</param>
+    /// <param name="formerBook">The id that the job <c>outbox-relay</c> reports. Stop that book first.</param>
+    /// <param name="cancellationToken">Stops waiting for the store.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: this process is a client of silos, or the book is
+    /// limited to a tenant or below level 0.5.0.</exception>
+    public static async ValueTask AdoptOutboxRowsAsync(this BookAdmin admin, Guid formerBook, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(admin);
+        ArgumentOutOfRangeException.ThrowIfEqual(formerBook, Guid.Empty);
+        await HostedStorage.OfAsync(admin.Book, cancellationToken).ConfigureAwait(false);
+        var book = IBookHost.Of(admin.Book)!.Local!;
+        BookLevels.Require(book.Level.Value, BookLevels.V05, "Adopting the rows of another book");
+        await OutboxBooks.RecordOf(book).AddAsync([$"{formerBook}"], cancellationToken).ConfigureAwait(false);
     }
 }

@@ -16,23 +16,31 @@ internal static class OutboxBodies
         var binding = model.Command(command.GetType());
         var request = SentCommand.Of(model, binding.CommandType, command).Unprepared(id, TenantScope.Of(given));
         RequestCheck.Targets(request, site.Options.MaxStreamsPerTransaction);
+        if (request.All is not null && !given.ExpectedVersion.IsAny)
+            throw new DaybookException(ErrorCode.InvalidArgument, "A command of several aggregates cannot have an expected version.");
         return new()
         {
             Format = OutboxEntry.NewestFormat, Id = id.Value, At = site.Time.GetUtcNow(),
-            IsIdGiven = isIdGiven, Fingerprint = isIdGiven ? request.Fingerprint : 0,
-            Type = CommandNames.FullNameOf(binding.CommandType), Stream = request.First.Stream.Value,
+            IsIdGiven = isIdGiven, Fingerprint = isIdGiven ? CommandFingerprint.Under(given, request.Fingerprint) : 0,
+            Type = CommandNames.FullNameOf(binding.CommandType), Stream = request.First.Stream.Value, Others = OthersOf(request),
             Body = Serialize(binding, command, site.Options.MaxRecordBytes),
             Tenant = given.Tenant, User = given.User, CorrelationId = given.CorrelationId, CausationId = given.CausationId,
             TraceParent = given.TraceParent, Expected = given.ExpectedVersion.Named?.Value, Headers = given.Headers?.ToDictionary(),
+            ExpectedSet = given.ExpectedVersion.Set,
         };
     }
+
+    public static string[] OthersOf(WriteRequest request) => [.. (request.All ?? []).Skip(1).Select(target => target.Stream.Value)];
+
+    public static bool HasPersonalData(BookModel model, OutboxEntry entry) =>
+        model.Codec.Personal.Values?.Has(model.Names.Find(entry.Type).CommandType) == true;
 
     /// <summary>Encrypts the marked members. Their subject is the first aggregate, unless the command names one.</summary>
     /// <returns>Null if commands of this type have no personal data.</returns>
     public static async ValueTask<OutboxEntry?> SealAsync(BookClient client, OutboxEntry entry, CancellationToken cancellationToken)
     {
         var model = client.Models.Now;
-        if (model.Codec.Personal.Values is not { } values || !values.Has(model.Names.Find(entry.Type).CommandType))
+        if (model.Codec.Personal.Values is not { } values || !HasPersonalData(model, entry))
             return null;
         var request = await RequestOfAsync(client, model, entry, cancellationToken).ConfigureAwait(false);
         while (true)
@@ -72,7 +80,7 @@ internal static class OutboxBodies
         byte[] body;
         try
         {
-            body = binding.Form.Store(command);
+            body = binding.Form.StoreWhole(command);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

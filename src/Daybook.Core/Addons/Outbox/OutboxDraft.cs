@@ -6,6 +6,9 @@ namespace Daybook.Outboxes;
 [Experimental("DAYBOOK900")]
 public sealed class OutboxDraft
 {
+    private readonly IBookHost _host;
+    private readonly string _outbox;
+
     /// <summary>Checks and serializes a command, with the tenant and trace of the caller.</summary>
     /// <exception cref="DaybookException">The book has no such outbox, or the command is invalid.</exception>
     public OutboxDraft(IDaybook book, string outbox, object command, CommandId? id, CommandOptions? options)
@@ -16,7 +19,7 @@ public sealed class OutboxDraft
         var host = ((book as TenantBook)?.Host ?? ITenantHost.Behind(book)) as IBookHost ?? throw new DaybookException(
             ErrorCode.InvalidArgument, "The outbox needs an opened or injected book, or a wrapper that forwards its Streams.");
         var scope = (book as TenantBook)?.Scope ?? host.Ambient.Scope;
-        (Site, Options) = (OutboxSite.Of(host, outbox), options);
+        (_host, _outbox, Options) = (host, outbox, options);
         Id = id ?? new CommandId(Guid.CreateVersion7(Site.Clock.GetUtcNow()));
         Entry = OutboxBodies.Write(
             Site, command, scope.Qualify(Id), isIdGiven: id is not null, scope.IsNone ? options : TenantBook.OptionsIn(scope, options));
@@ -34,7 +37,17 @@ public sealed class OutboxDraft
     /// <summary>Whether its transaction is known to have committed.</summary>
     public bool HasCommitted { get; set; }
 
-    internal OutboxSite Site { get; }
+    /// <summary>Whether its transaction is known to have rolled back.</summary>
+    public bool HasRolledBack { get; set; }
+
+    /// <summary>The id under which the book records the command. It differs between tenants.</summary>
+    public Guid RecordedId => Entry.Id;
+
+    /// <summary>Whether the book's level allows a key with a prefix. It is known after <see cref="SealAsync"/>.</summary>
+    public bool AllowsKeyPrefix { get; private set; }
+
+    /// <summary>It changes when the host starts or stops.</summary>
+    internal OutboxSite Site => OutboxSite.Of(_host, _outbox);
 
     internal OutboxEntry Entry { get; }
 
@@ -50,18 +63,26 @@ public sealed class OutboxDraft
     public async Task<string> SealAsync(CancellationToken cancellationToken)
     {
         using var outside = OutcomeWait.OutsideTransaction(); // a key must not roll back with the application's transaction
-        return (await Site.SealAsync(Entry, cancellationToken).ConfigureAwait(false)).ToJson();
+        var entry = await Site.Sealing.SealAsync(Entry, cancellationToken).ConfigureAwait(false);
+        AllowsKeyPrefix = entry.Book is not null;
+        return entry.ToJson();
     }
+
+    /// <summary>Logs that the command was discarded before its row was written.</summary>
+    public void WarnUnsaved() => Site.WarnUnsaved(Entry);
 
     /// <summary>Tells the relay that the row is committed, or soon will be. It does not wait or throw.</summary>
     public void Announce() => Site.Announce(Key ?? "");
 
-    /// <summary>Notes that a commit threw. After a lost connection or a cancellation, it may have succeeded.</summary>
-    public void NoteFailure(Exception failure)
+    /// <summary>Whether a commit that threw may have succeeded, as after a lost connection or a cancellation.</summary>
+    public static bool MayHaveCommitted(Exception failure)
     {
         ArgumentNullException.ThrowIfNull(failure);
-        IsInDoubt |= TransientErrors.Is(failure);
+        return TransientErrors.Is(failure);
     }
+
+    /// <summary>Notes that a commit threw.</summary>
+    public void NoteFailure(Exception failure) => IsInDoubt |= MayHaveCommitted(failure);
 
     /// <summary>Creates what the application gets.</summary>
     /// <param name="hasEnded">Finds out whether the row's transaction has ended.</param>

@@ -29,6 +29,12 @@ internal sealed record OutboxEntry
     /// <summary>The stored name of its first aggregate.</summary>
     public required string Stream { get; init; }
 
+    /// <summary>Its other aggregates; null if the row does not record them.</summary>
+    public string[]? Others { get; init; }
+
+    /// <summary>The book that it was queued for; null if that was not known.</summary>
+    public Guid? Book { get; init; }
+
     /// <summary>The command as a timer stores it: with its shape, and its personal data encrypted.</summary>
     [JsonConverter(typeof(CommandBodyConverter))]
     public required byte[] Body { get; init; }
@@ -44,6 +50,9 @@ internal sealed record OutboxEntry
     public string? TraceParent { get; init; }
 
     public long? Expected { get; init; }
+
+    /// <summary>Replaces <see cref="Expected"/> if several versions are allowed.</summary>
+    public string? ExpectedSet { get; init; }
 
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
@@ -93,7 +102,9 @@ internal sealed record OutboxEntry
     public CommandOptions Options() => Scope().Qualify(new CommandOptions
     {
         Tenant = Tenant, User = User, CorrelationId = CorrelationId, CausationId = CausationId, Headers = Headers,
-        ExpectedVersion = Expected is { } version ? ExpectedVersion.Exactly(new(version)) : ExpectedVersion.Any, RequestHash = Fingerprint,
+        ExpectedVersion = ExpectedSet is { } set ? new(set)
+            : Expected is { } version ? ExpectedVersion.Exactly(new(version)) : ExpectedVersion.Any,
+        RequestHash = Fingerprint,
     });
 }
 

@@ -14,6 +14,7 @@ internal sealed class OutboxFeature : BookFeature
         new(FindLetterQuery.Number, FindLetterQuery.Read),
         new(SealQuery.Number, SealQuery.Read),
         new(CloseIdQuery.Number, CloseIdQuery.Read),
+        new(RowBookQuery.Number, RowBookQuery.Read),
     ];
 
     public override void Prepare(DaybookBuilder builder, BookPlan plan)
@@ -24,6 +25,8 @@ internal sealed class OutboxFeature : BookFeature
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The outbox keeps its dead letters under the name '{OutboxLetters.Reaction}', which a reaction has. Rename the reaction.");
         plan.Features.Services.Add(tables.All.ToDictionary(each => each.Key, each => each.Value()));
+        if (builder.Settings.Find<RejectionHandlers>() is { } handlers)
+            plan.Features.Services.Add(handlers);
     }
 
     public override void Attach(Book book, FeatureParts parts)
@@ -36,6 +39,8 @@ internal sealed class OutboxFeature : BookFeature
         parts.Services.Add(outboxes.Letters);
         parts.Owned.Add(outboxes.Start);
         outboxes.StartRecording(parts.Jobs);
+        foreach (var (name, table) in outboxes.Tables)
+            book.Engine.Parts.Own(new TableReservation(book, name, table));
         book.Findings.Report(OutboxLetters.Reaction, outboxes.Letters.Describe);
     }
 }

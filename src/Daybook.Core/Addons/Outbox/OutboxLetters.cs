@@ -46,7 +46,6 @@ internal sealed class OutboxLetters(Book book) : ILetterSource
 
     public async ValueTask<OutboxLetter?> FindAsync(LetterAddress address, CancellationToken cancellationToken)
     {
-        _ = book.OwnerOf(address.Partition);
         if (book.Client.Models.Tenants.IsDeleted(address.Stream))
             throw ClosedTenants.Deleted();
         var store = new LetterStore(book.Storage.Value!.Coordinator);

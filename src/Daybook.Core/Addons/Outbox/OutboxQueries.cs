@@ -24,8 +24,10 @@ internal sealed class RelayQuery(string outbox, string key, bool awaitsRow) : Rp
         if (awaitsRow && BookOutboxes.Find(owner, outbox) is null)
             return false; // the row is sent once a deploy has brought the outbox here
         var relay = BookOutboxes.At(owner, outbox).RelayOf(outbox);
-        relay.Wake(key);
-        return awaitsRow && await relay.Waiters.HasLeftAsync(key, cancellationToken).ConfigureAwait(false);
+        if (awaitsRow)
+            return await relay.Waiters.HasLeftAsync(key, relay.Announce, cancellationToken).ConfigureAwait(false);
+        relay.Announce();
+        return false;
     }
 
     public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() != 0;
@@ -36,6 +38,9 @@ internal sealed class RelayQuery(string outbox, string key, bool awaitsRow) : Rp
 /// <summary>A command that was not accepted, and why.</summary>
 internal sealed record OutboxLetter(OutboxEntry Entry, string Error)
 {
+    /// <summary>The rejection or conflict, in the process that has sent the command.</summary>
+    public Outcome? Outcome { get; init; }
+
     public static OutboxLetter Read(ref RecordDecoder decoder) => new(OutboxEntry.Parse(decoder.ReadText()), decoder.ReadText());
 
     public void Write(RecordEncoder encoder)
@@ -123,4 +128,25 @@ internal sealed class SealQuery(string outbox, OutboxEntry entry) : RpcRequest<O
         decoder.ReadText() is { Length: > 0 } json ? OutboxEntry.Parse(json) : null;
 
     protected override void WriteResponse(RecordEncoder encoder, OutboxEntry? response) => encoder.WriteText(response?.ToJson() ?? "");
+}
+
+/// <summary>Responds with the id of the book that a client writes into rows; null below level 0.5.0.</summary>
+internal sealed class RowBookQuery() : RpcRequest<Guid?>(Number, BookOutboxes.Lead)
+{
+    public const RpcKind Number = (RpcKind)126;
+
+    public override bool Writes => false;
+
+    public static RowBookQuery Read(ref RecordDecoder decoder)
+    {
+        decoder.ReadCount(); // the partition
+        return new();
+    }
+
+    public override ValueTask<Guid?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        new(owner.Features.Find<BookOutboxes>()?.Books.Own);
+
+    public override Guid? ReadResponse(ref RecordDecoder decoder) => decoder.ReadGuid() is var id && id != Guid.Empty ? id : null;
+
+    protected override void WriteResponse(RecordEncoder encoder, Guid? response) => encoder.WriteGuid(response ?? Guid.Empty);
 }

@@ -34,6 +34,10 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
             ? new OutboxSurvey(this, survey).RunAsync(outboxes, new LetterStore(book.Storage.Value!.Coordinator), cancellationToken)
             : default;
 
+    /// <summary>The rows of another book are not this one's to change.</summary>
+    public ValueTask<bool> IsForeignAsync(OutboxEntry entry, CancellationToken cancellationToken) =>
+        outboxes.Books.IsForeignAsync(entry, cancellationToken);
+
     private async ValueTask EditRowsAsync(IOutboxTable table, IDataEditor editor, CancellationToken cancellationToken)
     {
         await foreach (var rows in OutboxPage.ReadAllAsync(table, cancellationToken).ConfigureAwait(false))
@@ -41,7 +45,7 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
             var deleted = new List<string>();
             foreach (var row in rows)
             {
-                if (Parse(row, editor) is not { } entry)
+                if (Parse(row, editor) is not { } entry || await IsForeignAsync(entry, cancellationToken).ConfigureAwait(false))
                     continue;
                 var edited = await EditAsync(entry, editor, cancellationToken).ConfigureAwait(false);
                 if (edited == entry)

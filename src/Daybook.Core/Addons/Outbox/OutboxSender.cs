@@ -23,7 +23,8 @@ internal sealed class OutboxSender(BookClient client)
                 Outcome.Accepted => null,
                 Outcome.InDoubt doubt => throw new InDoubtException(ErrorCode.Unavailable,
                     $"It is not known whether command {id} took effect: {doubt.Cause}"),
-                var other => Rejected(await SealedAsync(entry, cancellationToken).ConfigureAwait(false), FailedTimers.ReasonOf(other)),
+                var other => Rejected(await SealedAsync(entry, cancellationToken).ConfigureAwait(false), FailedTimers.ReasonOf(other))
+                    with { Outcome = other },
             };
         }
         catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted && client.Models.Tenants.IsDeleted(entry.Scope().Tenant))

@@ -8,15 +8,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Outboxes;
 
-/// <summary>One outbox as the code that queues commands sees it, in a process with the book or in a client of silos.</summary>
+/// <summary>One outbox as the code that queues commands sees it, in an open book, a client of silos, or a host that is not running.
+/// </summary>
 internal sealed partial class OutboxSite
 {
     private static readonly ConditionalWeakTable<IBookHost, ConcurrentDictionary<string, OutboxSite>> s_ofHosts = [];
     private static readonly TimeSpan s_wakeInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly Lock _lock = new();
-    private readonly PlainTypes _plainTypes;
-    private readonly BookOutboxes? _local;
+    private readonly DaybookBuilder? _builder;
     private readonly JobSupervisor _jobs;
     private readonly ConditionLog _failures;
     private string? _unannounced;
@@ -26,19 +26,18 @@ internal sealed partial class OutboxSite
     {
         (Host, Name) = (host, name);
         IOutboxTable? table;
-        if (host is RemoteBookHost client)
+        if (host is Book book)
         {
-            (_jobs, Options) = (client.NewJobs(), client.Builder.Options);
-            table = client.Builder.Settings.Find<OutboxTables>()?.All.GetValueOrDefault(name)?.Invoke();
+            (_jobs, Options, Local) = (book.Features.Jobs, book.Options, book.Features.Services.Find<BookOutboxes>());
+            table = Local?.Tables.GetValueOrDefault(name);
         }
         else
         {
-            var book = host.Local!;
-            (_jobs, Options, _local) = (book.Features.Jobs, book.Options, book.Features.Services.Find<BookOutboxes>());
-            table = _local?.Tables.GetValueOrDefault(name);
+            (_jobs, _builder) = (((BookHost)host).NewJobs(), ((BookHost)host).Builder);
+            (Options, table) = (_builder.Options, _builder.Settings.Find<OutboxTables>()?.All.GetValueOrDefault(name)?.Invoke());
         }
         Table = table ?? throw OutboxTables.Missing(name, "This process");
-        _plainTypes = new(Clock);
+        Sealing = new(this);
         _failures = new(Clock, TimeSpan.FromMinutes(1));
     }
 
@@ -50,7 +49,12 @@ internal sealed partial class OutboxSite
 
     public DaybookOptions Options { get; }
 
-    public BookModel Model => Host.Local?.Model ?? ((RemoteBookHost)Host).Builder.BuildModel();
+    /// <summary>Null unless this process has opened the book.</summary>
+    public BookOutboxes? Local { get; }
+
+    public OutboxSealing Sealing { get; }
+
+    public BookModel Model => _builder?.BuildModel() ?? Host.Local!.Model;
 
     public Scheduler Scheduler => _jobs.Scheduler;
 
@@ -61,53 +65,30 @@ internal sealed partial class OutboxSite
 
     public static OutboxSite Of(IBookHost host, string name)
     {
-        host = host.Local ?? host;
+        host = (host is LocalBookHost local ? local.Running : host.Local) ?? host;
         return s_ofHosts.GetOrAdd(host, static _ => new()).GetOrAdd(name, static (name, host) => new(name, host), host);
     }
 
-    /// <summary>A client has no keys and may not see all marks, so it asks a silo, unless that has just found the type plain.</summary>
-    public async ValueTask<OutboxEntry> SealAsync(OutboxEntry entry, CancellationToken cancellationToken)
-    {
-        if (_local is null && _plainTypes.IsRecent(entry.Type))
-            return entry;
-        var encrypted = _local is not null ? await _local.SealAsync(entry, cancellationToken).ConfigureAwait(false)
-            : await SealOnSiloAsync(entry, cancellationToken).ConfigureAwait(false);
-        if (encrypted is null)
-            _plainTypes.Note(entry.Type, Model);
-        else
-            _plainTypes.Remove(entry.Type);
-        return encrypted ?? entry;
-    }
+    public void WarnUnsaved(OutboxEntry entry) => LogUnsaved(_jobs.Logger, entry.Type, entry.Id, Name);
 
-    /// <summary>Wakes the relay, wherever it runs. If that fails, its next full pass finds the row.</summary>
+    /// <summary>Wakes the relay, wherever it runs. If that fails, its next pass finds the row.</summary>
     public void Announce(string key)
     {
-        if (_local?.FindRelay(Name) is { } relay)
+        if (Host is LocalBookHost)
+            return;
+        if (Local?.FindRelay(Name) is { } relay)
         {
-            relay.Wake(key);
+            relay.Announce();
             return;
         }
         lock (_lock)
         {
-            _unannounced = OutboxScan.Least(_unannounced, key);
+            _unannounced = key;
             if (_isAnnouncing)
                 return;
             _isAnnouncing = true;
         }
         _jobs.Start(new("outbox-wake") { Instance = Name, Time = Clock }, AnnounceAsync);
-    }
-
-    private async ValueTask<OutboxEntry?> SealOnSiloAsync(OutboxEntry entry, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var client = await Host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-            return await client.Partitions.QueryAsync(new SealQuery(Name, entry), cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.IsTransient && _plainTypes.Contains(entry.Type))
-        {
-            return null; // an outage of the silos must not fail the application's transaction
-        }
     }
 
     private async ValueTask<NextRun> AnnounceAsync(Job job, CancellationToken stop)
@@ -132,4 +113,7 @@ internal sealed partial class OutboxSite
 
     [LoggerMessage(1840, LogLevel.Warning, "Commands wait in the outbox {Outbox}, because no process relays it: {Reason}")]
     private static partial void LogNoRelay(ILogger logger, string outbox, string reason);
+
+    [LoggerMessage(1841, LogLevel.Warning, "The command {Type} with the id {Id} was queued in the outbox {Outbox}, but never saved")]
+    private static partial void LogUnsaved(ILogger logger, string type, Guid id, string outbox);
 }

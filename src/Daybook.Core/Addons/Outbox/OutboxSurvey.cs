@@ -37,7 +37,10 @@ internal sealed class OutboxSurvey(OutboxRemoval removal, IDataSurvey survey)
                 try
                 {
                     var entry = OutboxEntry.Parse(row.Content);
-                    await ExamineAsync(entry, "", "Commands in the outbox", name, cancellationToken).ConfigureAwait(false);
+                    if (await removal.IsForeignAsync(entry, cancellationToken).ConfigureAwait(false))
+                        survey.Remains($"{name} belongs to another book, and was not searched.");
+                    else
+                        await ExamineAsync(entry, "", "Commands in the outbox", name, cancellationToken).ConfigureAwait(false);
                 }
                 catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat)
                 {

@@ -10,11 +10,13 @@ namespace Daybook.Outboxes;
 /// </summary>
 internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, ValueTask<bool>> hasEnded)
 {
+    private const string StillQueued = "The command has not left the outbox yet; see the job 'outbox-relay'.";
+
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(500));
 
     private string _obstacle = "The database has not responded.";
     private WaitedReplies? _replies;
-    private Outcome? _recorded; // while the row is still there, as when its letter has no room
+    private Outcome? _recorded; // while the row is still there
 
     private OutboxSite Site => draft.Site;
 
@@ -68,19 +70,11 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
     {
         try
         {
-            if (!await hasEnded(cancellationToken).ConfigureAwait(false))
-            {
-                _obstacle = "The command's transaction is still open. Commit it before you wait.";
-                return null;
-            }
-            _obstacle = "The command has not left the outbox yet; see the job 'outbox-relay'.";
             var client = await Site.Host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
             _replies = client.Replies;
-            var query = new RelayQuery(Site.Name, key, awaitsRow: true);
-            if (await client.Partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false))
-                return await ResultAsync(client, cancellationToken).ConfigureAwait(false);
-            _recorded ??= await OutboxTargets.RecordedAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false);
-            return null;
+            return Site.Local is { Standby.IsStandby: true } local
+                ? await ReadStoreAsync(local, client, cancellationToken).ConfigureAwait(false)
+                : await AskRelayAsync(client, key, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (TransientErrors.Is(e) && e is not DaybookException { Code: ErrorCode.Closed })
         {
@@ -89,6 +83,49 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
             return null;
         }
     }
+
+    /// <summary>Only a command without an outcome depends on its transaction. The row may have committed just after the relay has looked
+    /// for it, so the relay is asked again unless the command was accepted.</summary>
+    private async ValueTask<Outcome?> AskRelayAsync(BookClient client, string key, CancellationToken cancellationToken)
+    {
+        var query = new RelayQuery(Site.Name, key, awaitsRow: true);
+        var hasLeft = await client.Partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        _recorded ??= await OutboxTargets.RecordedAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false);
+        if (hasLeft && _recorded is Outcome.Accepted)
+            return _recorded;
+        if (hasLeft && _recorded is null && !await HasEndedAsync(cancellationToken).ConfigureAwait(false))
+            return null;
+        _obstacle = StillQueued;
+        return hasLeft && await client.Partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false)
+            ? await ResultAsync(client, cancellationToken).ConfigureAwait(false)
+            : null;
+    }
+
+    private async ValueTask<Outcome?> ReadStoreAsync(BookOutboxes local, BookClient client, CancellationToken cancellationToken)
+    {
+        if (!await HasEndedAsync(cancellationToken).ConfigureAwait(false)
+            || await Site.Table.ContainsAsync(Key, cancellationToken).ConfigureAwait(false))
+            return null;
+        _obstacle = "This standby finds neither the command's row nor its outcome.";
+        var outcome = await local.Standby.FindAsync(draft.Entry, cancellationToken).ConfigureAwait(false);
+        if (outcome is null or Outcome.Rejected { Reason: CloseIdQuery.Reason }
+            && await LetterAsync(client.Partitions, cancellationToken).ConfigureAwait(false) is { } letter)
+            return OutcomeOf(letter);
+        return outcome ?? (draft.HasRolledBack ? RolledBack() : null);
+    }
+
+    private async ValueTask<bool> HasEndedAsync(CancellationToken cancellationToken)
+    {
+        var isOver = await hasEnded(cancellationToken).ConfigureAwait(false);
+        _obstacle = isOver ? StillQueued : "The command's transaction is still open. Commit it before you wait.";
+        return isOver;
+    }
+
+    private Outcome.Rejected OutcomeOf(OutboxLetter letter) => letter.Entry.Failure is { } code
+        ? throw new DaybookException(code, $"{letter.Error} It is kept as a dead letter of '{OutboxLetters.Reaction}'.")
+        : new(new CommandId(draft.Entry.Id), letter.Entry.Rejection!, null);
+
+    private Outcome.Rejected RolledBack() => new(draft.Id, "rolled-back", "The transaction that queued the command did not commit.");
 
     private async ValueTask<Outcome?> ResultAsync(BookClient client, CancellationToken cancellationToken)
     {
@@ -100,10 +137,8 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
         var letter = await LetterAsync(client.Partitions, cancellationToken).ConfigureAwait(false);
         if (hadLetter && await OutboxTargets.ReplayedAsync(client, draft.Entry, cancellationToken).ConfigureAwait(false) is { } replayed)
             return replayed;
-        if (letter?.Entry.Failure is { } code)
-            throw new DaybookException(code, $"{letter.Error} It is kept as a dead letter of '{OutboxLetters.Reaction}'.");
-        if (letter?.Entry.Rejection is { } reason)
-            return new Outcome.Rejected(new CommandId(draft.Entry.Id), reason, null);
+        if (letter is not null)
+            return OutcomeOf(letter);
         if (hadLetter)
             return new Outcome.Rejected(draft.Id, "discarded", "The command was not accepted, and its dead letter was dropped.");
         if (draft.Entry.IsIdGiven
@@ -118,7 +153,7 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
         {
             (false, false) when draft.HasCommitted => new Outcome.Rejected(draft.Id, "discarded",
                 "The transaction committed, but the command's row was deleted, or a savepoint undid the row."),
-            (false, false) => new Outcome.Rejected(draft.Id, "rolled-back", "The transaction that queued the command did not commit."),
+            (false, false) => RolledBack(),
             (false, true) => new Outcome.InDoubt(draft.Id, "The command's transaction has not committed so far, but it still may."),
             (true, true) => null,
             (true, false) => throw new DaybookException(ErrorCode.InvalidArgument,
@@ -128,8 +163,10 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
     /// <summary>After a rollback to a savepoint, another command may have the key.</summary>
     private async ValueTask<OutboxLetter?> LetterAsync(IPartitionClient partitions, CancellationToken cancellationToken)
     {
-        var query = new FindLetterQuery(Site.Name, OutboxLetters.AddressOf(Key, draft.Entry, partitions.Map));
-        var letter = await partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        var address = OutboxLetters.AddressOf(Key, draft.Entry, partitions.Map);
+        var letter = Site.Local is { Standby.IsStandby: true } local
+            ? await local.Letters.FindAsync(address, cancellationToken).ConfigureAwait(false)
+            : await partitions.QueryAsync(new FindLetterQuery(Site.Name, address), cancellationToken).ConfigureAwait(false);
         return letter?.Entry.Id == draft.Entry.Id ? letter : null;
     }
 }

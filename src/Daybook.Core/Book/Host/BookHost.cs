@@ -1,4 +1,5 @@
 using Daybook.Core.Model;
+using Daybook.Jobs;
 using Daybook.Projections;
 
 namespace Daybook;
@@ -10,6 +11,8 @@ namespace Daybook;
 internal abstract partial class BookHost : IDaybook, IBookHost
 {
     private volatile BookClient? _client;
+
+    public abstract DaybookBuilder Builder { get; }
 
     public abstract Book? Local { get; }
 
@@ -29,6 +32,9 @@ internal abstract partial class BookHost : IDaybook, IBookHost
 
     /// <summary>Null while calls have to wait.</summary>
     protected BookClient? Client { get => _client; set => _client = value; }
+
+    /// <summary>A supervisor for short jobs that end by themselves.</summary>
+    public abstract JobSupervisor NewJobs();
 
     public abstract ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken);
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Model;
+using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -24,13 +25,18 @@ internal sealed partial class LocalBookHost(
     private Book? _book;
     private Task _watching = Task.CompletedTask;
 
-    public override Book Local
+    public override DaybookBuilder Builder => builder;
+
+    public override Book Local =>
+        Running ?? throw new DaybookException(ErrorCode.Closed, "The book is not open: the host has not started yet, or is stopping.");
+
+    /// <summary>Null if the host has not started yet, or is stopping.</summary>
+    public Book? Running
     {
         get
         {
             StartEarly();
-            return Volatile.Read(ref _book)
-                ?? throw new DaybookException(ErrorCode.Closed, "The book is not open: the host has not started yet, or is stopping.");
+            return Volatile.Read(ref _book);
         }
     }
 
@@ -47,6 +53,16 @@ internal sealed partial class LocalBookHost(
     public string? ReadModelsError => Local.ReadModelsError;
 
     public ValueTask ReadyAsync(CancellationToken cancellationToken = default) => Local.ReadyAsync(cancellationToken);
+
+    public override JobSupervisor NewJobs() => new(builder.Scheduler, time, logging.CreateLogger(JobSupervisor.LogCategory));
+
+    /// <summary>Opens the book although the host has not started. Its work does not inherit the caller's execution context.</summary>
+    public ValueTask<BookClient> StartBeforeHostAsync(CancellationToken cancellationToken)
+    {
+        using var flow = ExecutionContext.SuppressFlow();
+        AllowEarlyStart();
+        return ConnectedAsync(cancellationToken);
+    }
 
     public override void NoteStopping(CancellationToken cancellationToken)
     {

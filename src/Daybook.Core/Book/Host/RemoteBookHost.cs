@@ -26,7 +26,7 @@ internal sealed class RemoteBookHost(
     /// <summary>Null until it has connected.</summary>
     public RemotePartitions? Remote => Client?.Partitions as RemotePartitions;
 
-    public DaybookBuilder Builder => builder;
+    public override DaybookBuilder Builder => builder;
 
     public override Book? Local => null;
 
@@ -50,8 +50,7 @@ internal sealed class RemoteBookHost(
 
     public override ISupervisedSink? Builds => _readModels?.Builds;
 
-    /// <summary>A supervisor for short jobs that end by themselves.</summary>
-    public JobSupervisor NewJobs() => new(builder.Scheduler, time, logging.CreateLogger(JobSupervisor.LogCategory));
+    public override JobSupervisor NewJobs() => new(builder.Scheduler, time, logging.CreateLogger(JobSupervisor.LogCategory));
 
     public override async ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken)
     {

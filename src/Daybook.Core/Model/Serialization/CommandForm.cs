@@ -15,6 +15,14 @@ internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShape
     /// <exception cref="Exception">The command does not survive serialization.</exception>
     public byte[] Store(object command) => ShapeStamp.Add(check.Write(command), shape?.Shape.Kind == ShapeKind.Object ? shape.Id : null);
 
+    /// <summary>The same for a queued command, which must not lose the value of an ignored member either.</summary>
+    public byte[] StoreWhole(object command)
+    {
+        var body = Store(command);
+        check.RequireIgnoredKept(command);
+        return body;
+    }
+
     /// <summary>Writes a command for another process. Only enums need the stamp there, as the body names its members.</summary>
     /// <exception cref="Exception">The command does not survive serialization.</exception>
     public void Send(object command, IBufferWriter<byte> destination)

@@ -18,7 +18,7 @@ internal sealed class ValueCheck(Type type, IEventSerializer serializer)
         && RoundTrip.Of(type, json.Options, isExact: true).IsIdentity);
 
     private readonly ComparerSearch _comparers = new();
-    private ValueComparison? _comparison;
+    private ValueComparison? _comparison, _withIgnored;
 
     /// <summary>Hashes the content of a value, for programs without reflection; null if there is no such hash.</summary>
     public Func<object, ulong>? Hash { get; init; }
@@ -45,6 +45,19 @@ internal sealed class ValueCheck(Type type, IEventSerializer serializer)
         var bytes = new ArrayBufferWriter<byte>();
         Write(value, bytes);
         return bytes.WrittenSpan.ToArray();
+    }
+
+    /// <exception cref="DaybookException">A member that the serializer ignores comes back with another value.</exception>
+    public void RequireIgnoredKept(object value)
+    {
+        if (!TypeReflection.IsSupported)
+            return;
+        var (comparison, copy) = (_withIgnored ??= new(includesIgnored: true), serializer.Deserialize(type, Unchecked(value)));
+        if (comparison.Difference(value, copy) is null)
+            return;
+        _ = Unchecked(copy); // fills the caches of its getters
+        if (comparison.Difference(value, copy) is { } difference)
+            throw new DaybookException(ErrorCode.InvalidArgument, difference);
     }
 
     /// <summary>Writes a value without reading it back.</summary>

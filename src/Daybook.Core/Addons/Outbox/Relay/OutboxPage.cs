@@ -11,14 +11,13 @@ internal sealed record OutboxPage(List<OutboxRow> Rows, bool IsCut)
 
     private const int ScannedChars = 1 << 20;
 
-    public static async ValueTask<OutboxPage> ReadAsync(
-        IOutboxTable table, string first, long mostChars, CancellationToken cancellationToken)
+    private static async ValueTask<OutboxPage> ReadAsync(IOutboxTable table, string first, CancellationToken cancellationToken)
     {
         var (rows, chars) = (new List<OutboxRow>(), 0L);
         await foreach (var row in table.ReadAsync(first, MostRows, cancellationToken).ConfigureAwait(false))
         {
             rows.Add(row);
-            if ((chars += row.Content.Length) >= mostChars)
+            if ((chars += row.Content.Length) >= ScannedChars)
                 return new(rows, IsCut: true);
         }
         return new(rows, rows.Count == MostRows);
@@ -30,7 +29,7 @@ internal sealed record OutboxPage(List<OutboxRow> Rows, bool IsCut)
     {
         for (var first = ""; first is not null;)
         {
-            var page = await ReadAsync(table, first, ScannedChars, cancellationToken).ConfigureAwait(false);
+            var page = await ReadAsync(table, first, cancellationToken).ConfigureAwait(false);
             yield return page.Rows;
             first = page.IsCut ? OutboxKey.Next(page.Rows[^1].Key) : null;
         }

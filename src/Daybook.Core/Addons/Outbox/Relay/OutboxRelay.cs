@@ -1,5 +1,4 @@
 using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Jobs;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -7,70 +6,80 @@ using Daybook.Scheduling;
 namespace Daybook.Outboxes;
 
 /// <summary>
-/// The job that empties one outbox table. A step reads a page, sends its transactions concurrently, and deletes the finished rows. It locks
-/// nothing: a former owner that still runs sends the same ids in the same order.
+/// The job that empties one outbox table. A step starts the rows that can be sent, and deletes the finished ones. It locks nothing: a
+/// former owner that still runs sends the same ids in the same order.
 /// </summary>
 internal sealed class OutboxRelay
 {
     /// <summary>A row is in memory as text and as a command.</summary>
     private const int BytesPerChar = 4;
 
-    /// <summary>How long a step waits for its batches. Slower ones continue next to the following steps.</summary>
+    /// <summary>How long a step waits for its rows. Slower ones continue next to the following steps.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_blockedPause = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often those are checked. Rows that finish one by one then share a delete.</summary>
+    private static readonly TimeSpan s_gathering = TimeSpan.FromMilliseconds(20);
+
     private readonly Book _book;
-    private readonly IOutboxTable _table;
     private readonly TimeProvider _clock;
-    private readonly OutboxScan _scan;
+    private readonly RelayPace _pace;
     private readonly AsyncLock _stepping;
-    private readonly Signal _runEnded;
+    private readonly OutboxBacklog _backlog;
     private readonly Job _job;
     private readonly MemoryGrant _memory;
     private readonly CancellationToken _ownership;
-    private readonly Dictionary<string, BatchRun> _runs = [];
-    private readonly HashSet<string> _postponed = []; // until the next full pass
-    private readonly TenantShares _shares;
-    private readonly long _room;
-    private HashSet<LetterKey>? _letters; // listed again in each full pass, since only that retries a row
-    private string? _error, _earlierError;
+    private long _passes, _listedAt;
+    private bool _hasMore;
+    private string? _error;
 
-    public OutboxRelay(Book book, string name, IOutboxTable table, CancellationToken ownership)
+    public OutboxRelay(Book book, string name, IOutboxTable table, OutboxBooks books, CancellationToken ownership)
     {
-        (_book, _table, _ownership, _clock) = (book, table, ownership, book.Scheduler.RunningClock(book.Time));
-        (_scan, _stepping, _runEnded) = (new(_clock), new(book.Scheduler), new(book.Scheduler));
+        (_book, Table, Books, _ownership, _clock) = (book, table, books, ownership, book.Scheduler.RunningClock(book.Time));
+        (_pace, _stepping, _backlog) = (new(_clock), new(book.Scheduler), new(book, name, table, ownership));
+        (Failed, Parked) = (new(_clock, RowsInFlight.MostPerTenant), new(_clock, 1));
         _memory = book.Engine.Plan.Account.Holder("outbox").Take(0, 0);
-        _room = Math.Clamp(_memory.Holder.Share.Size / 8 / BytesPerChar, 1 << 20, 16 << 20);
-        _shares = new(_room);
         ownership.Register(_memory.Dispose);
-        Waiters = new(table, book.Scheduler, _clock);
+        InFlight = new(book, name, Math.Clamp(_memory.Holder.Share.Size / 8 / BytesPerChar, 1 << 20, 16 << 20), _clock);
+        Waiters = new(table, Parked, book.Scheduler, _clock);
         var options = new JobOptions("outbox-relay")
         {
-            Instance = name, Time = _clock, First = NextRun.WhenWoken, HasWork = () => _runs.Count > 0,
-            Backoff = new(s_patience, 3 * s_blockedPause),
+            Instance = name, Time = _clock, First = NextRun.WhenWoken, HasWork = () => InFlight.Rows.Count > 0,
+            Backoff = new(s_patience, RelayPace.Interval),
         };
         _job = book.Features.Jobs.Start(options, StepAsync, ownership);
     }
+
+    public IOutboxTable Table { get; }
+
+    public OutboxBooks Books { get; }
+
+    public RowsInFlight InFlight { get; }
+
+    public RowRetries Failed { get; }
+
+    public RowRetries Parked { get; }
 
     public RowWaiters Waiters { get; }
 
     public bool HasEnded => _ownership.IsCancellationRequested;
 
-    /// <param name="key">The key of a row that was just written; null to start the first pass.</param>
-    public void Wake(string? key)
+    public void Wake() => _job.Wake();
+
+    /// <summary>Notes that a row is committed, or soon will be.</summary>
+    public void Announce()
     {
-        if (key is not null)
-            _scan.Announce(OutboxKey.BatchOf(key));
-        _job.Wake();
+        _pace.Announce();
+        Wake();
     }
 
     /// <summary>Waits until no row that was read before this call is being sent.</summary>
     public async ValueTask DrainAsync(CancellationToken cancellationToken)
     {
-        List<BatchRun> runs;
+        Task all;
         using (await _stepping.EnterAsync(cancellationToken).ConfigureAwait(false))
-            runs = [.. _runs.Values];
-        await _runEnded.WaitForAsync(() => runs.TrueForAll(run => run.HasEnded), cancellationToken).ConfigureAwait(false);
+            all = Task.WhenAll(InFlight.Rows.Values.Select(row => row.Sending));
+        await all.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stop)
@@ -80,84 +89,87 @@ internal sealed class OutboxRelay
         if (_book.Level.Value < BookLevels.V04)
             return NextRun.Blocked($"The outbox needs the book at level {BookLevels.V04}. Run 'daybook upgrade finalize'.", s_blockedPause);
         using var turn = await _stepping.EnterAsync(stop).ConfigureAwait(false);
-        var hasRoom = _shares.HasRoom;
-        if (hasRoom)
-            await SendAsync(await ReadAsync(stop).ConfigureAwait(false), stop).ConfigureAwait(false);
-        await DeleteFinishedAsync(stop).ConfigureAwait(false);
+        if (InFlight.HasRoom && _pace.Pause == TimeSpan.Zero)
+            await SendAsync(stop).ConfigureAwait(false);
+        await CollectAsync(stop).ConfigureAwait(false);
         CountMemory();
-        var pause = hasRoom ? _scan.Pause : s_patience;
-        return (_error ?? _earlierError ?? Slowness()) is { } reason ? NextRun.Blocked(reason, pause) : NextRun.After(pause);
+        await _backlog.RefreshAsync(stop).ConfigureAwait(false);
+        if (Failed.Advance() | Parked.Advance())
+            _pace.Request();
+        var check = InFlight.Rows.Count > 0 ? s_gathering : Failed.IsEmpty && Parked.IsEmpty ? TimeSpan.MaxValue : s_patience;
+        var pause = InFlight.HasRoom && _pace.Pause < check ? _pace.Pause : check;
+        return (Failed.Error ?? _error ?? Parked.Error ?? InFlight.Slowness) is { } reason
+            ? NextRun.Blocked(reason, pause)
+            : NextRun.After(pause);
     }
 
-    private string? Slowness() => _runs.FirstOrDefault(each => each.Value.IsSlow).Key is { } batch
-        ? $"A command of the rows '{batch}' has no outcome yet. Check its partition, behaviors and preparation."
-        : null;
-
-    private async ValueTask<List<BatchRun>> ReadAsync(CancellationToken stop)
+    private async ValueTask SendAsync(CancellationToken stop)
     {
-        if (_scan.Next(out var beginsFullPass) is not { } first)
-            return [];
-        var page = await OutboxPage.ReadAsync(_table, first, _room / 2, stop).ConfigureAwait(false);
-        if (beginsFullPass)
+        if (_clock.GetElapsedTime(_listedAt) >= RelayPace.Interval)
+            (InFlight.Letters, _listedAt) = (null, _clock.GetTimestamp());
+        var limit = _pace.Begin(InFlight.Rows.Count);
+        var (pass, missing) = (new RelayPass(_book, this, ++_passes), Waiters.List());
+        try
         {
-            (_earlierError, _error) = (page.Rows.Count == 0 ? null : _error, null);
-            _postponed.Clear();
-            _letters = null;
+            await pass.RunAsync(limit, key => missing.Remove(key), stop).ConfigureAwait(false);
         }
-        if (page.Rows.Count > 0)
-            _letters ??= await ListLettersAsync(stop).ConfigureAwait(false);
-        _scan.Advance(page.IsCut ? OutboxKey.BatchOf(page.Rows[^1].Key) : null);
-        var runs = new List<BatchRun>();
-        foreach (var batch in page.Rows.DistinctBy(row => row.Key).GroupBy(row => OutboxKey.BatchOf(row.Key)))
+        finally
         {
-            if (_runs.ContainsKey(batch.Key) || _postponed.Contains(batch.Key))
-                continue;
-            var run = new BatchRun(_book, _job.Options.Instance!, [.. batch], _letters!, _clock);
-            if (_shares.TryTake(run.Tenant, run.Weight))
-                runs.Add(_runs[batch.Key] = run);
+            _job.Attach(Task.WhenAll(pass.Started));
         }
+        Note(pass, missing.Values);
         CountMemory();
-        return runs;
+        await Task.WhenAll(pass.Started).WaitAsync(s_patience, _clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private void CountMemory() => _memory.Resize(BytesPerChar * _runs.Values.Sum(run => run.Weight));
-
-    private async ValueTask<HashSet<LetterKey>> ListLettersAsync(CancellationToken stop)
+    private void Note(RelayPass pass, IEnumerable<Promise<bool>> missing)
     {
-        var all = await new LetterStore(_book.Storage.Value!.Coordinator).ListAsync(stop).ConfigureAwait(false);
-        return [.. all.Where(each => each.Exists && each.Key.Reaction == OutboxLetters.Reaction).Select(each => each.Key)];
+        _pace.End(pass);
+        _backlog.Note(pass);
+        (_hasMore, _error) = (pass.Left > 0 || !pass.IsComplete, pass.Error);
+        if (!pass.IsComplete)
+            return;
+        Failed.KeepThoseOf(_passes);
+        Parked.KeepThoseOf(_passes);
+        foreach (var waiter in missing)
+            waiter.TrySetResult(true);
     }
 
-    private async ValueTask SendAsync(List<BatchRun> runs, CancellationToken stop)
+    private async ValueTask CollectAsync(CancellationToken stop)
     {
-        var all = Task.WhenAll(runs.Select(run => run.RunAsync(Ended, stop)));
-        _job.Attach(all);
-        await all.WaitAsync(s_patience, _clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        void Ended()
+        var ended = InFlight.Rows.Values.Where(row => row.Sending.IsCompleted).Select(row => (Row: row, row.Sending.Result)).ToList();
+        var finished = ended.Where(each => each.Result.State == RowState.Finished).Select(each => each.Row.Key);
+        foreach (var keys in finished.Chunk(OutboxPage.MostRows))
         {
-            _runEnded.Raise();
-            _job.Wake();
+            await Table.DeleteAsync(keys, stop).ConfigureAwait(false);
+            _backlog.NoteDeleted(keys.Length);
+        }
+        foreach (var (row, result) in ended)
+        {
+            InFlight.Remove(row);
+            Note(row.Key, result);
+            if (_hasMore || result.State == RowState.Skipped)
+                _pace.Request();
         }
     }
 
-    private async ValueTask DeleteFinishedAsync(CancellationToken stop)
+    private void Note(string key, RowResult result)
     {
-        var ended = _runs.Where(each => each.Value.HasEnded).ToList();
-        foreach (var keys in ended.SelectMany(each => each.Value.Finished).Chunk(OutboxPage.MostRows))
+        if (result.State == RowState.Failed)
         {
-            await _table.DeleteAsync(keys, stop).ConfigureAwait(false);
-            Waiters.NoteDeleted(keys);
+            Failed.Add(key, result.Error!);
+            InFlight.Letters = null; // the attempt may have stored one
         }
-        foreach (var (batch, run) in ended)
+        else if (result.State != RowState.Skipped)
         {
-            _runs.Remove(batch);
-            _shares.Release(run.Tenant, run.Weight);
-            _error ??= run.Error;
-            if (run.IsComplete)
-                _scan.Announce(batch); // its page may have ended inside it
+            Failed.NoteSuccess(key);
+            if (result.State == RowState.Parked)
+                Parked.Add(key, result.Error!);
             else
-                _postponed.Add(batch);
+                Parked.NoteSuccess(key);
+            Waiters.NoteDecided(key);
         }
     }
+
+    private void CountMemory() => _memory.Resize(BytesPerChar * InFlight.Rows.Values.Sum(row => row.Weight));
 }

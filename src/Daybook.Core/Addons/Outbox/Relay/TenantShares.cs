@@ -11,7 +11,9 @@ internal sealed class TenantShares(long room)
     /// <summary>Whether to read more rows. Only thousands of tenants that hang at once reach twice the room.</summary>
     public bool HasRoom => _unscoped < room && _ofTenants < 2 * room;
 
-    /// <summary>A tenant may use a quarter of what the others leave. It can always send one batch, of any size.</summary>
+    public bool IsUsedBy(string tenant) => _used.ContainsKey(tenant);
+
+    /// <summary>A tenant may use a quarter of what the others leave. It can always send one row, of any size.</summary>
     public bool TryTake(string? tenant, long weight)
     {
         if (tenant is null)

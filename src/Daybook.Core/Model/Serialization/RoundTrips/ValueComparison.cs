@@ -11,9 +11,10 @@ namespace Daybook.Core.Model;
 /// Compares a value with the copy that a serializer made of it, field by field. It does not trust <c>Equals</c>, which may look at an id
 /// only. Collections may change their class. Safe for many threads.
 /// </summary>
+/// <param name="includesIgnored">Whether members that the serializer is told to ignore count too, except private caches.</param>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
-internal sealed class ValueComparison
+internal sealed class ValueComparison(bool includesIgnored = false)
 {
     private readonly ConcurrentDictionary<Type, FieldInfo[]> _fields = new();
 
@@ -94,12 +95,16 @@ internal sealed class ValueComparison
         face => face.Name is "ISet`1" or "IReadOnlySet`1" or "IDictionary`2" or "IReadOnlyDictionary`2" or nameof(IDictionary));
 
     /// <summary>The framework's collections are compared by their items alone.</summary>
-    private static FieldInfo[] FieldsOf(Type type) =>
+    private FieldInfo[] FieldsOf(Type type) =>
     [
-        .. StoredMembers.Fields(type).Where(field => !IsLeftOut(field)
+        .. StoredMembers.Fields(type).Where(field => (!IsLeftOut(field) || (includesIgnored && !IsCache(field)))
             && !(type.IsAssignableTo(typeof(IEnumerable))
                 && (KnownTypes.IsOfFramework(field.DeclaringType!) || KnownTypes.IsFSharpCollection(type)))),
     ];
+
+    private static bool IsCache(FieldInfo field) => StoredMembers.PropertyOf(field) is { } property
+        ? property.SetMethod is null && !StoredMembers.IsPlain(property)
+        : field.IsPrivate;
 
     /// <summary>Other serializers have their own attributes, such as <c>[IgnoreDataMember]</c>.</summary>
     private static bool IsLeftOut(FieldInfo field) => StoredMembers.IsLeftOutOnPurpose(field)
@@ -118,6 +123,7 @@ internal sealed class ValueComparison
         {
             _ when field.DeclaringType.Name.StartsWith("ValueTuple`", StringComparison.Ordinal) => "Use a record instead of a tuple",
             _ when KnownTypes.IsOfFramework(field.DeclaringType) => null,
+            _ when IsLeftOut(field) => $"The serializer ignores {name}, so remove that attribute or leave the member unset",
             { SetMethod.IsPublic: true } => null,
             not null => $"Make {name} an init property, or mark it with [JsonInclude]",
             null => $"Make the field {name} a property, or mark it with [JsonIgnore] if it need not be stored",

@@ -3,15 +3,18 @@ using Daybook.Core.Log;
 
 namespace Daybook.Outboxes;
 
-/// <summary>The names of a book's outboxes, in a coordination record. A process that lacks one learns there that it exists.</summary>
-internal sealed class RecordedOutboxes(Book book)
+/// <summary>A set of names in a coordination record.</summary>
+internal sealed class RecordedNames(Book book, string recordName)
 {
     private const int Format = 1;
 
-    private static readonly FeatureRecord s_record = new("outboxes");
+    private readonly FeatureRecord _record = new(recordName);
+
+    /// <summary>The names of a book's outboxes. A process that lacks one learns there that it exists.</summary>
+    public static RecordedNames OfOutboxes(Book book) => new(book, "outboxes");
 
     public async ValueTask<string[]> ReadAsync(CancellationToken cancellationToken) =>
-        NamesIn(await s_record.ReadAsync(book.Storage.Value!, cancellationToken).ConfigureAwait(false));
+        NamesIn(await _record.ReadAsync(book.Storage.Value!, cancellationToken).ConfigureAwait(false));
 
     public Task AddAsync(IEnumerable<string> names, CancellationToken cancellationToken) =>
         ChangeAsync(known => known.Union(names), cancellationToken);
@@ -30,7 +33,7 @@ internal sealed class RecordedOutboxes(Book book)
     }
 
     private Task ChangeAsync(Func<string[], IEnumerable<string>> change, CancellationToken cancellationToken) =>
-        s_record.ChangeAsync(book.Storage.Value!, book.Level.Value, record =>
+        _record.ChangeAsync(book.Storage.Value!, book.Level.Value, record =>
         {
             var names = change(NamesIn(record)).Select(name => (JsonNode?)name).ToArray();
             return names.Length == 0 ? null : new JsonObject { ["format"] = Format, ["names"] = new JsonArray(names) };

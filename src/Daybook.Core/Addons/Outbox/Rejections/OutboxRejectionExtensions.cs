@@ -1,0 +1,38 @@
+using Daybook.Outboxes;
+
+namespace Daybook;
+
+/// <summary>Keeps routine rejections of queued commands from becoming dead letters. Call these in every process that opens the book.
+/// </summary>
+public static class OutboxRejectionExtensions
+{
+    /// <summary>Declares rejections as expected. The book records them, and <see cref="QueuedCommand.OutcomeAsync"/> returns them, but
+    /// they leave no dead letter.</summary>
+    /// <typeparam name="TCommand">The command, or a base type or interface of several.</typeparam>
+    /// <param name="builder">The book.</param>
+    /// <param name="reasons">The expected reasons, with <c>conflict</c> for a version conflict. Pass none to expect all.</param>
+    public static DaybookBuilder ExpectOutboxRejections<TCommand>(this DaybookBuilder builder, params string[] reasons)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(reasons);
+        foreach (var reason in reasons)
+            ArgumentException.ThrowIfNullOrEmpty(reason, nameof(reasons));
+        RejectionHandlers.Of(builder).Add<TCommand>([.. reasons], (_, _) => new(true));
+        return builder;
+    }
+
+    /// <summary>Handles rejections in code, for example to undo a row. The handler runs at least once, in the command's tenant scope and
+    /// before later commands for its aggregates. After a transient exception it is called again; any other leaves a dead letter.</summary>
+    /// <typeparam name="TCommand">The command, or a base type or interface of several.</typeparam>
+    /// <param name="builder">The book.</param>
+    /// <param name="handler">Returns true if it has handled the rejection, or false to leave it to the next handler or a dead letter.
+    /// </param>
+    public static DaybookBuilder HandleOutboxRejections<TCommand>(
+        this DaybookBuilder builder, Func<OutboxRejection<TCommand>, CancellationToken, ValueTask<bool>> handler)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(handler);
+        RejectionHandlers.Of(builder).Add([], handler);
+        return builder;
+    }
+}
