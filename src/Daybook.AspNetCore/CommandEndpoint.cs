@@ -14,6 +14,9 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
     where TBody : notnull
     where TCommand : notnull
 {
+    /// <summary>A request hash that matches no fingerprint.</summary>
+    private const ulong OnlyByReceipt = ulong.MaxValue;
+
     public CommandEndpoint(Func<TBody, CommandId, HttpCommandContext, TCommand> commandOf, GatewayJson json)
         : this(new PureFactory<TBody, TCommand>(commandOf), json)
     {
@@ -31,6 +34,9 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
     /// <inheritdoc cref="OutcomeResult.ShowsStream"/>
     public bool ShowsStream { get; init; } = true;
 
+    /// <inheritdoc cref="CommandOptions.IsRebuilt"/>
+    public bool IsRebuilt { get; init; } = true;
+
     private static bool HasBody => typeof(TBody) != typeof(NoBody);
 
     public RouteHandlerBuilder Map(RouteGroupBuilder group, string pattern)
@@ -40,6 +46,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         SchemaNames.KeepDistinct(services);
         return group.MapPost(pattern, SendAsync)
             .WithMetadata(Descriptions.OfCommand<TBody>())
+            .WithMetadata(new CommandRoute(typeof(TBody)))
             .ProducesOutcome(typeof(TCommand), Created is null ? StatusCodes.Status200OK : StatusCodes.Status201Created)
             .ProducesProblems(400, 412, 413, 415, 422, 429, 500, 503, 504);
     }
@@ -53,10 +60,11 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         var request = new HttpCommandContext(context, tenant);
         using var body = HasBody ? await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false) : new BufferedBody();
         CreatedCommand<TCommand> sent;
-        var identified = options;
+        var (identified, identity) = (options, default(string));
         try
         {
             var read = (TBody)(HasBody ? json.Parse(body, typeof(TBody)) : new NoBody());
+            identity = context.GetEndpoint()?.Metadata.GetMetadata<RequestIdentity>()?.Of(read, request);
             identified = factory.Identify(read, request, options);
             var id = await factory.IdAsync(read, request, retries).ConfigureAwait(false);
             sent = await factory.CreateAsync(read, id, request, identified).ConfigureAwait(false);
@@ -70,17 +78,27 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         catch (Exception e) when (e is not DaybookException { IsTransient: true } && CommandGateway.MayOverrule(e, cancellationToken))
         {
             var name = typeof(TCommand).IsAbstract || typeof(TCommand) == typeof(object) ? "" : BookCatalog.NameOf(typeof(TCommand));
-            if ((factory.HashesRequest && ReferenceEquals(identified, options))
-                || await retries.OutcomeAsync(name, identified).ConfigureAwait(false) is not { } recorded)
+            var asked = identified with
+            {
+                Receipt = new RequestReceipt(HashOf(request, body, identity), null),
+                RequestHash = factory.HashesRequest && identified.RequestHash == 0 ? OnlyByReceipt : identified.RequestHash,
+            };
+            if (await retries.OutcomeAsync(name, asked).ConfigureAwait(false) is not { } recorded)
                 throw;
-            return ResultOf(recorded, null, !factory.HashesRequest && retries.MayBeOfOtherUser);
+            return ResultOf(recorded, RecordedAddress(recorded), !factory.HashesRequest && retries.MayBeOfOtherUser);
         }
+        var receipt = new RequestReceipt(HashOf(request, body, identity), Receipts.TryAddress(Created, context.Request, sent.Command))
+        {
+            IsPersonal = identity is null && (Receipts.IsPersonal(typeof(TBody)) || Receipts.IsPersonal(sent.Command.GetType())),
+        };
         try
         {
-            var outcome = ReferenceEquals(sent.Options, options)
-                ? await book.SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false)
-                : await SendIdentifiedAsync(book, sent, options, cancellationToken).ConfigureAwait(false);
-            return ResultOf(outcome, outcome is Outcome.Accepted ? Created?.Invoke(context.Request, sent.Command) : null, false);
+            var outcome = await PassAsync(book, sent, sent.Options with { Receipt = receipt, IsRebuilt = IsRebuilt }, cancellationToken)
+                .ConfigureAwait(false);
+            var address = outcome is Outcome.Accepted { Address: null }
+                ? receipt.Address ?? Created?.Invoke(context.Request, sent.Command)
+                : RecordedAddress(outcome);
+            return ResultOf(outcome, address, false);
         }
         catch (DaybookException e) when (JsonBody.TooDeep(body, e) is { } problem)
         {
@@ -88,19 +106,32 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         }
     }
 
+    private static ValueTask<Outcome> PassAsync(
+        IDaybook book, CreatedCommand<TCommand> sent, CommandOptions options, CancellationToken cancellationToken) =>
+        options.RequestHash == 0
+            ? book.SendAsync(sent.Command, sent.Id, options, cancellationToken)
+            : SendIdentifiedAsync(book, sent, options, cancellationToken);
+
     /// <summary>The first attempt may have been recorded by its content, before the route became asynchronous.</summary>
     private static async ValueTask<Outcome> SendIdentifiedAsync(
-        IDaybook book, CreatedCommand<TCommand> sent, CommandOptions byContent, CancellationToken cancellationToken)
+        IDaybook book, CreatedCommand<TCommand> sent, CommandOptions options, CancellationToken cancellationToken)
     {
         try
         {
-            return await book.SendAsync(sent.Command, sent.Id, sent.Options, cancellationToken).ConfigureAwait(false);
+            return await book.SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused)
         {
-            return await book.SendAsync(sent.Command, sent.Id, byContent, cancellationToken).ConfigureAwait(false);
+            return await book.SendAsync(sent.Command, sent.Id, options with { RequestHash = 0 }, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Call it after the factory, which shows whether the headers count.</summary>
+    private static uint HashOf(HttpCommandContext request, BufferedBody body, string? identity) =>
+        identity is null ? RequestHashes.Of(request.Http, body, request.MayDependOnHeaders) : RequestHashes.Of(request.Http, identity);
+
+    private string? RecordedAddress(Outcome outcome) =>
+        Created is not null && outcome is Outcome.Accepted { Address: [_, ..] address } ? address : null;
 
     private OutcomeResult ResultOf(Outcome outcome, string? created, bool isWithheld) => new(outcome, created)
     {

@@ -38,6 +38,7 @@ internal sealed class CommandEndpoints(RouteGroupBuilder group, BookCatalog cata
         where TCommand : notnull => new CommandEndpoint<TCommand, TCommand>(static (command, _, _) => command, json)
         {
             ShowsKeys = true,
+            IsRebuilt = false,
             Created = options.IsCreating(typeof(TCommand)) ? AddressOf : null,
         }.Map(group, $"commands/{name}");
 

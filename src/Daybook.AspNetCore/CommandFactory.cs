@@ -22,7 +22,7 @@ internal abstract class CommandFactory<TBody, TCommand>
         TBody body, CommandId id, HttpCommandContext request, CommandOptions options);
 }
 
-/// <summary>Creates the same command for each retry.</summary>
+/// <summary>Creates the command synchronously. A retry is recognized by its command or by its receipt.</summary>
 internal sealed class PureFactory<TBody, TCommand>(Func<TBody, CommandId, HttpCommandContext, TCommand> commandOf)
     : CommandFactory<TBody, TCommand>
     where TCommand : notnull
@@ -40,16 +40,15 @@ internal sealed class LookupFactory<TBody, TCommand>(Func<TBody, CommandId, Http
     : CommandFactory<TBody, TCommand>
     where TCommand : notnull
 {
-    private readonly bool _isPersonal =
-        CommandGateway.MayHoldPersonalData(typeof(TCommand)) || CommandGateway.MayHoldPersonalData(typeof(TBody));
+    private readonly bool _isPersonal = Receipts.IsPersonal(typeof(TCommand)) || Receipts.IsPersonal(typeof(TBody));
 
     public override bool HashesRequest => true;
 
     /// <summary>The hash survives forgetting, and any part of the body or address may end up in a personal member. Unless the route says
-    /// which parts are safe, such a request gets no hash, and is recognized by its command.</summary>
+    /// which parts are safe, such a request gets no hash, and is recognized by its command or its encrypted receipt.</summary>
     public override CommandOptions Identify(TBody body, HttpCommandContext request, CommandOptions options)
     {
-        var (http, user) = (request.HttpContext, RequestKey.IdOf(request.User));
+        var (http, user) = (request.Http, RequestKey.IdOf(request.User));
         if (http.GetEndpoint()?.Metadata.GetMetadata<RequestIdentity>() is { } identity)
             return CommandGateway.IdentifiedBy(options, "", $"{user?.Length} {user} {identity.Of(body!, request)}");
         return _isPersonal ? options : CommandGateway.IdentifiedBy(options, body, $"{http.Request.Path}{http.Request.QueryString} {user}");

@@ -10,16 +10,14 @@ public static partial class DaybookEndpoints
     /// <summary>
     /// Maps an endpoint that looks up data, such as a price, to create its command. A retry with the same key, body, address and user gets
     /// the first outcome, even if that data has changed. Otherwise it behaves like the overload without a service.
-    /// If the command or body can hold personal data, or the program is trimmed, a retry must create the same command, unless you call
-    /// <see cref="RequestIdentityExtensions.RecognizeRetriesBy{TBody}"/>.
     /// </summary>
     /// <remarks>The application's gateways stop serving <typeparamref name="TCommand"/> at <c>commands/{name}</c>, where a client could
     /// send any price, unless it is listed with <see cref="DaybookHttpOptions.Expose"/>.</remarks>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The route, such as <c>/rooms/{room}/holds</c>.</param>
     /// <param name="commandOf">Creates the command, with a service from the request's scope; take <see cref="IServiceProvider"/> for
-    /// several. It may be called more than once, and must name the same first aggregate for a retry. An
-    /// <see cref="HttpProblemException"/> fails the request. A retry then gets its recorded outcome without <c>Location</c>, except
+    /// several. It may be called more than once, and may choose other aggregates each time. An
+    /// <see cref="HttpProblemException"/> fails the request. A retry then gets its recorded outcome, except
     /// after 401 and 403, or if the book has a behavior that authorizes.</param>
     /// <param name="created">The address of what the command has created, for a 201 response; null if it creates nothing.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the service is not registered.</exception>
@@ -38,19 +36,19 @@ public static partial class DaybookEndpoints
                 $"The route '{pattern}' needs the service {typeof(TService)}, which is not registered. Add it to builder.Services.");
         ContextCommands.Of(services).Add(typeof(TCommand));
         var factory = new LookupFactory<TBody, TCommand>((body, id, request) => commandOf(
-            body, id, request, request.HttpContext.RequestServices.GetRequiredService<TService>(), request.HttpContext.RequestAborted));
+            body, id, request, request.Http.RequestServices.GetRequiredService<TService>(), request.Http.RequestAborted));
         return new CommandEndpoint<TBody, TCommand>(factory, new GatewayJson(services, null))
         {
             Created = created is null ? null : (_, command) => created(command),
             ShowsStream = false,
-        }.Map(group, pattern).DescribesRoute().WithMetadata(new LookupRoute(typeof(TBody)));
+        }.Map(group, pattern).DescribesRoute();
     }
 
     /// <summary>Maps an endpoint that looks up data to create its command. It ignores any body, and otherwise behaves like the overload
     /// that takes a body and a service.</summary>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The route, such as <c>/holds/{hold}/pay</c>.</param>
-    /// <param name="commandOf">Creates the command. It must name the same first aggregate for a retry.</param>
+    /// <param name="commandOf">Creates the command. It may be called more than once.</param>
     /// <param name="created">The address of what the command has created, for a 201 response; null if it creates nothing.</param>
     public static RouteHandlerBuilder MapCommand<TService, TCommand>(this RouteGroupBuilder group, string pattern,
         Func<CommandId, HttpCommandContext, TService, CancellationToken, Task<TCommand>> commandOf, Func<TCommand, string>? created = null)

@@ -85,7 +85,7 @@ public static partial class DaybookEndpoints
     /// <param name="group">The group that <see cref="MapDaybook"/> returned; or another one, in an application that handles exceptions
     /// itself (<see cref="ProblemResult"/>).</param>
     /// <param name="pattern">The route, such as <c>/accounts/{account}/payments</c>.</param>
-    /// <param name="commandOf">Creates the command. It may be called more than once, and must create the same command for a retry.
+    /// <param name="commandOf">Creates the command. It may be called more than once, and may generate new ids each time.
     /// An <see cref="HttpProblemException"/> fails the request. A recorded outcome takes precedence, except over 401 and 403.</param>
     /// <param name="created">The address of what the command has created, for a 201 response; null if it creates nothing.</param>
     public static RouteHandlerBuilder MapCommand<TBody, TCommand>(this RouteGroupBuilder group, string pattern,
@@ -108,7 +108,7 @@ public static partial class DaybookEndpoints
     /// behaves like the overload that also takes a body.</summary>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The route, such as <c>/orders/{order}/cancel</c>.</param>
-    /// <param name="commandOf">Creates the command. It may be called more than once, and must create the same command for a retry.</param>
+    /// <param name="commandOf">Creates the command. It may be called more than once, and may generate new ids each time.</param>
     /// <param name="created">The address of what the command has created, for a 201 response; null if it creates nothing.</param>
     public static RouteHandlerBuilder MapCommand<TCommand>(this RouteGroupBuilder group, string pattern,
         Func<CommandId, HttpCommandContext, TCommand> commandOf, Func<TCommand, string>? created = null)

@@ -8,13 +8,20 @@ namespace Daybook.AspNetCore;
 /// the query string.</summary>
 public sealed class HttpCommandContext
 {
-    internal HttpCommandContext(HttpContext httpContext, string? tenant) => (HttpContext, Tenant) = (httpContext, tenant);
+    internal HttpCommandContext(HttpContext httpContext, string? tenant) => (Http, Tenant) = (httpContext, tenant);
 
     /// <summary>The whole request. Its body has been read already.</summary>
-    public HttpContext HttpContext { get; }
+    public HttpContext HttpContext
+    {
+        get
+        {
+            MayDependOnHeaders = true;
+            return Http;
+        }
+    }
 
     /// <summary>The user, who may be anonymous unless the endpoint requires authorization.</summary>
-    public ClaimsPrincipal User => HttpContext.User;
+    public ClaimsPrincipal User => RequestKey.IdOf(Http.User) is null ? HttpContext.User : Http.User;
 
     /// <summary>The authenticated user's name identifier claim, or else their <c>sub</c> claim or their name.</summary>
     /// <exception cref="HttpProblemException">401: the user is anonymous, or has none of these claims.</exception>
@@ -27,10 +34,15 @@ public sealed class HttpCommandContext
     /// client can set.</summary>
     public string? Tenant { get; }
 
+    internal HttpContext Http { get; }
+
+    /// <summary>Whether the application has seen more of the request than its address, its body and an identified user.</summary>
+    internal bool MayDependOnHeaders { get; private set; }
+
     /// <summary>A route value, such as <c>order</c> in <c>/orders/{order}</c>. As in ASP.NET Core, <c>%2F</c> is not decoded.</summary>
     /// <param name="name">The name of the route parameter.</param>
     /// <exception cref="InvalidOperationException">The route has no such value.</exception>
-    public string Route(string name) => HttpContext.Request.RouteValues[name] is { } value
+    public string Route(string name) => Http.Request.RouteValues[name] is { } value
         ? Convert.ToString(value, CultureInfo.InvariantCulture)!
         : throw new InvalidOperationException($"The route has no value '{name}'. Add {{{name}}} to its pattern. Read an optional value " +
             "from HttpContext.Request.RouteValues.");

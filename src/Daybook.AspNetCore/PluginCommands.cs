@@ -37,6 +37,7 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
         // Rejected only after the headers are checked, as an unknown name is, so that the response does not reveal it.
         if (!served.Catalog.CommandNames.ContainsKey(name) && gateway!.Catalog.HasCommandLike(name))
             served.Catalog.Command(name);
+        given = given with { Receipt = served.ReceiptOf(name, context, body) };
         Outcome outcome;
         var isWithheld = false;
         try
@@ -72,6 +73,11 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
     /// <summary>The commands of one catalog that are served, and how they are read.</summary>
     private sealed record Served(BookCatalog Catalog, GatewayJson Json)
     {
+        public RequestReceipt ReceiptOf(string name, HttpContext context, BufferedBody body) => new(RequestHashes.Of(context, body), null)
+        {
+            IsPersonal = !Catalog.CommandNames.TryGetValue(name, out var type) || Receipts.IsPersonal(type),
+        };
+
         public (Type, object) Read(string name, BufferedBody body)
         {
             var type = Catalog.Command(name);

@@ -3,12 +3,12 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Tells an asynchronous <c>MapCommand</c> route which parts of a request make it the same request.</summary>
+/// <summary>Tells a <c>MapCommand</c> route which parts of a request make it the same request.</summary>
 public static class RequestIdentityExtensions
 {
     /// <summary>A request with the same key, user and text gets the first outcome, even if the lookup now has another result or fails.
     /// </summary>
-    /// <param name="route">An asynchronous <c>MapCommand</c> route with this type of body.</param>
+    /// <param name="route">A <c>MapCommand</c> route with this type of body.</param>
     /// <param name="identify">Returns the parts of the request that are not personal. The book keeps a hash of them for ever.</param>
     public static RouteHandlerBuilder RecognizeRetriesBy<TBody>(
         this RouteHandlerBuilder route, Func<TBody, HttpCommandContext, string> identify)
@@ -18,9 +18,9 @@ public static class RequestIdentityExtensions
         route.Add(endpoint =>
         {
             var pattern = (endpoint as RouteEndpointBuilder)?.RoutePattern.RawText;
-            if (!endpoint.Metadata.OfType<LookupRoute>().Any(each => each.Body.IsAssignableTo(typeof(TBody))))
+            if (!endpoint.Metadata.OfType<CommandRoute>().Any(each => each.Body.IsAssignableTo(typeof(TBody))))
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"The route '{pattern}' is not an asynchronous MapCommand with a body of type {typeof(TBody).Name}. Correct the " +
+                    $"The route '{pattern}' is not a MapCommand with a body of type {typeof(TBody).Name}. Correct the " +
                     $"type in {nameof(RecognizeRetriesBy)}, or remove that call.");
             endpoint.Metadata.Add(new RequestIdentity((body, request) => $"{pattern} {identify((TBody)body, request)}"));
         });
@@ -28,7 +28,7 @@ public static class RequestIdentityExtensions
     }
 
     /// <summary>The same for a route without a body.</summary>
-    /// <param name="route">An asynchronous <c>MapCommand</c> route.</param>
+    /// <param name="route">A <c>MapCommand</c> route.</param>
     /// <param name="identify">Returns the parts of the request that are not personal. The book keeps a hash of them for ever.</param>
     public static RouteHandlerBuilder RecognizeRetriesBy(this RouteHandlerBuilder route, Func<HttpCommandContext, string> identify)
     {
@@ -37,8 +37,8 @@ public static class RequestIdentityExtensions
     }
 }
 
-/// <summary>Marks an endpoint that creates its command asynchronously.</summary>
-internal sealed record LookupRoute(Type Body);
+/// <summary>Marks an endpoint that sends a command.</summary>
+internal sealed record CommandRoute(Type Body);
 
 /// <summary>Gives the text that stands for a body and its request.</summary>
 internal sealed record RequestIdentity(Func<object, HttpCommandContext, string> Of);

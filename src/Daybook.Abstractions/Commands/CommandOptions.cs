@@ -41,6 +41,12 @@ public sealed record CommandOptions
     /// content. Its low 40 bits are recorded as they are, so it can also be an earlier fingerprint of the command. 0 for none.</summary>
     internal ulong RequestHash { get; init; }
 
+    /// <summary>The HTTP request that the command was created from; null for none.</summary>
+    internal RequestReceipt? Receipt { get; init; }
+
+    /// <summary>Whether a route or a reaction builds the command again for each attempt, so a retry may name other aggregates.</summary>
+    internal bool IsRebuilt { get; init; }
+
     /// <summary>The activity in which the command was sent, in the form of W3C Trace Context; null for none.</summary>
     internal string? TraceParent { get; init; }
 

@@ -57,6 +57,10 @@ public abstract record Outcome
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public IReadOnlyList<string>? Behind { get; init; }
 
+        /// <summary>For a repeated HTTP request, the <see cref="RequestReceipt.Address"/> of its first attempt; empty if that is not
+        /// known. Null if the address follows from the command that was sent.</summary>
+        internal string? Address { get; init; }
+
         /// <inheritdoc/>
         public bool Equals(Accepted? other) => other is not null && CommandId == other.CommandId && Position == other.Position
             && Version == other.Version && Equals(Result, other.Result);

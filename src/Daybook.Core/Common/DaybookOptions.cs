@@ -23,6 +23,12 @@ public sealed partial class DaybookOptions
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
 
     /// <summary>
+    /// Where the book looks for an earlier use of a command's id. Default <see cref="CommandIdScope.Automatic"/>: in all partitions, except
+    /// for some commands on silos and spread replicas. Give all processes that own partitions the same value.
+    /// </summary>
+    public CommandIdScope CommandIdScope { get; set; }
+
+    /// <summary>
     /// How many bytes a process uses for what the book keeps in memory: caches, command windows, batches and queues; from
     /// 16 MiB to the heap's limit, which follows that of the container. Default null: 60 % of that limit. <see cref="CommandWindow"/>,
     /// <see cref="CommandFilterBytes"/> and <see cref="CachedStates"/> are lowered to fit, unless you change them.
@@ -134,6 +140,7 @@ public sealed partial class DaybookOptions
         Within(nameof(Partitions), Partitions, 1, 4096);
         Within(nameof(CommandWindow), CommandWindow, 1_000, 10_000_000);
         Within(nameof(CommandRetention), (long)CommandRetention.TotalMilliseconds, 0, 36_500L * 24 * 60 * 60 * 1000, " ms");
+        Within(nameof(CommandIdScope), (int)CommandIdScope, 0, (int)CommandIdScope.Partition);
         ValidateMemoryBudget();
         Within(nameof(CommandFilterBytes), CommandFilterBytes, 0, long.MaxValue, " bytes");
         Within(nameof(CachedStates), CachedStates, 16, int.MaxValue);

@@ -88,7 +88,9 @@ internal sealed partial class CommandPassage(
     private static CommandOptions InSameScope(CommandOptions? changed, CommandOptions options)
     {
         var scoped = TenantScope.Of(options).Qualify(changed ?? CommandOptions.None);
-        return scoped.RequestHash == options.RequestHash ? scoped : scoped with { RequestHash = options.RequestHash };
+        return (scoped.RequestHash, scoped.Receipt, scoped.IsRebuilt) == (options.RequestHash, options.Receipt, options.IsRebuilt)
+            ? scoped
+            : scoped with { RequestHash = options.RequestHash, Receipt = options.Receipt, IsRebuilt = options.IsRebuilt };
     }
 
     /// <summary>What replaces the failure of a behavior; null when the failure stands.</summary>

@@ -61,6 +61,8 @@ internal sealed class BookEngine
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         _closing.Token.Register(() => Network?.Close());
+        if (Services.Ids is { } ids)
+            ids.SearchAsync = new IdSearch(ids, Router, ids.IsSpread ? remote : null, Services).RunAsync;
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs,
             new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout) { MayExist = Projections.MayHave });
@@ -136,6 +138,7 @@ internal sealed class BookEngine
         Limits = Plan.Limits,
         CommandWindow = Plan.Memory.CommandWindow,
         Filters = new FilterBudget(Plan.Options.CommandFilterBytes, Plan.Memory.HasOwnCommandFilters ? null : heads.Filters),
+        Ids = NewIdDirectory(isSpread: Network is { HasOneOwner: false }),
         HeadMemory = heads,
         FilterLoader = new FilterLoader(Plan.Scheduler, Plan.Time),
         Time = Plan.Time,
@@ -152,6 +155,12 @@ internal sealed class BookEngine
         Replayed = Upgrade.ReplayedAsync,
         Leaving = Progress.LeaveAsync,
     };
+
+    /// <summary>In a spread book, other processes may ask about ids even if this one checks none.</summary>
+    private IdDirectory? NewIdDirectory(bool isSpread) =>
+        Plan.Map.Count > 1 && (isSpread || Plan.Options.CommandIdScope != CommandIdScope.Partition)
+            ? new IdDirectory(Plan.Map, Plan.Options.CommandIdScope, isSpread)
+            : null;
 
     private BookFeeds NewFeeds()
     {

@@ -25,6 +25,8 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
 
     public IReadOnlyList<OpenRun> All => runs;
 
+    public IdRange Ids => _ids;
+
     /// <summary>The runs of a journal, for a reader that looks up only a few commands.</summary>
     public static CommandRuns WithoutFilters(JournalReader journal) => journal.Manifest.Commands is { } index
         ? new(index, [.. index.Runs.Reverse().Select(run => new OpenRun(run, RunReader.Reporting(journal, run.Layout), null))])

@@ -12,6 +12,9 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
     /// <summary>What the handler returned beside its events, an <see cref="EventData"/>; null for nothing. Format 4.</summary>
     public object? Result { get; init; }
 
+    /// <summary>The <see cref="RequestReceipt.Text"/> of its HTTP request, which may be encrypted; null for none. Level 0.5.0.</summary>
+    public string? Receipt { get; init; }
+
     /// <summary>The header that recorded metadata came from.</summary>
     public static CommandHeader Of(EventMetadata metadata, ulong fingerprint) => new(
         metadata.CommandId, metadata.Time.UtcTicks,
@@ -27,13 +30,15 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
         fingerprint);
 
     /// <summary>The header of a record, with its time of writing and without its hidden counts.</summary>
-    public static CommandHeader Of(RecordedCommand command) => Of(command.Metadata(), command.Fingerprint).Stamped(command);
+    public static CommandHeader Of(RecordedCommand command) =>
+        Of(command.Metadata(), command.Fingerprint).Stamped(command) with { Receipt = command.Receipt };
 
     public static CommandHeader Read(ref RecordDecoder decoder)
     {
         var command = RecordedCommand.Read(ref decoder);
         var metadata = command.Metadata();
-        var header = Of(metadata, command.Fingerprint).Stamped(command).WithEventCount(metadata.Size.Events);
+        var header = Of(metadata, command.Fingerprint).Stamped(command).WithEventCount(metadata.Size.Events)
+            with { Receipt = command.Receipt };
         return command.CausedAt is var cause and not 0 ? header with { Options = header.Options with { CausedAt = cause } } : header;
     }
 
@@ -49,7 +54,7 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
             | (Options.Tenant is null ? HeaderFields.None : HeaderFields.Tenant)
             | (Options.TraceParent is null ? HeaderFields.None : HeaderFields.Trace)
             | (Fingerprint == 0 ? HeaderFields.None : HeaderFields.Fingerprint)
-            | (CustomHeaders.AreIn(Options) ? HeaderFields.Custom : HeaderFields.None)
+            | (CustomHeaders.AreIn(Options) || Receipt is not null ? HeaderFields.Custom : HeaderFields.None)
             | (Result is null ? HeaderFields.None : HeaderFields.Attributes);
         encoder.WriteByte((byte)fields);
         if (Fingerprint != 0)
@@ -60,8 +65,8 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
         WriteOptional(encoder, Options.CorrelationId);
         WriteOptional(encoder, Options.Tenant);
         WriteOptional(encoder, Options.TraceParent);
-        if (CustomHeaders.AreIn(Options))
-            CustomHeaders.Write(encoder, Options, TimeTicks);
+        if ((fields & HeaderFields.Custom) != 0)
+            CustomHeaders.Write(encoder, Options, TimeTicks, Receipt);
         if (Result is EventData result)
             CommandAttributes.Write(encoder, result);
     }

@@ -17,6 +17,9 @@ internal static class CustomHeaders
     /// <summary>Holds <see cref="CommandOptions.User"/>. An application's headers may come from a client, so they cannot set it.</summary>
     public const string User = "daybook.user";
 
+    /// <summary>Holds <see cref="CommandHeader.Receipt"/>. Readers do not see it, and an application cannot set it.</summary>
+    public const string Receipt = "daybook.request";
+
     /// <summary>Holds <see cref="CommandOptions.CausedAt"/>. Earlier releases pass it on like any header; this one hides it.</summary>
     private const string Cause = "daybook.cause";
 
@@ -51,7 +54,7 @@ internal static class CustomHeaders
     public static bool AreIn(CommandOptions options) =>
         options.Headers is not null || options.User is not null || options.CausedAt != 0 || options.OriginalTime.HasValue;
 
-    public static void Write(RecordEncoder encoder, CommandOptions options, long writtenTicks)
+    public static void Write(RecordEncoder encoder, CommandOptions options, long writtenTicks, string? receipt)
     {
         encoder.Require(EntryFeatures.Headers);
         var place = encoder.BeginLength();
@@ -70,9 +73,14 @@ internal static class CustomHeaders
             encoder.WriteText(User);
             encoder.WriteText(user);
         }
+        if (receipt is not null)
+        {
+            encoder.WriteText(Receipt);
+            encoder.WriteText(receipt);
+        }
         foreach (var (name, value) in options.Headers ?? ImmutableDictionary<string, string>.Empty)
         {
-            if (name is User or Written) // an export of an earlier release passes on that of a former import
+            if (name is User or Receipt or Written) // an export of an earlier release passes on that of a former import
                 continue;
             encoder.WriteText(name);
             encoder.WriteText(value);
@@ -84,11 +92,14 @@ internal static class CustomHeaders
     /// mark of <see cref="AsHistory"/>.</returns>
     public static (Dictionary<string, string>? Headers, int Events, bool IsHistory) Read(ReadOnlySpan<byte> block)
     {
+        var first = new RecordDecoder(block);
+        if (!first.AtEnd && Ascii.Equals(first.ReadBytes(), Receipt) && !first.ReadBytes().IsEmpty && first.AtEnd)
+            return default; // most commands from HTTP
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var decoder = new RecordDecoder(block); !decoder.AtEnd;)
             headers[decoder.ReadText()] = decoder.ReadText();
         var isHistory = headers.ContainsKey(Written) && headers.Remove(History);
-        var hasHidden = headers.Remove(Cause) | headers.Remove(Written) | headers.Remove(EventCount, out var count);
+        var hasHidden = headers.Remove(Cause) | headers.Remove(Written) | headers.Remove(Receipt) | headers.Remove(EventCount, out var count);
         return (hasHidden && headers.Count == 0 ? null : headers,
             int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var events) ? events : 0, isHistory);
     }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
@@ -41,6 +42,9 @@ internal readonly ref struct RecordedCommand
 
     /// <inheritdoc cref="CommandOptions.CausedAt"/>
     public long CausedAt => Has(HeaderFields.Custom) ? CustomHeaders.CausedAt(BlockAfter(HeaderFields.Texts)) : 0;
+
+    /// <inheritdoc cref="CommandHeader.Receipt"/>
+    public string? Receipt => Header(CustomHeaders.Receipt) is [_, ..] text ? Encoding.UTF8.GetString(text) : null;
 
     /// <summary>Whether it has a correlation id; false for the default value.</summary>
     public bool IsCorrelated => !_bytes.IsEmpty && Has(HeaderFields.Correlation);

@@ -39,6 +39,9 @@ internal sealed class CommandWindow(int capacity)
     /// <summary>Its memory. Other threads read an approximate value.</summary>
     public long Bytes => ((long)Count * CommandChunk.BytesPerPlace) + _index.Bytes;
 
+    /// <summary>Is called with each id that leaves.</summary>
+    public Action<Guid>? Dropped { get; set; }
+
     private PlaceRange Places => new(PlaceOf(Oldest), Count);
 
     public Location? Find(CommandId id)
@@ -139,6 +142,7 @@ internal sealed class CommandWindow(int capacity)
     private void DropOldest()
     {
         var dropped = Oldest++;
+        Dropped?.Invoke(IdOf(dropped));
         _stale += _isFilling ? 0 : 1;
         if (Oldest % ChunkPlaces == 0)
             (_spare, _ring[ChunkOf(dropped, _ring.Length)]) = (_ring[ChunkOf(dropped, _ring.Length)], null);

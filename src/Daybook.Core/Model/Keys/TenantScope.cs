@@ -119,8 +119,10 @@ internal readonly record struct TenantScope
     /// <summary>An outcome with the id and the names that the tenant used.</summary>
     public Outcome Local(Outcome outcome, CommandId id) => _prefix is null ? outcome : outcome switch
     {
-        Outcome.Accepted accepted =>
-            new Outcome.Accepted(id, accepted.Position, accepted.Version) { Result = accepted.Result, Behind = accepted.Behind },
+        Outcome.Accepted accepted => new Outcome.Accepted(id, accepted.Position, accepted.Version)
+        {
+            Result = accepted.Result, Behind = accepted.Behind, Address = accepted.Address,
+        },
         Outcome.Rejected rejected =>
             new Outcome.Rejected(id, rejected.Reason, rejected.Detail?.Replace(_prefix, "", StringComparison.Ordinal)),
         Outcome.Conflict conflict => new Outcome.Conflict(id, Local(conflict.Stream), conflict.Actual),

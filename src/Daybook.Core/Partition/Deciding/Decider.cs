@@ -57,6 +57,8 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             var decision = request.Decide(states,
                 new CommandContext(request.Id, new DateTimeOffset(context.Now, TimeSpan.Zero), request.Options.Tenant));
             var verdict = decision is Rejection rejection ? Verdict.Rejected(rejection) : Plan(request, decision, targets, states);
+            if (verdict.Kind == VerdictKind.Accepted && request.Options.Receipt is { IsPersonal: true } or { Address: not null })
+                SealReceipt(request, verdict);
             return context.Model.Codec.Transforms && (decision.IsRejected || verdict.Kind == VerdictKind.Accepted)
                 ? SealOutcome(verdict, request, decision, targets, states)
                 : verdict;
@@ -189,6 +191,9 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             : verdict with { RecordedResult = recorded };
     }
 
+    private void SealReceipt(WriteRequest request, in Verdict verdict) => request.SealedReceipt =
+        context.Model.Codec.Transform.SealReceipt(request.Options.Receipt!, verdict.Writes.SelectMany(static write => write.Events));
+
     private void Conflict(WriteRequest request, StreamHead head)
     {
         if (request.DefersConflict && head.Version > request.Expected.Named?.Value)
@@ -242,6 +247,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     private void Conclude(WriteRequest request, Location at, Outcome outcome)
     {
         _recorded++;
+        context.Guard?.Ids.Confirm(request.Id);
         context.State.Commands.Add(request.Id, at);
         context.Outbox.ReplyWhenDurable(request, outcome);
     }

@@ -22,6 +22,7 @@ internal sealed class PartitionContext
         Batches = new BatchQueue(ownership.Ledger, ownership.Next) { Level = ownership.Level };
         Outbox = new Outbox(ownership, Batches, limits);
         History = new CommandHistory(this);
+        Guard = ownership.Ids is { } ids ? new IdGuard(ids, Batches) : null;
     }
 
     public PartitionId Id => _ownership.Id;
@@ -53,6 +54,9 @@ internal sealed class PartitionContext
     public Outbox Outbox { get; }
 
     public CommandHistory History { get; }
+
+    /// <summary>Null if the ids of other partitions do not matter.</summary>
+    public IdGuard? Guard { get; }
 
     /// <summary>Commands that must be decided again with more streams, each with the stream that it holds; null if it starts from
     /// scratch.</summary>
@@ -160,4 +164,7 @@ internal readonly record struct Ownership(
 
     /// <summary>Whether the store takes entries that are <see cref="Batch.IsDeferred"/>.</summary>
     public bool CanDefer { get; init; }
+
+    /// <summary>Its part of the <see cref="IdDirectory"/>, if the book has one.</summary>
+    public PartitionIds? Ids { get; init; }
 }

@@ -18,7 +18,7 @@ internal sealed class Recorder(PartitionContext context)
     public Location Events(WriteRequest request, object? result, LockedWrites writes, long resultVersion, long time)
     {
         using var record = Begin(RecordKind.Events);
-        EventsRecord.Write(record.Encoder, request.Header(time, result), resultVersion, writes.Count);
+        EventsRecord.Write(record.Encoder, HeaderOf(request, time, result), resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }
@@ -27,7 +27,7 @@ internal sealed class Recorder(PartitionContext context)
     public Location Events(WriteRequest request, object? result, StreamHead head, in StreamWrite write)
     {
         using var record = Begin(RecordKind.Events);
-        EventsRecord.Write(record.Encoder, request.Header(context.Now, result), write.LastVersion, groups: 1);
+        EventsRecord.Write(record.Encoder, HeaderOf(request, context.Now, result), write.LastVersion, groups: 1);
         WriteGroup(record.Encoder, head, write, request);
         return record.Commit();
     }
@@ -78,7 +78,7 @@ internal sealed class Recorder(PartitionContext context)
     {
         using var record = Begin(RecordKind.Decision);
         RecordBodies.BeginDecision(record.Encoder, id, participants);
-        EventsRecord.Write(record.Encoder, request.Header(time, result).WithEventCount(events), resultVersion, writes.Count);
+        EventsRecord.Write(record.Encoder, HeaderOf(request, time, result).WithEventCount(events), resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }
@@ -193,10 +193,22 @@ internal sealed class Recorder(PartitionContext context)
     private CommandHeader HeaderOfFailure(WriteRequest request, long time, IEnumerable<StreamId>? streams)
     {
         var header = request.Header(time, context.Model.Codec.Transforms ? null : request.Result);
+        if (ReceiptOf(request) is { } receipt)
+            header = header with { Receipt = (receipt with { Address = null }).Text };
         return context.Batches.Level >= BookLevels.V03
             ? RejectionHeaders.Add(header, request.Name, streams)
             : RejectionHeaders.Remove(header);
     }
+
+    private CommandHeader HeaderOf(WriteRequest request, long time, object? result) => ReceiptOf(request) is { } receipt
+        ? request.Header(time, result) with { Receipt = request.SealedReceipt ?? receipt.Text }
+        : request.Header(time, result);
+
+    /// <summary>What may be recorded of a receipt without encryption.</summary>
+    private RequestReceipt? ReceiptOf(WriteRequest request) =>
+        request.Options.Receipt is not { } receipt || context.Batches.Level < BookLevels.V05 ? null
+        : receipt.IsPersonal && context.Model.Codec.Transforms ? RequestReceipt.Blank
+        : receipt;
 
     private Location Rejected(in CommandHeader header, string reason, string? detail)
     {

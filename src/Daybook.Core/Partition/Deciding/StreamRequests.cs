@@ -16,7 +16,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
     {
         if (!head.IsLocked)
             Run(request, head);
-        else if (request is not WriteRequest write || context.History.Check(write) != IdCheck.Answered)
+        else if (request is not WriteRequest write || NeedsTurn(write))
             context.Locks.TryTake(head, request);
     }
 
@@ -44,13 +44,24 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
         context.Outbox.Fail(request, request is SnapshotRequest snapshot ? snapshot.Unsafe(error) : error);
     }
 
+    private bool NeedsTurn(WriteRequest write) =>
+        context.History.Check(write) is var check && (check == IdCheck.New || (check == IdCheck.Pending && !TryWaitApart(write)));
+
+    private bool TryWaitApart(WriteRequest write)
+    {
+        if (context.Guard?.WaitsApart(write) != true)
+            return false;
+        context.History.Wait(write, held: null);
+        return true;
+    }
+
     private bool TryWrite(WriteRequest write, StreamHead head)
     {
         object? state = null;
         if (context.Skips(write))
             return true;
         if (context.History.Check(write) is var check and not IdCheck.New)
-            return check == IdCheck.Answered || AwaitIndex(write, head);
+            return check == IdCheck.Answered || TryWaitApart(write) || AwaitIndex(write, head);
         if (write is RetryProbe probe)
         {
             context.Outbox.ReplyFromMemory(probe, probe.NotRecorded);
@@ -58,8 +69,12 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
         }
         if (write.NeedsState ? !StateCache.TryGet(head, write.First.Model, out state) : !head.IsResolved)
             return Load(write, head, write.NeedsState ? write.First.Model : null);
+        if (context.Guard is { } guard && (guard.NeedsSearchToCreate(write, write.First, head.Version) || !guard.TryReserve(write)))
+            return TryWrite(write, head); // which starts the search
         write.Wait.IsDecided = true;
-        if (decider.TryDecide(write, head, state))
+        var isDone = decider.TryDecide(write, head, state);
+        context.Guard?.Ids.EndReservation();
+        if (isDone)
             return true;
         if (!head.IsLocked)
             context.Locks.TryTake(head, write);

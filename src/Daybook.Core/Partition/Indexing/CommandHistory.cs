@@ -18,6 +18,7 @@ internal enum IdCheck
 /// <summary>
 /// Tells new commands from retries (invariant J5): by the window, then by the ranges and filters of the index, and if those cannot rule an
 /// id out, by a load. The load starts when the command arrives, so those of the commands that wait for one stream overlap.
+/// If the <see cref="IdGuard"/> cannot rule out the other partitions, the load searches those too.
 /// </summary>
 internal sealed class CommandHistory(PartitionContext context)
 {
@@ -44,9 +45,10 @@ internal sealed class CommandHistory(PartitionContext context)
             return IdCheck.Answered;
         if (request.CheckedAt == Loading && Collect(request) is var loaded and not IdCheck.New)
             return loaded;
-        if (NeedsLoad(request))
+        var clearance = context.Guard?.BeginSearch(request);
+        if (NeedsLoad(request) || clearance is not null)
         {
-            Load(request, request.Id, request.CausedAt);
+            Load(request, request.Id, request.CausedAt).Clearance = clearance;
             request.CheckedAt = Loading;
             return IdCheck.Pending;
         }
@@ -100,6 +102,14 @@ internal sealed class CommandHistory(PartitionContext context)
             context.Outbox.ReplyFromMemory(request, null);
     }
 
+    public void Find(LocateRequest request)
+    {
+        if (_window.Find(request.Id) is { } at)
+            context.Outbox.ReplyWhenDurable(request, at);
+        else
+            context.Outbox.ReplyFromMemory(request, null);
+    }
+
     /// <returns>The command that can continue; null if there is none, or it still waits for its stream.</returns>
     public WriteRequest? Loaded(CommandLoaded loaded)
     {
@@ -123,6 +133,7 @@ internal sealed class CommandHistory(PartitionContext context)
     public void Adopt(IndexChanged changed)
     {
         context.State.Runs = changed.Runs;
+        context.Guard?.Ids.Runs = changed.Runs;
         _window.Release(changed.Indexed);
     }
 
@@ -153,7 +164,7 @@ internal sealed class CommandHistory(PartitionContext context)
         if (result.Error is { } error)
             context.Outbox.Fail(request, error);
         else if (result.Found is { } found)
-            context.Outbox.Reply(RecordAnswers.For(request, found.Outcome, found.Header, context.Model));
+            context.Outbox.Reply(RecordAnswers.For(request, found.Outcome, found.Header, context.Model, result.IsElsewhere));
         return result is { Error: null, Found: null } ? IdCheck.New : IdCheck.Answered;
     }
 }

@@ -24,6 +24,9 @@ internal sealed class CommandLoad(Request request, CommandId id, long causedAt, 
     /// <summary>Whether the request waits outside the queue of a stream.</summary>
     public bool IsParked { get; set; }
 
+    /// <summary>Set if the other partitions must be searched too.</summary>
+    public IdClearance? Clearance { get; set; }
+
     public CommandLoaded? Result { get; set; }
 }
 
@@ -33,6 +36,9 @@ internal sealed class CommandLoaded(CommandLoad load, FoundCommand? found, Daybo
     public CommandLoad Load => load;
 
     public FoundCommand? Found => found;
+
+    /// <summary>Whether it was found in another partition.</summary>
+    public bool IsElsewhere { get; init; }
 
     public DaybookException? Error => error;
 }

@@ -10,6 +10,12 @@ internal sealed class OutcomeRequest(CommandId id) : Request<Outcome?>
     public CommandId Id { get; } = id;
 }
 
+/// <summary>Asks for the record of a command in the window, once that is durable; null if the window does not have it.</summary>
+internal sealed class LocateRequest(CommandId id) : Request<Location?>
+{
+    public CommandId Id { get; } = id;
+}
+
 /// <summary>
 /// Asks a participant of a committed transaction how far its journal must be read to see its part. Waits, like any reader of the streams,
 /// until the participant has resolved it, and then until that is durable.

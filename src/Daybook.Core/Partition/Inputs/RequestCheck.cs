@@ -24,8 +24,9 @@ internal static class RequestCheck
             Headers(options.Headers);
         }
         var (given, activity) = (options ?? CommandOptions.None, Activity.Current?.Id);
-        var cause = CommandCause.Time is var time and not 0 ? time : given.CausedAt;
-        return given.TraceParent == activity && given.CausedAt == cause ? given : given with { TraceParent = activity, CausedAt = cause };
+        if (CommandCause.Time is var cause and not 0)
+            return given with { TraceParent = activity, CausedAt = cause, IsRebuilt = CommandCause.Rebuilds };
+        return given.TraceParent == activity ? given : given with { TraceParent = activity };
     }
 
     public static void Stream(StreamId stream)

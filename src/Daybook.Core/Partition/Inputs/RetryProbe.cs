@@ -51,8 +51,7 @@ internal sealed class RetryProbe(
 
     /// <summary>Whether a recorded command is the one that it asks for.</summary>
     public bool Matches(in CommandHeader recorded) =>
-        !CommandFingerprint.Differ(recorded.Fingerprint, fingerprint)
-        && (command.Length == 0 || recorded.Fingerprint == 0 || CommandFingerprint.IsOf(command, recorded.Fingerprint))
+        (Options.Receipt?.Matches(recorded.Receipt) == true || HasSameContent(recorded))
         && (requiresTenant ? recorded.Options.Tenant == Options.Tenant : !TenantsDiffer(recorded.Options.Tenant, Options.Tenant))
         && !Contradicts(recorded.Options.Headers);
 
@@ -67,6 +66,12 @@ internal sealed class RetryProbe(
         encoder.WriteByte(requiresTenant ? (byte)1 : (byte)0);
         encoder.WriteByte(requiresHeaders ? (byte)1 : (byte)0);
     }
+
+    /// <summary>Without a fingerprint any content matches, unless the receipts show that it came from another request.</summary>
+    private bool HasSameContent(in CommandHeader recorded) =>
+        (fingerprint != 0 || Options.Receipt is null || recorded.Receipt is null)
+        && !CommandFingerprint.Differ(recorded.Fingerprint, fingerprint)
+        && (command.Length == 0 || recorded.Fingerprint == 0 || CommandFingerprint.IsOf(command, recorded.Fingerprint));
 
     // Until all behaviors have run, a missing header proves nothing: a later one may add it.
     private bool Contradicts(IReadOnlyDictionary<string, string>? recorded) => recorded is not null

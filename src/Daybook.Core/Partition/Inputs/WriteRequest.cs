@@ -72,6 +72,18 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>No command before this number of the window has its id. Only <see cref="CommandHistory"/> reads it.</summary>
     public long CheckedAt { get; set; }
 
+    /// <summary>The last <see cref="IdDirectory.Version"/> in which no run of another partition had its id.</summary>
+    public int DirectoryVersion { get; set; }
+
+    /// <summary>Whether it may be recorded only with a <see cref="Clearance"/>.</summary>
+    public bool NeedsClearance { get; set; }
+
+    /// <summary>That of its latest search in other partitions, until it has its reply.</summary>
+    public IdClearance? Clearance { get; set; }
+
+    /// <summary>Its receipt as its last accepting decision encrypted it; null if that needed no encryption.</summary>
+    public string? SealedReceipt { get; set; }
+
     /// <summary>How far back its id is looked for among the permanent ones (<see cref="CommandOptions.CausedAt"/>).</summary>
     public virtual long CausedAt => Options.CausedAt;
 

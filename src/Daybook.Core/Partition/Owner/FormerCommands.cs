@@ -7,10 +7,11 @@ namespace Daybook.Core.Partition;
 /// The commands that the last owner in this process remembered. While the partition cannot be taken over, they tell a new command from the
 /// retry of a recorded one, as long as no other process can have owned the partition since.
 /// </summary>
-internal sealed class FormerCommands
+internal sealed class FormerCommands(PartitionId partition, PartitionServices services)
 {
     private volatile Remembered? _commands;
     private volatile ILease? _lease;
+    private PartitionIds? _ids;
 
     /// <summary>Notes the lease of an attempt to take over. A gap in the epochs means that another process held it in between.</summary>
     public void Leased(ILease lease)
@@ -20,8 +21,27 @@ internal sealed class FormerCommands
         _lease = lease;
     }
 
-    /// <param name="state">That of an ownership that has ended; null when the next one begins.</param>
-    public void Keep(PartitionState? state) => _commands = state is null ? null : new Remembered(state.Commands, state.Runs);
+    /// <summary>Puts the ids of a new ownership into the <see cref="IdDirectory"/>, and forgets those of the last one.</summary>
+    public PartitionIds? Replace(PartitionState state, ILease lease)
+    {
+        var ids = services.Ids is { } directory ? new PartitionIds(directory, partition, lease, state) : null;
+        Forget();
+        return _ids = ids;
+    }
+
+    /// <summary>Keeps the commands of an ownership that has ended. In a spread book, another process may be the next owner.</summary>
+    public void Keep(PartitionState state)
+    {
+        if (!services.Ownership.IsWhole)
+            Forget();
+        _commands = new Remembered(state.Commands, state.Runs);
+    }
+
+    public void Forget()
+    {
+        _commands = null;
+        Interlocked.Exchange(ref _ids, null)?.Leave();
+    }
 
     /// <summary>True when it is certain that no command is recorded under an id.</summary>
     public bool IsNew(CommandId id) => _lease is { IsValid: true } && _commands is var (window, runs)

@@ -14,26 +14,28 @@ internal static class InputPrefetch
     private static List<StreamHead>? t_heads;
 
     /// <param name="state">The partition's state, which is only read.</param>
+    /// <param name="guard">Looks up ids in other partitions.</param>
     /// <param name="inputs">The first input of a list.</param>
     /// <param name="most">How many inputs the turn takes at most.</param>
-    public static void Run(PartitionState state, PartitionInput? inputs, int most)
+    public static void Run(PartitionState state, IdGuard? guard, PartitionInput? inputs, int most)
     {
         if (inputs?.Next is null)
             return;
         var heads = t_heads ??= [];
-        Commands(state.Commands, inputs, most);
+        Commands(state.Commands, guard, inputs, most);
         Heads(state.Streams, inputs, most, heads);
         States(CollectionsMarshal.AsSpan(heads));
         heads.Clear();
     }
 
-    private static void Commands(CommandWindow window, PartitionInput? input, int most)
+    private static void Commands(CommandWindow window, IdGuard? guard, PartitionInput? input, int most)
     {
         for (; input is not null && most-- > 0; input = input.Next)
         {
             if (input is not WriteRequest write)
                 continue;
             window.Prefetch(write.Id);
+            guard?.Prefetch(write.Id);
             CacheHint.Prefetch(write.First.Stream.Value);
             CacheHint.Prefetch(write.Command);
         }

@@ -27,8 +27,10 @@ internal sealed class OutputSender(PartitionId partition, ILease lease, Partitio
         {
             if (reply.IsFromMemory && !lease.IsValid)
                 reply = new Reply(reply.Request, PartitionErrors.Unsure(partition));
-            if (reply.Request is WriteRequest write)
-                Progress.EndInTurn(write.Response, reply.Error, now);
+            if (reply.Request is not WriteRequest write)
+                continue;
+            IdGuard.Release(services.Ids, write);
+            Progress.EndInTurn(write.Response, reply.Error, now);
         }
         AnswerRun.Start(services.Scheduler, span);
         replies.Clear();
@@ -39,7 +41,10 @@ internal sealed class OutputSender(PartitionId partition, ILease lease, Partitio
     {
         var reply = await reading.ConfigureAwait(false);
         if (reply.Request is WriteRequest write)
+        {
+            IdGuard.Release(services.Ids, write);
             Progress.End(write.Response, reply.Error, services.Time.GetTimestamp());
+        }
         AnswerRun.Start(services.Scheduler, reply);
     }
 

@@ -73,6 +73,8 @@ internal sealed class OwnerReads(
         try
         {
             var found = await runs.FindAsync(partition, load.Id, load.CausedAt, ended).ConfigureAwait(false);
+            if (found is null && load.Clearance is { } clearance)
+                return await SearchAsync(load, clearance).ConfigureAwait(false);
             return new CommandLoaded(load, found is null ? null : await OpenAsync(found).ConfigureAwait(false), null);
         }
         catch (Exception e)
@@ -115,7 +117,26 @@ internal sealed class OwnerReads(
     /// <param name="id">The command.</param>
     /// <param name="at">Its durable record, if the window has it.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    public async ValueTask<FoundCommand?> FindAsync(CommandId id, Location? at, CancellationToken cancellationToken)
+    public ValueTask<FoundCommand?> FindAsync(CommandId id, Location? at, CancellationToken cancellationToken) =>
+        FindAsync(id, at, CommandIndex.AnyAge, cancellationToken);
+
+    /// <summary>The same, decrypted, for an attempt that has reached another partition.</summary>
+    public async ValueTask<FoundCommand?> FindForRetryAsync(CommandId id, Location? at, long causedAt) =>
+        await FindAsync(id, at, causedAt, ended).ConfigureAwait(false) is { } found ? await OpenAsync(found).ConfigureAwait(false) : null;
+
+    private async ValueTask<CommandLoaded> SearchAsync(CommandLoad load, IdClearance clearance)
+    {
+        try
+        {
+            return new CommandLoaded(load, await services.Ids!.SearchAsync(clearance).ConfigureAwait(false), null) { IsElsewhere = true };
+        }
+        catch (Exception e)
+        {
+            return new CommandLoaded(load, null, PartitionErrors.IdUnchecked(e));
+        }
+    }
+
+    private async ValueTask<FoundCommand?> FindAsync(CommandId id, Location? at, long causedAt, CancellationToken cancellationToken)
     {
         try
         {
@@ -134,7 +155,7 @@ internal sealed class OwnerReads(
         {
             return null;
         }
-        return await runs.FindAsync(partition, id, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false);
+        return await runs.FindAsync(partition, id, causedAt, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="IValueTransform.OpenAsync"/>
@@ -159,6 +180,10 @@ internal sealed class OwnerReads(
         }
     }
 
-    private async ValueTask<FoundCommand> OpenAsync(FoundCommand found) =>
-        found with { Outcome = await services.Models.Now.Codec.Transform.OpenAsync(found.Outcome, ended).ConfigureAwait(false) };
+    private async ValueTask<FoundCommand> OpenAsync(FoundCommand found)
+    {
+        var transform = services.Models.Now.Codec.Transform;
+        var receipt = found.Header.Receipt is { } stored ? await transform.OpenReceiptAsync(stored, ended).ConfigureAwait(false) : null;
+        return new(await transform.OpenAsync(found.Outcome, ended).ConfigureAwait(false), found.Header with { Receipt = receipt });
+    }
 }

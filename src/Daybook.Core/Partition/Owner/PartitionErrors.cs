@@ -91,6 +91,12 @@ internal static class PartitionErrors
         $"Partition {partition} cannot read its command index, so it cannot tell whether the id was used before. This attempt wrote " +
         $"nothing; send again with the same id. The read failed with: {ExceptionText.Of(why)}", why);
 
+    /// <summary>For a command whose id may be in a partition that does not respond.</summary>
+    public static DaybookException IdUnchecked(Exception why) => why is DaybookException { Code: ErrorCode.Closed } closed ? closed : new(
+        why is DaybookException { Code: ErrorCode.NotOwner or ErrorCode.Overloaded } known ? known.Code : ErrorCode.Unavailable,
+        "Another partition cannot say whether the command's id was used before (option CommandIdScope). This attempt wrote nothing; " +
+        $"send again with the same id. The cause: {ExceptionText.Of(why)}", why);
+
     /// <summary>For a takeover that cannot reach the ledgers whose commands it must index.</summary>
     public static DaybookException NotIndexed(PartitionId partition, DaybookException why) => new(why.Code,
         $"Partition {partition} must index the ids of earlier commands before it accepts commands, which requires their ledgers, " +

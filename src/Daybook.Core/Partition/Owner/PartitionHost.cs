@@ -29,7 +29,7 @@ internal sealed partial class PartitionHost(
     private readonly CancellationTokenSource _stopping = new();
     private readonly Promise<bool> _firstOwner = new(services.Scheduler);
     private readonly Promise<bool> _caughtUp = new(services.Scheduler);
-    private readonly FormerCommands _former = new();
+    private readonly FormerCommands _former = new(id, services);
     private readonly ReplayProgress _replay = new(id, services);
     private readonly ConditionLog _takeoverFails = new(services.Time);
     private readonly ConditionLog _followingFails = new(services.Time);
@@ -215,7 +215,7 @@ internal sealed partial class PartitionHost(
     {
         _caughtUp.TrySetResult(true);
         if (services.Ownership.Owner is not null)
-            _former.Keep(null); // they are outdated, and two windows would exceed the memory budget
+            _former.Forget(); // they are outdated, and two windows would exceed the memory budget
     }
 
     private void FollowingFailed(Exception why)
@@ -278,9 +278,9 @@ internal sealed partial class PartitionHost(
         journal.Reader.EntryRead = null;
         taking?.Stop(); // here, since the owner's work is no part of it
         var ended = new Promise<DaybookException>(services.Scheduler);
-        var owner = new PartitionOwner(id, lease, journal, state, index, heads, services, send, e => ended.TrySetResult(e));
+        var ids = _former.Replace(state, book.Lease ?? lease);
+        var owner = new PartitionOwner(id, lease, journal, state, index, heads, ids, services, send, e => ended.TrySetResult(e));
         _takeoverFails.End(out _); // the next line in the log is its end
-        _former.Keep(null);
         (LastFailure, _permanentFailure, IsTakingOver) = (null, null, false);
         if (!_firstOwner.IsSettled)
             BeganEmpty = journal.RecoveredNext.Value == 0;

@@ -79,7 +79,7 @@ internal sealed class PartitionMachine
     }
 
     /// <inheritdoc cref="InputPrefetch"/>
-    public void Prefetch(PartitionInput? inputs, int most) => InputPrefetch.Run(_context.State, inputs, most);
+    public void Prefetch(PartitionInput? inputs, int most) => InputPrefetch.Run(_context.State, _context.Guard, inputs, most);
 
     /// <summary>Deals with one input, and with all that it releases.</summary>
     public void Step(PartitionInput input, PartitionOutput output)
@@ -158,6 +158,7 @@ internal sealed class PartitionMachine
             case IndexChanged changed: _context.History.Adopt(changed); break;
             case UnindexedRequest request: _context.History.Plan(request); break;
             case OutcomeRequest request: _context.History.Find(request); break;
+            case LocateRequest request: _context.History.Find(request); break;
             case ResolutionRequest request: Find(request); break;
             case SnapshotRequest snapshot when _context.Gate.Hides(snapshot.Stream.Value): Refuse(snapshot); break;
             case SnapshotRequest snapshot: _requests.Begin(snapshot, _context.HeadOf(snapshot.Stream)); break;
@@ -190,6 +191,11 @@ internal sealed class PartitionMachine
         write.BeginAttempt();
         if (_context.Skips(write))
             return;
+        Dispatch(write);
+    }
+
+    private void Dispatch(WriteRequest write)
+    {
         if (write.All is { } targets)
             _coordinator.Begin(write, targets);
         else
@@ -288,7 +294,7 @@ internal sealed class PartitionMachine
         if (loaded.Load.Held is { } head)
             _requests.Run(write, head);
         else
-            _coordinator.Begin(write, write.All!);
+            Dispatch(write);
     }
 
     private void Admit(in LockGrant grant)

@@ -44,7 +44,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private volatile bool _takenAway;
 
     public PartitionOwner(
-        PartitionId id, ILease lease, Journal journal, PartitionState state, IndexWorker index, HeadWorker heads,
+        PartitionId id, ILease lease, Journal journal, PartitionState state, IndexWorker index, HeadWorker heads, PartitionIds? ids,
         PartitionServices services, Action<TransactionMessage> send, Action<DaybookException> failed)
     {
         var next = journal.RecoveredNext;
@@ -59,7 +59,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
             _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers)
         {
-            Level = journal.Manifest.WritesAt, CanDefer = journal.Deferring is not null,
+            Level = journal.Manifest.WritesAt, CanDefer = journal.Deferring is not null, Ids = ids,
         };
         _watch = new HandlerWatch();
         _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)

@@ -32,6 +32,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
     public JobSupervisor Jobs => _services.Jobs;
 
+    /// <inheritdoc cref="PartitionServices.Ids"/>
+    public IdDirectory? Ids => _services.Ids;
+
     /// <summary>Whether read models of another book would make this one refuse commands: it is new to their database, or no partition had
     /// a record when this process first owned it.</summary>
     public bool MayBeSecond => _services.Readiness.IsNewcomer || Array.TrueForAll(_hosts, static host => host.BeganEmpty);

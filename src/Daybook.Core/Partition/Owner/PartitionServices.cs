@@ -51,6 +51,9 @@ internal sealed record PartitionServices
     /// <summary>What the features of the book provide.</summary>
     public FeatureServices Features { get; init; } = new();
 
+    /// <summary>Null if no partition needs the command ids of another.</summary>
+    public IdDirectory? Ids { get; init; }
+
     public StreamGate Gate => Features.Find<StreamGate>() ?? StreamGate.Open;
 
     /// <summary>Paces the partitions while another process owns the book; null if they do not follow its journals.</summary>

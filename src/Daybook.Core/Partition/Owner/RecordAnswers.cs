@@ -7,8 +7,10 @@ namespace Daybook.Core.Partition;
 internal static class RecordAnswers
 {
     /// <returns>An outcome, or the error for a different command under the same id.</returns>
-    public static Reply For(Request<Outcome> request, Outcome outcome, in CommandHeader recorded, BookModel model)
+    public static Reply For(Request<Outcome> request, Outcome outcome, in CommandHeader recorded, BookModel model, bool isElsewhere = false)
     {
+        if (request is WriteRequest { Options.Receipt: not null } repeated && outcome is Outcome.Accepted accepted)
+            outcome = accepted with { Address = AddressFor(repeated, recorded, isElsewhere) };
         switch (request)
         {
             case RetryProbe probe:
@@ -17,7 +19,8 @@ internal static class RecordAnswers
                 return new Reply(other, new DaybookException(ErrorCode.CommandIdReused,
                     $"The id {other.Id} belongs to a command of another tenant. Include the tenant when you derive ids; "
                         + "nothing was written."));
-            case WriteRequest other when CommandFingerprint.Differ(recorded.Fingerprint, other.Fingerprint):
+            case WriteRequest other when CommandFingerprint.Differ(recorded.Fingerprint, other.Fingerprint)
+                && other.Options.Receipt?.Matches(recorded.Receipt) != true:
                 return new Reply(other, CommandFingerprint.IsOf(CommandFingerprint.Append, recorded.Fingerprint)
                     ? PartitionErrors.ReusedAfterAppend(other)
                     : PartitionErrors.Reused(other, model.NameOf(recorded.Fingerprint)));
@@ -28,4 +31,9 @@ internal static class RecordAnswers
                 return request.ReplyWith(outcome);
         }
     }
+
+    /// <inheritdoc cref="Outcome.Accepted.Address"/>
+    private static string? AddressFor(WriteRequest retry, in CommandHeader recorded, bool isElsewhere) =>
+        (recorded.Receipt is { } text ? RequestReceipt.Parse(text).Address : null)
+        ?? (isElsewhere || CommandFingerprint.Differ(recorded.Fingerprint, retry.Fingerprint) ? "" : null);
 }

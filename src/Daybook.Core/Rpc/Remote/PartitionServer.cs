@@ -160,6 +160,8 @@ internal sealed class PartitionServer(
         RpcKind.InDoubt => InDoubtQuery.Read(ref decoder),
         RpcKind.Naming => NamingRpc.Read(ref decoder),
         RpcKind.History => HistoryRpc.Read(ref decoder),
+        RpcKind.IdSurvey => IdSurveyRpc.Read(ref decoder),
+        RpcKind.RecordedCommand => RecordedCommandRpc.Read(ref decoder),
         _ => OwnerQueries.Read(kind, ref decoder, model) ?? throw Damaged($"its kind is {(byte)kind}"),
     };
 

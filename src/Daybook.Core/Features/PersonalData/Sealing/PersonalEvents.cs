@@ -85,6 +85,12 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
     public ValueTask<Outcome> OpenAsync(Outcome recorded, CancellationToken cancellationToken) =>
         Values?.OpenAsync(recorded, cancellationToken) ?? new(recorded);
 
+    public string? SealReceipt(RequestReceipt receipt, IEnumerable<object> events) =>
+        Values is null ? null : PersonalReceipts.Seal(Values, receipt, events);
+
+    public ValueTask<string> OpenReceiptAsync(string recorded, CancellationToken cancellationToken) =>
+        Values is null ? new(recorded) : PersonalReceipts.OpenAsync(Values, recorded, cancellationToken);
+
     public CommandOptions ToRecord(object command, CommandOptions options) => Values?.ToRecord(command, options) ?? options;
 
     /// <summary>The body of a recorded event as the serializer wrote it, before personal data was encrypted.</summary>

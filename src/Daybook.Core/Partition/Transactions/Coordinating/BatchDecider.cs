@@ -48,6 +48,11 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
         var states = _states.Of(request.All!, out var canBeShared);
         if (!canBeShared && batch.Members.Length > 1)
             return MemberStatus.NeedsOwnBatch;
+        for (var i = 0; i < states.Length; i++)
+        {
+            if (context.Guard?.NeedsSearchToCreate(request, request.All![i], states[i].Version) == true)
+                return MemberStatus.NeedsClearance;
+        }
         if (!request.Allows(states[0].Version))
             return MemberStatus.Conflicts;
         try

@@ -22,6 +22,9 @@ internal enum MemberStatus
     /// <inheritdoc cref="VerdictKind.NeedsLoad"/>
     NeedsLoad,
 
+    /// <summary>It may create an aggregate, so other processes must be asked about its id first.</summary>
+    NeedsClearance,
+
     /// <summary>It cannot be decided together with others.</summary>
     NeedsOwnBatch,
 

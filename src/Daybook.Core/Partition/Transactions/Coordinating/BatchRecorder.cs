@@ -51,7 +51,7 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
     {
         try
         {
-            if (context.History.NeedsLoad(member.Request))
+            if (context.History.NeedsLoad(member.Request) || context.Guard?.TryReserve(member.Request) == false)
             {
                 Restart(member);
                 return false;
@@ -67,6 +67,10 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
         {
             Fail(member, e);
             return false;
+        }
+        finally
+        {
+            context.Guard?.Ids.EndReservation();
         }
     }
 

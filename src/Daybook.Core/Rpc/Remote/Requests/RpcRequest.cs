@@ -26,6 +26,8 @@ internal enum RpcKind : byte
     Extent = 24,
     Steps = 25,
     Atomic = 28,
+    IdSurvey = 29,
+    RecordedCommand = 30,
     AsOf = 41,
     DatedRecords = 42,
 }

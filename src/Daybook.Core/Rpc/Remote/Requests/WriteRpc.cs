@@ -24,7 +24,7 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
         var partition = new PartitionId(decoder.ReadCount());
         var expected = decoder.ReadVarint() is var named and not 0 ? ExpectedVersion.Exactly(new StreamVersion(named - 1))
             : ExpectedVersion.Any;
-        var header = VersionConditions.Unpack(CommandHeader.Read(ref decoder), ref expected);
+        var header = VersionConditions.Unpack(SentOrigin.ReadHeader(ref decoder), ref expected);
         var name = decoder.ReadText();
         if (name == RetryProbe.SentName)
             return new WriteRpc(partition, RetryProbe.Read(ref decoder, header), model);
@@ -41,7 +41,8 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
     {
         base.Write(encoder);
         encoder.WriteVarint(request.Expected.Named is { } version ? version.Value + 1 : 0);
-        VersionConditions.Pack(request.Header(0) with { Options = request.Options, Result = null }, request.Expected).Write(encoder);
+        var header = request.Header(0) with { Options = request.Options, Result = SentOrigin.Pack(request.Options) };
+        VersionConditions.Pack(header, request.Expected).Write(encoder);
         request.Write(encoder, model.Codec);
         if (request.HasTwoSpellings)
             WriteSpellings(encoder, request.All is { } all ? all[..request.Named] : [request.First]);
@@ -55,7 +56,7 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
         var outcome = SentOutcome.Read(ref decoder, request.Id)
             ?? throw new DaybookException(ErrorCode.Corrupted, "The command response from another process contains no outcome.");
         request.IsRetry = !decoder.AtEnd && decoder.ReadByte() == 1;
-        return outcome;
+        return !decoder.AtEnd && outcome is Outcome.Accepted accepted ? accepted with { Address = decoder.ReadText() } : outcome;
     }
 
     /// <summary>Encodes the whole response to a command that has an outcome.</summary>
@@ -72,8 +73,11 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
     protected override void WriteResponse(RecordEncoder encoder, Outcome response)
     {
         SentOutcome.Write(encoder, response);
-        if (request.IsRetry)
-            encoder.WriteByte(1); // earlier releases stop reading before it
+        var address = (response as Outcome.Accepted)?.Address;
+        if (request.IsRetry || address is not null) // earlier releases stop reading before what they do not know
+            encoder.WriteByte(request.IsRetry ? (byte)1 : (byte)0);
+        if (address is not null)
+            encoder.WriteText(address);
     }
 
     /// <summary>The sender's streams follow the command if one has a preview name, which may depend on the sender's time zone.</summary>
