@@ -46,8 +46,7 @@ public partial interface IDaybook
         CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>The durable outcome of a command, now. An id belongs to the aggregate that the command names first: the same id may stand
-    /// for another command of another aggregate.</summary>
+    /// <summary>Gets the recorded outcome of a command.</summary>
     /// <param name="id">The command's id.</param>
     /// <param name="aggregate">The stream of the aggregate that the command names first, such as <c>StreamId.For("account", "alice")</c>.
     /// Null looks for the id in all partitions, which takes longer.</param>

@@ -5,9 +5,9 @@ using System.Text;
 namespace Daybook;
 
 /// <summary>
-/// The identity of one intention of a client. Sent twice it has one effect and one outcome (invariant J5), as long as it is within the
-/// retention (<c>DaybookOptions.CommandRetention</c>). It belongs to the aggregate that its command names first: with a command of
-/// another aggregate it may be another intention, so make a new id for each.
+/// The idempotency key of a command. A command that is sent twice with the same id has one effect and one outcome (invariant J5) within the
+/// retention (<c>DaybookOptions.CommandRetention</c>). Another command under a used id fails with
+/// <see cref="ErrorCode.CommandIdReused"/>, so create a new id for each.
 /// </summary>
 /// <param name="Value">Any unique value; time-ordered ones (version 7) are cheapest to remember. The empty one is refused.</param>
 public readonly record struct CommandId(Guid Value)

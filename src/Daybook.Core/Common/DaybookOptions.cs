@@ -37,7 +37,7 @@ public sealed partial class DaybookOptions
 
     /// <summary>
     /// How many of its last commands each partition keeps in memory, and remembers even past <see cref="CommandRetention"/>; 1,000 to
-    /// 10,000,000. Default 250,000. Each takes about 64 bytes.
+    /// 10,000,000. Default 250,000. Each takes about 80 bytes.
     /// </summary>
     public int CommandWindow { get; set; } = 250_000;
 

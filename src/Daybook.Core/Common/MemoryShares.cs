@@ -6,8 +6,8 @@ internal sealed class MemoryShares
     /// <summary>A head with its name, its changes, and a small state.</summary>
     public const int BytesPerHead = 500;
 
-    /// <summary>A command in the window and its hash table, with room for the run that is being built.</summary>
-    public const int BytesPerCommand = 64;
+    /// <summary>A command in the window, its hash table and the directory of ids, with room for the run that is being built.</summary>
+    public const int BytesPerCommand = 80;
 
     /// <summary>A command that waits for the index, or its copy for building a run.</summary>
     private const int BytesPerWaitingCommand = 40;

@@ -48,9 +48,9 @@ public sealed class CommandIdTests
     }
 
     [Fact]
-    public async Task Id_belongs_to_the_aggregate_that_the_command_names_first()
+    public async Task Outcomes_of_an_id_in_two_partitions_are_told_apart_by_their_aggregates()
     {
-        await using var book = await Books.OpenAsync();
+        await using var book = await Books.OpenAsync(options: o => o.CommandIdScope = CommandIdScope.Partition);
         var map = new PartitionMap(book.Partitions.Count);
         var id = Books.NewId();
         var (a, b) = ("a", "bcdefghijk".Select(c => $"{c}")

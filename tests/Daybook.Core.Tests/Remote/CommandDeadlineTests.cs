@@ -112,7 +112,7 @@ public sealed class CommandDeadlineTests : IPartitionNetwork
     private void Run(Func<Task> test) => _scheduler.Run(async () =>
     {
         var coordinator = new MemoryCoordinator { Scheduler = _scheduler };
-        foreach (var (number, wallet) in new[] { s_here, s_there }.Index())
+        for (var number = 0; number < _books.Length; number++)
         {
             var builder = Books.Builder(_ledgers, coordinator, o => (o.Partitions, o.RequestTimeout) = (2, s_timeout))
                 .UseScheduler(_scheduler);
@@ -122,6 +122,9 @@ public sealed class CommandDeadlineTests : IPartitionNetwork
             book.Node.Start(new PartitionId(number));
             while (!book.Node.Owns(new PartitionId(number)))
                 await _scheduler.DelayAsync(TimeSpan.FromMilliseconds(1), _scheduler.Time);
+        }
+        foreach (var (book, wallet) in _books.Zip([s_here, s_there]))
+        {
             await book.Send(new Open(wallet, 100));
             await book.Send(new Change(wallet, 50));
         }

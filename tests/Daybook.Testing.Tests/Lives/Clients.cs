@@ -38,11 +38,14 @@ internal sealed class Clients(Life life)
         return Task.WhenAll(clients.Select(SendAsync));
     }
 
-    /// <summary>Sends some commands again, however old they are.</summary>
-    public Task RetryAsync(Random random)
+    /// <summary>Sends some commands again, however old they are, and then tries their ids on streams in any partition.</summary>
+    public async Task RetryAsync(Random random)
     {
         var sent = life.Expected.Sent;
-        return SendAsync([.. Enumerable.Range(0, Math.Min(sent.Count, 8)).Select(_ => sent[random.Next(sent.Count)])]);
+        List<SentCommand> retries = [.. Enumerable.Range(0, Math.Min(sent.Count, 8)).Select(_ => sent[random.Next(sent.Count)])];
+        await SendAsync(retries);
+        await SendAsync(retries.ConvertAll(retry => new SentCommand(
+            new IdReuse((retry.Command as ScopedCommand)?.Scope ?? default, retry.Id), retry.Id, IdReuse.Refused)));
     }
 
     /// <summary>Runs the named subscriptions for a moment, which is enough to reach the end of the book.</summary>
@@ -99,6 +102,7 @@ internal sealed class Clients(Life life)
 
     private ValueTask<Outcome> SendOnceAsync(Book book, SentCommand sent) =>
         sent.Command is ScopedCommand command ? SendInScope(book, command)
+        : sent.Command is IdReuse reuse ? reuse.SendAsync(book)
         : sent.Command is Shoot && Deployment.Outbox is not null && book.Level.Value >= BookLevels.V04 ? QueueAsync(book, sent)
         : book.SendAsync(sent.Command, sent.Id);
 

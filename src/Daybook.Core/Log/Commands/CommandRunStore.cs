@@ -15,6 +15,9 @@ internal sealed class CommandRunStore(
     LedgerOrigin origin, Func<LedgerOrigin, Func<ILedgerWriter, ValueTask>, CancellationToken, ValueTask<LedgerId>> write,
     Scheduler scheduler)
 {
+    /// <summary>A random id is probed in the runs of all partitions, so more of them get the accurate filter.</summary>
+    private const int SmallRun = 1_000_000;
+
     /// <returns>Null if there is no command to remember.</returns>
     public async ValueTask<WrittenRun?> WriteAsync(long key, CommandRunBuilder builder, CancellationToken cancellationToken)
     {
@@ -53,7 +56,7 @@ internal sealed class CommandRunStore(
 
         async ValueTask FillAsync(ILedgerWriter ledger)
         {
-            using var writer = new RunWriter(ledger, origin.Epoch, size, scheduler);
+            using var writer = new RunWriter(ledger, origin.Epoch, size with { SmallRun = SmallRun }, scheduler);
             await fill(writer).ConfigureAwait(false);
             run = run with { Layout = await writer.EndItemsAsync(cancellationToken).ConfigureAwait(false) };
             var summary = JsonSerializer.SerializeToUtf8Bytes(new(key, run.From, run.End, [run]), JournalManifestJson.Default.CommandIndex);

@@ -11,10 +11,12 @@ namespace Daybook.Core.Log;
 /// <param name="bytes">Its size, from <see cref="BytesFor"/>.</param>
 internal sealed class RunFilter(int bytes)
 {
+    /// <summary>A run with fewer items gets the more accurate filter.</summary>
+    public const int SmallRun = 100_000;
+
     private const int BlockBytes = 32;
     private const int BitsPerItem = 15;
     private const int BitsInSmallRun = 24;
-    private const int SmallRun = 100_000;
     private const long MostItems = 1 << 28;
 
     private readonly Vector256<uint>[] _blocks = new Vector256<uint>[bytes / BlockBytes];
@@ -23,8 +25,8 @@ internal sealed class RunFilter(int bytes)
     public Span<byte> Bytes => MemoryMarshal.AsBytes(_blocks.AsSpan());
 
     /// <summary>The size of the filter for a number of items; 0 if they are too many to have one.</summary>
-    public static int BytesFor(long items) =>
-        items > MostItems ? 0 : (int)(items * (items < SmallRun ? BitsInSmallRun : BitsPerItem) / 8 / BlockBytes + 1) * BlockBytes;
+    public static int BytesFor(long items, int smallRun = SmallRun) =>
+        items > MostItems ? 0 : (int)(items * (items < smallRun ? BitsInSmallRun : BitsPerItem) / 8 / BlockBytes + 1) * BlockBytes;
 
     public void Add(ulong hash) => _blocks[RunLayout.RangeOf(hash, _blocks.Length)] |= BitsOf(hash);
 

@@ -35,7 +35,7 @@ internal sealed class RunWriter : IDisposable
     {
         (_ledger, _epoch, _scheduler) = (ledger, epoch, scheduler);
         _buckets = (int)Math.Max(1, Math.Min(size.Bytes / BucketBytes, size.Count));
-        Filter = RunFilter.BytesFor(size.Count) is var bytes and > 0 ? new RunFilter(bytes) : null;
+        Filter = RunFilter.BytesFor(size.Count, size.SmallRun) is var bytes and > 0 ? new RunFilter(bytes) : null;
         _open = NewEntry(0, size.First);
         BeginItems();
     }
@@ -179,4 +179,8 @@ internal sealed class RunWriter : IDisposable
 /// <param name="First">No item has an earlier offset.</param>
 /// <param name="Count">The number of items.</param>
 /// <param name="Bytes">Their size.</param>
-internal readonly record struct RunSize(JournalOffset First, long Count, long Bytes);
+internal readonly record struct RunSize(JournalOffset First, long Count, long Bytes)
+{
+    /// <inheritdoc cref="RunFilter.SmallRun"/>
+    public int SmallRun { get; init; } = RunFilter.SmallRun;
+}
