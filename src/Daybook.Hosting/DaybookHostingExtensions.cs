@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Hosting;
 
-/// <summary>Puts a book into the .NET generic host.</summary>
+/// <summary>Extension methods that add a book to the .NET generic host.</summary>
 public static class DaybookHostingExtensions
 {
     /// <summary>
@@ -24,9 +24,15 @@ public static class DaybookHostingExtensions
     /// reaction that is parked, keeps failing or falls ever further behind.
     /// </remarks>
     /// <param name="builder">The host's builder.</param>
-    /// <param name="configure">Chooses the parts of the book.</param>
+    /// <param name="configure">Configures the book's stores, handlers and projections.</param>
     /// <exception cref="DaybookException">A registration is wrong, or the host has such a book already
     /// (<see cref="ErrorCode.InvalidArgument"/>); the message names it. What needs opening is checked when the host starts.</exception>
+    /// <example>
+    /// <code>
+    /// var host = Host.CreateApplicationBuilder(args);
+    /// host.AddDaybook(book =&gt; book.UseEmbedded("data").AddHandlersFrom&lt;Transfer&gt;());
+    /// </code>
+    /// </example>
     public static IHostApplicationBuilder AddDaybook(this IHostApplicationBuilder builder, Action<DaybookBuilder> configure) =>
         Add(builder, null, configure);
 
@@ -37,7 +43,7 @@ public static class DaybookHostingExtensions
     /// </summary>
     /// <param name="builder">The host's builder.</param>
     /// <param name="key">Names the book in this host.</param>
-    /// <param name="configure">Chooses the parts of the book, each in a place of its own.</param>
+    /// <param name="configure">Configures the book. Its storage must be separate from that of other books.</param>
     /// <inheritdoc cref="AddDaybook(IHostApplicationBuilder, Action{DaybookBuilder})" path="/*[self::remarks or self::exception]"/>
     public static IHostApplicationBuilder AddDaybook(this IHostApplicationBuilder builder, string key, Action<DaybookBuilder> configure)
     {

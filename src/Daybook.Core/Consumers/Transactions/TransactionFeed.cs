@@ -58,7 +58,7 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
 }
 
 /// <summary>What a <see cref="TransactionFeed"/> waits for.</summary>
-/// <param name="Partition">The partition that must go on.</param>
+/// <param name="Partition">The partition that the feed is waiting for.</param>
 /// <param name="Since">When the wait began.</param>
 /// <param name="Reason">A sentence for a status or a log.</param>
 public sealed record TransactionWait(PartitionId Partition, DateTimeOffset Since, string Reason);
