@@ -66,11 +66,11 @@ public sealed class DisclosureTests(LockerGateway lockers) : IClassFixture<Locke
     {
         await lockers.RentAsync("ann", "shared", "shared", "rent");
         var first = await lockers.PostAsync("ann", $"lockers/shared/unlock/{attempt}", "", $"attempt {attempt}");
-        var retry = await lockers.PostAsync("ann", "lockers/shared/unlock/bad", "", $"attempt {attempt}");
+        var retry = await lockers.PostAsync("ann", $"lockers/shared/unlock/{attempt}", "", $"attempt {attempt}");
         Assert.Contains("internal/ann/shared", $"{first.Body}", StringComparison.Ordinal); // the application's own words
         Assert.Equal((first.Text("result"), first.Detail), (retry.Text("result"), retry.Detail));
         var uncreatable = await lockers.PostAsync("bob", "lockers/shared/unlock/bad", "", first.Text("commandId"));
-        Assert.Equal(status, uncreatable.Status);
+        Assert.Equal((status, 400), (first.Status, uncreatable.Status));
         Assert.DoesNotContain("internal", $"{uncreatable.Body}", StringComparison.Ordinal);
     }
 

@@ -54,7 +54,7 @@ public sealed class RepeatedRequestTests
     public async Task Body_that_a_constructor_rejects_does_not_get_the_outcome_of_another()
     {
         await using var app = await StartAsync();
-        await app.PutAsync("a", 100);
+        await app.Book.SendAsync(new Put("a", 100), CommandId.From("fill", "a"));
 
         Assert.Equal(200, (await app.SendAsync("Pour", """{"jar":"a","part":{"value":10}}""", "key")).Status);
         Assert.Equal(400, (await app.SendAsync("Pour", """{"jar":"a","part":{"value":200}}""", "key")).Status);
@@ -73,6 +73,18 @@ public sealed class RepeatedRequestTests
     }
 
     [Fact]
+    public async Task Redaction_erases_the_receipt_and_the_key_stays_used()
+    {
+        await using var app = await StartAsync();
+        await PostAsync(app, "generated", One);
+        var jar = Assert.Single(await app.Book.Streams.StreamsAsync("jar").ToListAsync());
+
+        await app.Services.GetRequiredService<IBookHost>().Local!.Admin.RedactAsync(new(jar.Stream, [1], [new("amount")], "A mistake"));
+
+        Assert.Equal(422, (await PostAsync(app, "generated", One)).Status);
+    }
+
+    [Fact]
     public async Task Stored_hash_of_a_request_never_changes()
     {
         var context = new Microsoft.AspNetCore.Http.DefaultHttpContext();
@@ -80,7 +92,7 @@ public sealed class RepeatedRequestTests
         context.Request.Headers["X-Shop"] = "north";
         using var body = await BufferedBody.ReadAsync(context);
 
-        Assert.Equal("GOLDEN", $"{RequestHashes.Of(context, body):x8} {RequestHashes.Of(context, body, withHeaders: true):x8}");
+        Assert.Equal("2e7d421d c4bbd09a", $"{RequestHashes.Of(context, body):x8} {RequestHashes.Of(context, body, withHeaders: true):x8}");
     }
 
     private static Task<Answer> PostAsync(Gateway app, string route, string body) => app.Client.PostAsync($"/daybook/{route}", body, "key");

@@ -15,6 +15,24 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
     /// <returns>Whether it has changed.</returns>
     public bool WriteHeader(in JournalRecord record, RecordEncoder edited)
     {
+        var start = edited.Length;
+        return WriteResult(record, edited) | BlankReceipt(record.Command, edited, start);
+    }
+
+    /// <summary>The address that a redacted command created may have the old value in any encoding, so its receipt is overwritten.
+    /// </summary>
+    private bool BlankReceipt(RecordedCommand command, RecordEncoder edited, int start)
+    {
+        var receipt = command.Header(CustomHeaders.Receipt);
+        if (receipt.TrimEnd((byte)' ').Length <= RequestReceipt.HashLength || !scope.Plan.HasCommand(command.Id.Value)
+            || !command.Bytes.Overlaps(receipt, out var at))
+            return false;
+        Encoding.UTF8.GetBytes(RequestReceipt.Blank.Text.PadRight(receipt.Length), edited.Slice(start + at, receipt.Length));
+        return true;
+    }
+
+    private bool WriteResult(in JournalRecord record, RecordEncoder edited)
+    {
         var command = record.Command;
         if (command.Result() is not { } result || Redact(record, result) is not { } masked)
         {

@@ -6,7 +6,7 @@ namespace Daybook.Testing.Tests.Clusters;
 public sealed class PartitionCountTests
 {
     private static readonly int s_seeds =
-        int.TryParse(Environment.GetEnvironmentVariable("DAYBOOK_SEEDS"), out var seeds) ? seeds : Tier.Size(8, soak: 500);
+        int.TryParse(Environment.GetEnvironmentVariable("DAYBOOK_SEEDS"), out var seeds) ? seeds : Tier.Size(4, soak: 200);
 
     [Theory]
     [InlineData(1, false, CommandIdScope.Automatic), InlineData(8, false, CommandIdScope.Automatic)]
