@@ -26,7 +26,8 @@ internal sealed class RelayContexts(IServiceProvider services, Func<IServiceProv
     public async Task ReleaseAsync()
     {
         _isReserved = false;
-        await (Interlocked.Exchange(ref _kept, null)?.DisposeAsync() ?? default).ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _kept, null) is { } kept)
+            await kept.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <exception cref="DaybookException">The outbox would see uncommitted rows, and use the connection concurrently.</exception>

@@ -55,6 +55,8 @@ internal sealed class IdSearch(IdDirectory directory, PartitionRouter router, Re
         {
             await router.ArrivedAsync(request.Partition, services.Limits.RequestTimeout).ConfigureAwait(false);
         }
-        return await (remote?.QueryAsync(request, CancellationToken.None) ?? request.FindAsync(router)).ConfigureAwait(false);
+        return remote is null
+            ? await request.FindAsync(router).ConfigureAwait(false)
+            : await remote.QueryAsync(request, CancellationToken.None).ConfigureAwait(false);
     }
 }

@@ -1,6 +1,5 @@
 using Daybook.Core.Features;
 using Daybook.Core.Model;
-using Daybook.Core.Partition;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -45,7 +44,8 @@ internal sealed partial class RejectionHandlers(Func<IServiceProvider> container
         }
         finally
         {
-            await (scope?.DisposeAsync() ?? default).ConfigureAwait(false);
+            if (scope is { } opened)
+                await opened.DisposeAsync().ConfigureAwait(false);
         }
         return false;
     }
