@@ -29,9 +29,9 @@ internal sealed class ContextOutbox(DbContext context)
 
     public OutboxTransaction? Find(Guid transaction) => transaction.Equals(_transaction?.Identity) ? _transaction : null;
 
-    public QueuedCommand Add(OutboxDraft draft)
+    public QueuedCommand Add(OutboxDraft draft, Type type)
     {
-        var row = new QueuedRow(context, draft) { Origin = Current, FollowsSave = Current is { HasSaved: true } };
+        var row = new QueuedRow(context, draft) { CommandType = type, Origin = Current, FollowsSave = Current is { HasSaved: true } };
         if (_openSaves > 0) // the caller may be an interceptor that runs after ours
             FillAsync(row, CancellationToken.None).GetAwaiter().GetResult();
         _rows.Add(row);
@@ -63,6 +63,10 @@ internal sealed class ContextOutbox(DbContext context)
         rows.ForEach(row => row.NoteWriter(transaction));
         _hasNewRows = false;
     }
+
+    public void BeginTransaction() => _rows.BeginTransaction();
+
+    public void NoteFailedQuery() => _rows.RecordChanges();
 
     public void EndSave(Exception? failure)
     {

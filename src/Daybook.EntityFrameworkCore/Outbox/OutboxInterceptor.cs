@@ -20,7 +20,7 @@ internal sealed class OutboxInterceptor(string name, Func<IDaybook> book)
     {
         var draft = new OutboxDraft(book(), name, command, id, options);
         ((EntityOutboxTable)draft.Table).Check.RequireAddress(context);
-        return Of(context).Add(draft);
+        return Of(context).Add(draft, command.GetType());
     }
 
     public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
@@ -67,6 +67,26 @@ internal sealed class OutboxInterceptor(string name, Func<IDaybook> book)
 
     public Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default) =>
         Run(() => SaveChangesFailed(eventData));
+
+    public void CommandFailed(DbCommand command, CommandErrorEventData eventData)
+    {
+        if (eventData is { CommandSource: not CommandSource.SaveChanges, Context: { } context })
+            Of(context).NoteFailedQuery();
+    }
+
+    public Task CommandFailedAsync(DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default) =>
+        Run(() => CommandFailed(command, eventData));
+
+    public DbTransaction TransactionStarted(DbConnection connection, TransactionEndEventData eventData, DbTransaction result)
+    {
+        if (eventData.Context is { } context)
+            Of(context).BeginTransaction();
+        return result;
+    }
+
+    public ValueTask<DbTransaction> TransactionStartedAsync(
+        DbConnection connection, TransactionEndEventData eventData, DbTransaction result, CancellationToken cancellationToken = default) =>
+        new(TransactionStarted(connection, eventData, result));
 
     public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {

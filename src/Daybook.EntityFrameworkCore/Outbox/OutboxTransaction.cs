@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Daybook.EntityFrameworkCore;
 
 /// <summary>
-/// A transaction of a context: an explicit one, an ambient one, or a single statement. It only explains why a command has neither a row
+/// A transaction of a context: an explicit one, an ambient one, or a single statement. It explains why a command has neither a row
 /// nor an outcome, and wakes the relay. A commit is in doubt from its start, so a skipped callback never makes it look rolled back.
 /// </summary>
 internal sealed class OutboxTransaction
@@ -20,6 +20,7 @@ internal sealed class OutboxTransaction
         (_context, _lease, Identity) = (context, context.ContextId, IdentityIn(context));
         _isBorrowed = Identity is Guid id && id == borrowed; // its owner ends it without telling the context
         _isInDoubt = _isBorrowed || Identity is null;
+        Carried = new(Identity as Transaction);
         if (Identity is Transaction ambient)
             ambient.TransactionCompleted += (_, e) => End(e.Transaction?.TransactionInformation.Status);
     }
@@ -33,6 +34,10 @@ internal sealed class OutboxTransaction
     /// <summary>Whether a save has written anything in it.</summary>
     public bool HasSaved { get; set; }
 
+    public CarriedCommands Carried { get; }
+
+    public bool IsBorrowed => _isBorrowed;
+
     public bool HasCommitted => _hasCommitted;
 
     public bool IsInDoubt => _isInDoubt;
@@ -45,7 +50,12 @@ internal sealed class OutboxTransaction
     public static object? IdentityIn(DbContext context) =>
         (object?)context.Database.CurrentTransaction?.TransactionId ?? context.Database.GetEnlistedTransaction() ?? Transaction.Current;
 
-    public void BeginCommit() => _isInDoubt = true;
+    public void BeginCommit()
+    {
+        if (Carried.FindError() is { } error)
+            throw error;
+        _isInDoubt = true;
+    }
 
     public void EndCommit(Exception? failure) => End(failure is null ? TransactionStatus.Committed
         : OutboxDraft.MayHaveCommitted(failure) ? TransactionStatus.InDoubt

@@ -1,6 +1,5 @@
 using Daybook.Outboxes;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Daybook.EntityFrameworkCore;
 
@@ -14,7 +13,7 @@ internal sealed class QueuedRow(DbContext context, OutboxDraft draft)
 
     public OutboxDraft Draft => draft;
 
-    public bool IsInStrategy { get; } = ExecutionStrategy.Current is { RetriesOnFailure: true };
+    public required Type CommandType { get; init; }
 
     /// <summary>The application's transaction in which it was queued, or else the first that tried to save it.</summary>
     public OutboxTransaction? Origin { get; set; }
@@ -25,8 +24,10 @@ internal sealed class QueuedRow(DbContext context, OutboxDraft draft)
     /// <summary>Whether its transaction had saved before, so that the command may depend on what a rollback undoes.</summary>
     public bool FollowsSave { get; init; }
 
-    /// <summary>Whether the context had other unsaved changes next to it.</summary>
-    public bool HasCompany { get; set; }
+    /// <summary>Null unless it was queued inside a retrying strategy.</summary>
+    public AttemptChanges? Changes { get; set; }
+
+    public bool IsOfFailedAttempt => Origin?.MayHaveRolledBack ?? Changes is { IsRetried: true };
 
     /// <summary>Null until it is filled.</summary>
     public string? Key { get; private set; }
@@ -37,8 +38,16 @@ internal sealed class QueuedRow(DbContext context, OutboxDraft draft)
         set => EntityOutboxTable.RowsOf(context).Entry(_entity).State = value;
     }
 
-    /// <summary>The caller of the replaced command then waits for this row.</summary>
-    public void Replace(QueuedRow earlier) => _replaced = earlier;
+    /// <summary>If this row repeats the earlier command, the caller of that one waits for this row.</summary>
+    public void Replace(QueuedRow earlier)
+    {
+        _replaced = earlier;
+        if (earlier is not { State: EntityState.Added, IsOfFailedAttempt: false } || draft.HasSameCommand(earlier.Draft))
+            return;
+        earlier.Draft.WarnReplaced();
+        for (var row = earlier; row is { Writer: null }; row = row._replaced)
+            row.Draft.IsReplaced = true;
+    }
 
     public async Task FillAsync(string key, CancellationToken cancellationToken)
     {

@@ -26,14 +26,18 @@ internal sealed class TrackedRows(DbContext context)
         var id = row.Draft.RecordedId;
         if (_byId.GetValueOrDefault(id) is { } earlier
             && (earlier.State is EntityState.Added or EntityState.Detached || IsLeftOver(earlier, row.Origin)))
-        {
-            earlier.State = earlier.State == EntityState.Unchanged ? EntityState.Deleted : EntityState.Detached;
-            row.Replace(earlier);
-        }
+            Replace(earlier, row);
+        else
+            row.Origin?.Carried.NoteNew(row);
         _discarded.Remove(id);
         _unrepeated.Remove(id);
-        row.HasCompany = row.IsInStrategy && (_rows is [.., { IsInStrategy: true, State: EntityState.Added } last]
-            && last.Origin == row.Origin ? last.HasCompany : HasOtherChanges());
+        if (ExecutionStrategy.Current is { RetriesOnFailure: true } strategy)
+        {
+            row.Changes = _rows is [.., { Changes: { IsCurrent: true } shared, State: EntityState.Added } last] && last.Origin == row.Origin
+                ? shared
+                : new(context, strategy);
+            row.Changes.IsComplete = false;
+        }
         row.State = EntityState.Added;
         _rows.Add(_byId[id] = row);
     }
@@ -42,19 +46,26 @@ internal sealed class TrackedRows(DbContext context)
     public List<QueuedRow> PrepareSave(OutboxTransaction? transaction)
     {
         RequireNoneLostByRetry();
+        foreach (var attempt in Attempts(haveFailed: true))
+            FollowChanges(attempt, transaction);
         _rows.RemoveAll(row => TryForget(row, transaction));
         if (_discarded.Count > MostUnreported)
             ReportDiscarded();
         var unsaved = Unsaved();
-        var hasCompany = unsaved.Exists(row => row.IsInStrategy) && HasOtherChanges();
+        RecordChanges();
         foreach (var row in unsaved)
         {
-            (row.Origin, row.HasCompany) = (row.Origin ?? transaction, row.HasCompany || hasCompany);
-            if (!row.IsInStrategy && transaction is not null && _strategy is { RetriesOnFailure: true })
+            if (!row.IsOfFailedAttempt)
+                row.Origin ??= transaction;
+            if (row.Changes is null && transaction is not null && _strategy is { RetriesOnFailure: true })
                 _unrepeated[row.Draft.RecordedId] = row;
         }
         return unsaved;
     }
+
+    public void RecordChanges() => Attempts(haveFailed: false).ForEach(attempt => attempt.Key.Record());
+
+    public void BeginTransaction() => Attempts(haveFailed: true).ForEach(attempt => attempt.Key.CompleteIfClean());
 
     /// <summary>It does not use the context, which may be disposed.</summary>
     public void End()
@@ -65,20 +76,48 @@ internal sealed class TrackedRows(DbContext context)
     }
 
     private static bool IsLeftOver(QueuedRow row, OutboxTransaction? transaction) =>
-        transaction is not null && row.Writer == transaction && row.Origin is { MayHaveRolledBack: true }
-        && row.State == EntityState.Unchanged;
+        transaction is not null && row.Writer == transaction && row is { IsOfFailedAttempt: true, State: EntityState.Unchanged };
 
-    /// <summary>The unsaved command of a failed attempt is dropped. It stays only with the other changes of that attempt's first save,
-    /// which EF Core repeats as a whole.</summary>
+    private static void Replace(QueuedRow earlier, QueuedRow row)
+    {
+        row.Replace(earlier);
+        var canDelete = earlier.State == EntityState.Unchanged;
+        if (canDelete || earlier.Writer != row.Origin || row.Draft.HasSameCommand(earlier.Draft))
+            row.Origin?.Carried.Remove(earlier);
+        else if (earlier.IsOfFailedAttempt)
+            row.Origin?.Carried.Add(earlier, ChangeFate.Unknown);
+        earlier.State = canDelete ? EntityState.Deleted : EntityState.Detached;
+    }
+
+    private List<IGrouping<AttemptChanges, QueuedRow>> Attempts(bool haveFailed) =>
+        [.. _rows.Where(row => row is { Changes: not null, State: EntityState.Added } && row.IsOfFailedAttempt == haveFailed)
+            .GroupBy(row => row.Changes!)];
+
+    /// <summary>The unsaved commands of a failed attempt are written or dropped with the changes that it left in the context.</summary>
+    private void FollowChanges(IGrouping<AttemptChanges, QueuedRow> attempt, OutboxTransaction? transaction)
+    {
+        var fate = attempt.Key.FindFate();
+        if (attempt.Key.IsEmpty && attempt.First().Origin is null) // no rollback has undone what preceded the commands
+            fate = transaction is null ? ChangeFate.Pending : ChangeFate.Unknown;
+        foreach (var row in attempt)
+        {
+            if (fate == ChangeFate.Discarded)
+                (row.State, _discarded[row.Draft.RecordedId]) = (EntityState.Detached, row);
+            else if (transaction is { IsBorrowed: false })
+                transaction.Carried.Add(row, fate);
+            else if (fate == ChangeFate.Unknown)
+                throw CarriedCommands.Unclear(row);
+        }
+    }
+
     private bool TryForget(QueuedRow row, OutboxTransaction? transaction)
     {
-        var isStale = row is { IsInStrategy: true, Origin.MayHaveRolledBack: true, State: EntityState.Added }
-            && (row.FollowsSave || !row.HasCompany);
-        if (!isStale && (row.State is EntityState.Added or EntityState.Deleted || IsLeftOver(row, transaction)))
+        if (row is { State: EntityState.Added } or { State: EntityState.Deleted, Writer.MayHaveRolledBack: false }
+            || IsLeftOver(row, transaction))
             return false;
         row.State = EntityState.Detached;
         var id = row.Draft.RecordedId;
-        if (_byId.GetValueOrDefault(id) == row && _byId.Remove(id) && (isStale || row.Writer is null))
+        if (_byId.GetValueOrDefault(id) == row && _byId.Remove(id) && row.Writer is null)
             _discarded[id] = row;
         return true;
     }
@@ -96,9 +135,6 @@ internal sealed class TrackedRows(DbContext context)
             "A command was queued before the execution strategy started, and saved in an attempt that may have rolled back. This " +
             "attempt would commit without it. Call Enqueue inside the strategy, with a CommandId that is created outside.");
     }
-
-    private bool HasOtherChanges() =>
-        context.ChangeTracker.Entries().Any(each => each.State != EntityState.Unchanged && each.Metadata.Name != EntityOutboxTable.Entity);
 
     private void ReportDiscarded()
     {

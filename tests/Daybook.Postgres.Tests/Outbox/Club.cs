@@ -47,7 +47,10 @@ public sealed class ClubMember
     public required string Id { get; init; }
 }
 
-public sealed record Customer(string Id);
+public sealed record Customer(string Id)
+{
+    public bool HasPaid { get; set; }
+}
 
 public sealed class ClubDb(DbContextOptions<ClubDb> options) : DbContext(options)
 {

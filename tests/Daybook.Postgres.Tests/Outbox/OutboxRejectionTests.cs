@@ -37,12 +37,31 @@ public sealed class OutboxRejectionTests
 
         using (club.Book.EnterTenant("north"))
             await club.RelayAsync(new Amend("ann", "a"));
+        await Wait.UntilAsync(async () => (await club.RowsAsync()).Count == 0, "the handler finished");
         await club.RelayAsync(new Amend("bob", "a"));
+        await Wait.UntilAsync(async () => (await club.RowsAsync()).Count == 0, "the handler finished");
 
         await using var db = club.Open();
         Assert.Equal("north ann not-found", (await db.Members.SingleAsync()).Id);
         Assert.Matches("diary/bob", (await club.LetterAsync()).Error);
         Assert.Matches("handler for the rejection .* a bug", string.Join('\n', club.Log.Lines));
+    }
+
+    [Fact]
+    public async Task Outcome_does_not_wait_for_the_handler_but_dismissing_does()
+    {
+        await using var club = new ClubHost();
+        var handled = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await club.StartAsync(book: book => book.AddHandlers(typeof(DiaryHandlers))
+            .Configure(options => options.RequestTimeout = 2 * Wait.Limit)
+            .HandleOutboxRejections<Amend>(async (_, token) => await handled.Task.WaitAsync(token)));
+        var queued = await club.QueueAsync(new Amend("ann", "a"));
+
+        Assert.True(await queued.OutcomeAsync().AsTask().WaitAsync(Wait.Limit) is Outcome.Rejected { Reason: "not-found" });
+        var dismissed = queued.DismissAsync().AsTask();
+        handled.SetResult(false);
+
+        Assert.True(await dismissed);
     }
 
     [Fact]

@@ -38,6 +38,19 @@ public sealed class OutboxSetupTests
     }
 
     [Fact]
+    public async Task Outcome_can_be_awaited_before_the_start_but_not_after_the_stop()
+    {
+        await using var club = new ClubHost();
+        club.BeforeStart = async () => Assert.IsType<Outcome.Accepted>(await club.RelayAsync(new Jot("ann", "a")));
+        await club.StartAsync();
+        var queued = await club.QueueAsync(new Jot("bob", "b"));
+        await club.StartAsync();
+
+        Assert.Equal("aa", await club.TextAsync("ann"));
+        Assert.Equal(ErrorCode.Closed, (await Assert.ThrowsAsync<DaybookException>(() => queued.OutcomeAsync().AsTask())).Code);
+    }
+
+    [Fact]
     public async Task Shared_connection_is_refused_only_when_a_command_is_queued()
     {
         await using var connection = new SqliteConnection("Data Source=:memory:");
@@ -93,11 +106,13 @@ public sealed class OutboxSetupTests
         var (id, forgotten) = (ClubHost.NewId(), ClubHost.NewId());
         await using (var db = isPooled ? club.Open() : new(club.Services.GetRequiredService<DbContextOptions<ClubDb>>()))
         {
-            db.Enqueue(new Jot("ann", "x"), id);
+            var replaced = db.Enqueue(new Jot("ann", "x"), id);
             var repeated = db.Enqueue(new Jot("ann", "a"), id);
             db.Enqueue(new Jot("ann", "a"), id);
             Assert.Equal(1, await db.SaveChangesAsync());
             Assert.IsType<Outcome.Accepted>(await repeated.OutcomeAsync());
+            Assert.True(await replaced.OutcomeAsync() is Outcome.Rejected { Reason: "replaced" });
+            Assert.Single(club.Log.Lines, line => line.Contains("was replaced", StringComparison.Ordinal));
             db.Enqueue(new Jot("ann", "y"), forgotten);
         }
 

@@ -40,6 +40,9 @@ public sealed class OutboxDraft
     /// <summary>Whether its transaction is known to have rolled back.</summary>
     public bool HasRolledBack { get; set; }
 
+    /// <summary>Whether a different command took its id before its row was written.</summary>
+    public bool IsReplaced { get; set; }
+
     /// <summary>The id under which the book records the command. It differs between tenants.</summary>
     public Guid RecordedId => Entry.Id;
 
@@ -70,6 +73,16 @@ public sealed class OutboxDraft
 
     /// <summary>Logs that the command was discarded before its row was written.</summary>
     public void WarnUnsaved() => Site.WarnUnsaved(Entry);
+
+    /// <summary>Logs that a different command has taken its id.</summary>
+    public void WarnReplaced() => Site.WarnReplaced(Entry);
+
+    /// <summary>Whether both commands have the same type and content.</summary>
+    public bool HasSameCommand(OutboxDraft other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        return Entry.Type == other.Entry.Type && Entry.Body.AsSpan().SequenceEqual(other.Entry.Body);
+    }
 
     /// <summary>Tells the relay that the row is committed, or soon will be. It does not wait or throw.</summary>
     public void Announce() => Site.Announce(Key ?? "");

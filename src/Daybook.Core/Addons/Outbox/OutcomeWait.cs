@@ -1,4 +1,5 @@
 using System.Transactions;
+using Daybook.Core.Features;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
@@ -28,8 +29,10 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
 
     public async ValueTask<Outcome> RunAsync(CancellationToken cancellationToken)
     {
+        if (draft.IsReplaced)
+            return new Outcome.Rejected(draft.Id, "replaced", "A different command was queued with the same id before this one was saved.");
         using var outside = OutsideTransaction();
-        var outcome = await FindAsync(cancellationToken).ConfigureAwait(false);
+        var outcome = await FindAsync(awaitsHandler: false, cancellationToken).ConfigureAwait(false);
         return _replies is { } replies
             ? await replies.HoldAsync(replies.NamesFor(draft.Options), outcome, cancellationToken).ConfigureAwait(false)
             : outcome;
@@ -37,14 +40,23 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
 
     public async ValueTask<bool> DismissAsync(CancellationToken cancellationToken)
     {
+        if (draft.IsReplaced)
+            return false;
         using var outside = OutsideTransaction();
+        if (HasRejectionHandler()) // it may still leave a letter
+            await FindAsync(awaitsHandler: true, cancellationToken).ConfigureAwait(false);
         var partitions = await Site.Host.PartitionsAsync(cancellationToken).ConfigureAwait(false);
         var drop = new DropLetterQuery(OutboxLetters.AddressOf(Key, draft.Entry, partitions.Map));
         return await LetterAsync(partitions, cancellationToken).ConfigureAwait(false) is not null
             && await partitions.QueryAsync(drop, cancellationToken).ConfigureAwait(false);
     }
 
-    private async ValueTask<Outcome> FindAsync(CancellationToken cancellationToken)
+    /// <summary>A handler in this process may need the connection that the caller holds.</summary>
+    private bool HasRejectionHandler() => _recorded is Outcome.Conflict or Outcome.Rejected { Reason: not CloseIdQuery.Reason }
+        && Site.Host is Book book
+        && book.Features.Services.Find<RejectionHandlers>()?.Concern(book.Model, draft.Entry, FailedTimers.ReasonOf(_recorded)) == true;
+
+    private async ValueTask<Outcome> FindAsync(bool awaitsHandler, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(Site.Options.RequestTimeout, Site.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
@@ -54,6 +66,8 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
             {
                 if (await TryFindAsync(Key, either.Token).ConfigureAwait(false) is { } outcome)
                     return draft.Entry.Scope().Local(outcome, draft.Id);
+                if (!awaitsHandler && HasRejectionHandler())
+                    return draft.Entry.Scope().Local(_recorded!, draft.Id);
                 await Site.Scheduler.DelayAsync(s_pauses.After(attempts), Site.Clock, either.Token).ConfigureAwait(false);
             }
         }
@@ -70,7 +84,9 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
     {
         try
         {
-            var client = await Site.Host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+            var client = Site.Host is LocalBookHost waiting
+                ? await waiting.StartBeforeHostAsync(cancellationToken).ConfigureAwait(false)
+                : await Site.Host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
             _replies = client.Replies;
             return Site.Local is { Standby.IsStandby: true } local
                 ? await ReadStoreAsync(local, client, cancellationToken).ConfigureAwait(false)

@@ -15,7 +15,8 @@ public sealed class QueuedCommand
 
     /// <summary>Waits for the outcome, whichever process sends the command. Call it after the transaction has ended.</summary>
     /// <param name="cancellationToken">Stops waiting. The command stays queued.</param>
-    /// <returns>The command's outcome; a rejection with the reason <c>rolled-back</c> if the transaction did not commit, or
+    /// <returns>The command's outcome; a rejection with the reason <c>rolled-back</c> if the transaction did not commit,
+    /// <c>replaced</c> if a different command took its id before the save, or
     /// <c>discarded</c> if it failed and its dead letter was dropped, or if EF Core committed it and its row was deleted; or
     /// <see cref="Outcome.InDoubt"/> if neither is known within <see cref="DaybookOptions.RequestTimeout"/>. You can then call it again.
     /// </returns>

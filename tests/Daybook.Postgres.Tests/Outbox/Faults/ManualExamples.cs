@@ -28,6 +28,7 @@ internal static class ManualExamples
         var id = new CommandId(Guid.CreateVersion7());
         return db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
         {
+            db.ChangeTracker.Clear();
             await using var transaction = await db.Database.BeginTransactionAsync();
             db.Enqueue(new OpenWallet(customer), id);
             await db.SaveChangesAsync();

@@ -31,7 +31,7 @@ internal sealed class Recipe(Retry retry, Scope scope, Hook hook) : SaveChangesI
         await using var db = IsLate ? new(new DbContextOptionsBuilder<ClubDb>(registered).AddInterceptors(this).Options) : club.Open();
         if (retry >= Retry.Strategy && scope != Scope.Save)
         {
-            await db.Database.CreateExecutionStrategy().ExecuteAsync(() => AttemptAsync(db, run));
+            await RunStrategyAsync(db, run);
             return;
         }
         try
@@ -60,6 +60,21 @@ internal sealed class Recipe(Retry retry, Scope scope, Hook hook) : SaveChangesI
         if (hook is Hook.SavesAfter or Hook.LateSavesAfter)
             await AuditAsync(eventData.Context!);
         return result;
+    }
+
+    /// <summary>With new ids, an unsaved audit row makes it unclear whether the commands of a failed attempt are still wanted.</summary>
+    private async Task RunStrategyAsync(ClubDb db, int run)
+    {
+        try
+        {
+            await db.Database.CreateExecutionStrategy().ExecuteAsync(() => AttemptAsync(db, run));
+        }
+        catch (Exception e) when (retry == Retry.StrategyWithNewIds && hook is Hook.SavesBefore or Hook.LateSavesAndQueues
+            && e.GetBaseException().Message.Contains("ChangeTracker.Clear", StringComparison.Ordinal))
+        {
+            db.ChangeTracker.Clear();
+            await db.Database.CreateExecutionStrategy().ExecuteAsync(() => AttemptAsync(db, run));
+        }
     }
 
     private async Task AttemptAsync(ClubDb db, int run)
