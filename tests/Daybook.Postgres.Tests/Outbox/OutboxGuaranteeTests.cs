@@ -32,13 +32,39 @@ public sealed class OutboxGuaranteeTests
     }
 
     [Fact]
-    public async Task Command_does_not_get_the_outcome_of_another_with_its_id()
+    public async Task Command_under_an_id_of_another_partition_has_no_effect()
     {
         await using var club = new ClubHost();
         await club.StartAsync();
-        var (id, map) = (ClubHost.NewId(), club.Book.Client.Partitions.Map);
-        var far = Enumerable.Range(0, 100).Select(number => $"d{number}")
-            .First(name => map.Of(new StreamId($"diary/{name}")) != map.Of(new StreamId("diary/ann")));
+        var (id, far) = (ClubHost.NewId(), FarFromAnn(club));
+        await club.RelayAsync(new Jot("ann", "a"), id);
+
+        await club.QueueAsync(new Jot(far, "x"), id);
+        await club.EmptiedAsync();
+
+        Assert.Contains("was reused", (await club.LetterAsync()).Error, StringComparison.Ordinal);
+        Assert.Null(await club.TextAsync(far));
+    }
+
+    [Fact]
+    public async Task Command_has_the_user_of_the_endpoint_that_queued_it()
+    {
+        await using var club = new ClubHost();
+        await club.StartAsync();
+
+        using (CommandGateway.EnterDefaults(null, "ada", []))
+            await club.RelayAsync(new Jot("ann", "a"));
+
+        var recorded = await club.Book.Streams.ReadAsync(new StreamId("diary/ann")).SingleAsync();
+        Assert.Equal("ada", recorded.Metadata.Headers!["daybook.user"]);
+    }
+
+    [Fact]
+    public async Task Command_does_not_get_the_outcome_of_another_with_its_id()
+    {
+        await using var club = new ClubHost();
+        await club.StartAsync(book: book => book.Configure(options => options.CommandIdScope = CommandIdScope.Partition));
+        var (id, far) = (ClubHost.NewId(), FarFromAnn(club));
         Assert.IsType<Outcome.Accepted>(await club.RelayAsync(new Jot("ann", "a"), id));
         await using var db = club.Open();
         var (nearby, distant) = (db.Enqueue(new Jot("ann", "x"), id), db.Enqueue(new Jot(far, "x"), id));
@@ -138,5 +164,12 @@ public sealed class OutboxGuaranteeTests
         public int Minutes { get; set; }
 
         public override long GetTimestamp() => Minutes * 60 * TimestampFrequency;
+    }
+
+    private static string FarFromAnn(ClubHost club)
+    {
+        var map = club.Book.Client.Partitions.Map;
+        return Enumerable.Range(0, 100).Select(number => $"d{number}")
+            .First(name => map.Of(new StreamId($"diary/{name}")) != map.Of(new StreamId("diary/ann")));
     }
 }

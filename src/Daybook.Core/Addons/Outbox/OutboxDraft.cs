@@ -9,7 +9,7 @@ public sealed class OutboxDraft
     private readonly IBookHost _host;
     private readonly string _outbox;
 
-    /// <summary>Checks and serializes a command, with the tenant and trace of the caller.</summary>
+    /// <summary>Checks and serializes a command, with the tenant, user and trace of the caller.</summary>
     /// <exception cref="DaybookException">The book has no such outbox, or the command is invalid.</exception>
     public OutboxDraft(IDaybook book, string outbox, object command, CommandId? id, CommandOptions? options)
     {
@@ -19,6 +19,7 @@ public sealed class OutboxDraft
         var host = ((book as TenantBook)?.Host ?? ITenantHost.Behind(book)) as IBookHost ?? throw new DaybookException(
             ErrorCode.InvalidArgument, "The outbox needs an opened or injected book, or a wrapper that forwards its Streams.");
         var scope = (book as TenantBook)?.Scope ?? host.Ambient.Scope;
+        options = CallerDefaults.Fill(options);
         (_host, _outbox, Options) = (host, outbox, options);
         Id = id ?? new CommandId(Guid.CreateVersion7(Site.Clock.GetUtcNow()));
         Entry = OutboxBodies.Write(
