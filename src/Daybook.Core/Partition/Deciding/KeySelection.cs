@@ -67,7 +67,9 @@ internal sealed class KeySelection
             var model = named[i].Model;
             all.Add(new(i, named[i], type is not null && model.Knows(type), binding.HasKeysLike(key, model)));
         }
-        if (KeyTypes.IsTypedId(key) && Disagree(all))
+        if (emission.Event is not EventData && type is not null && !all.Exists(static each => each.Folds))
+            _ = named[0].Model.Codec.Encode(emission.Event); // throws if it is no event, which says more than an ambiguous key
+        if (key is not string && Disagree(all)) // any key can be converted to text
             return;
         Prefer(all, static each => each.Folds);
         Prefer(all, static each => each.HasKeyType);
