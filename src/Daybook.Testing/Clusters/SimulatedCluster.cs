@@ -292,7 +292,8 @@ public sealed class SimulatedCluster
 
     private static bool IsUnanswered(Task answer) => answer.IsCanceled
         || answer.Exception?.InnerException is { } e
-        && (e is TimeoutException or OperationCanceledException || (e is DaybookException known && Passes(known)));
+        && (e is TimeoutException or OperationCanceledException
+            || (e is DaybookException { Code: not ErrorCode.CommandIdReused } known && Passes(known)));
 
     private CommandId IdOf(CommandId id) => _world.Settings.Bug == ClusterBug.RenamedRetry ? NewId() : id;
 
