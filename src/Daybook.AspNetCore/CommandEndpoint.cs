@@ -80,16 +80,17 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
             var name = typeof(TCommand).IsAbstract || typeof(TCommand) == typeof(object) ? "" : BookCatalog.NameOf(typeof(TCommand));
             var asked = identified with
             {
-                Receipt = new RequestReceipt(HashOf(request, body, identity), null),
+                Receipt = Receipts.Of(request, body, identity),
                 RequestHash = factory.HashesRequest && identified.RequestHash == 0 ? OnlyByReceipt : identified.RequestHash,
             };
             if (await retries.OutcomeAsync(name, asked).ConfigureAwait(false) is not { } recorded)
                 throw;
             return ResultOf(recorded, RecordedAddress(recorded), !factory.HashesRequest && retries.MayBeOfOtherUser);
         }
-        var receipt = new RequestReceipt(HashOf(request, body, identity), Receipts.TryAddress(Created, context.Request, sent.Command))
+        var receipt = Receipts.Of(request, body, identity) with
         {
-            IsPersonal = identity is null && (Receipts.IsPersonal(typeof(TBody)) || Receipts.IsPersonal(sent.Command.GetType())),
+            Address = Receipts.TryAddress(Created, context.Request, sent.Command),
+            Privacy = identity is null ? Receipts.PrivacyOf(typeof(TBody), sent.Command.GetType()) : RequestPrivacy.None,
         };
         try
         {
@@ -125,10 +126,6 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
             return await book.SendAsync(sent.Command, sent.Id, options with { RequestHash = 0 }, cancellationToken).ConfigureAwait(false);
         }
     }
-
-    /// <summary>Call it after the factory, which shows whether the headers count.</summary>
-    private static uint HashOf(HttpCommandContext request, BufferedBody body, string? identity) =>
-        identity is null ? RequestHashes.Of(request.Http, body, request.MayDependOnHeaders) : RequestHashes.Of(request.Http, identity);
 
     private string? RecordedAddress(Outcome outcome) =>
         Created is not null && outcome is Outcome.Accepted { Address: [_, ..] address } ? address : null;

@@ -40,7 +40,7 @@ internal sealed class LookupFactory<TBody, TCommand>(Func<TBody, CommandId, Http
     : CommandFactory<TBody, TCommand>
     where TCommand : notnull
 {
-    private readonly bool _isPersonal = Receipts.IsPersonal(typeof(TCommand)) || Receipts.IsPersonal(typeof(TBody));
+    private readonly bool _isPersonal = Receipts.PrivacyOf(typeof(TBody), typeof(TCommand)) != RequestPrivacy.None;
 
     public override bool HashesRequest => true;
 
@@ -48,7 +48,7 @@ internal sealed class LookupFactory<TBody, TCommand>(Func<TBody, CommandId, Http
     /// which parts are safe, such a request gets no hash, and is recognized by its command or its encrypted receipt.</summary>
     public override CommandOptions Identify(TBody body, HttpCommandContext request, CommandOptions options)
     {
-        var (http, user) = (request.Http, RequestKey.IdOf(request.User));
+        var (http, user) = (request.Http, RequestKey.IdOf(request.Http.User));
         if (http.GetEndpoint()?.Metadata.GetMetadata<RequestIdentity>() is { } identity)
             return CommandGateway.IdentifiedBy(options, "", $"{user?.Length} {user} {identity.Of(body!, request)}");
         return _isPersonal ? options : CommandGateway.IdentifiedBy(options, body, $"{http.Request.Path}{http.Request.QueryString} {user}");

@@ -8,6 +8,8 @@ namespace Daybook.AspNetCore;
 /// the query string.</summary>
 public sealed class HttpCommandContext
 {
+    private WatchedHeaders? _watch;
+
     internal HttpCommandContext(HttpContext httpContext, string? tenant) => (Http, Tenant) = (httpContext, tenant);
 
     /// <summary>The whole request. Its body has been read already.</summary>
@@ -15,17 +17,17 @@ public sealed class HttpCommandContext
     {
         get
         {
-            MayDependOnHeaders = true;
+            _watch ??= new WatchedHeaders(Http);
             return Http;
         }
     }
 
     /// <summary>The user, who may be anonymous unless the endpoint requires authorization.</summary>
-    public ClaimsPrincipal User => RequestKey.IdOf(Http.User) is null ? HttpContext.User : Http.User;
+    public ClaimsPrincipal User => HttpContext.User;
 
     /// <summary>The authenticated user's name identifier claim, or else their <c>sub</c> claim or their name.</summary>
     /// <exception cref="HttpProblemException">401: the user is anonymous, or has none of these claims.</exception>
-    public string UserId => User.Identities.Any(identity => identity.IsAuthenticated) && RequestKey.IdOf(User) is { Length: > 0 } id
+    public string UserId => Http.User.Identities.Any(each => each.IsAuthenticated) && RequestKey.IdOf(Http.User) is { Length: > 0 } id
         ? id
         : throw new HttpProblemException(StatusCodes.Status401Unauthorized, "Unauthorized",
             "This request needs an authenticated user with an id or a name. Sign in and send it again.");
@@ -36,8 +38,8 @@ public sealed class HttpCommandContext
 
     internal HttpContext Http { get; }
 
-    /// <summary>Whether the application has seen more of the request than its address, its body and an identified user.</summary>
-    internal bool MayDependOnHeaders { get; private set; }
+    /// <summary>The headers that the application has read; null if it has used neither the whole request nor the claims.</summary>
+    internal string[]? EndWatch() => _watch?.End();
 
     /// <summary>A route value, such as <c>order</c> in <c>/orders/{order}</c>. As in ASP.NET Core, <c>%2F</c> is not decoded.</summary>
     /// <param name="name">The name of the route parameter.</param>

@@ -75,7 +75,7 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
     {
         public RequestReceipt ReceiptOf(string name, HttpContext context, BufferedBody body) => new(RequestHashes.Of(context, body), null)
         {
-            IsPersonal = !Catalog.CommandNames.TryGetValue(name, out var type) || Receipts.IsPersonal(type),
+            Privacy = Catalog.CommandNames.TryGetValue(name, out var type) ? Receipts.PrivacyOf(type) : RequestPrivacy.Marked,
         };
 
         public (Type, object) Read(string name, BufferedBody body)

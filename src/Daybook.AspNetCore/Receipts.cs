@@ -6,11 +6,28 @@ namespace Daybook.AspNetCore;
 internal static class Receipts
 {
     // Weak, so that the types of a plugin can leave memory.
-    private static readonly ConditionalWeakTable<Type, StrongBox<bool>> s_personal = [];
+    private static readonly ConditionalWeakTable<Type, StrongBox<RequestPrivacy>> s_privacy = [];
 
-    /// <inheritdoc cref="CommandGateway.MayHoldPersonalData"/>
-    public static bool IsPersonal(Type type) =>
-        s_personal.GetValue(type, static each => new(CommandGateway.MayHoldPersonalData(each))).Value;
+    public static RequestPrivacy PrivacyOf(Type body, Type command) =>
+        (RequestPrivacy)Math.Max((int)PrivacyOf(body), (int)PrivacyOf(command));
+
+    public static RequestPrivacy PrivacyOf(Type type) => s_privacy.GetValue(type, static each => new(
+        CommandGateway.MayHoldPersonalData(each, onlyMarks: true) ? RequestPrivacy.Marked
+        : CommandGateway.MayHoldPersonalData(each) ? RequestPrivacy.Unknown
+        : RequestPrivacy.None)).Value;
+
+    /// <summary>Call it after the route's function, which decides what counts of the context.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="body">Its body.</param>
+    /// <param name="identity">The application's text for it, if any.</param>
+    public static RequestReceipt Of(HttpCommandContext request, BufferedBody body, string? identity)
+    {
+        var headers = request.EndWatch();
+        return identity is not null ? new(RequestHashes.Of(request.Http, identity), null) : new(RequestHashes.Of(request.Http, body), null)
+        {
+            Context = headers is null ? 0 : RequestHashes.OfContext(request.Http, headers),
+        };
+    }
 
     /// <summary>The address of a command that is not decided yet; null if the application cannot compute one for it.</summary>
     public static string? TryAddress<TState, TCommand>(Func<TState, TCommand, string>? created, TState state, TCommand command)

@@ -10,38 +10,37 @@ internal static class RequestHashes
     private static readonly JsonReaderOptions s_lenient =
         new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
 
-    /// <summary>Headers that clients and proxies change between attempts. One that is missing here causes no second effect: the retry
-    /// of a generated command gets <see cref="ErrorCode.CommandIdReused"/>.</summary>
-    private static readonly FrozenSet<string> s_perAttempt = FrozenSet.Create(StringComparer.OrdinalIgnoreCase,
-        "traceparent", "tracestate", "baggage", "Request-Id", "X-Request-Id", "Forwarded", "X-Forwarded-For", "X-Real-IP", "Via", "Date",
-        "Host", "Connection", "Content-Length", "Transfer-Encoding", CommandHeaders.CorrelationId, CommandHeaders.CausationId);
+    /// <summary>Claims that change when a token is renewed. One that is missing here causes no second effect: the retry of a generated
+    /// command gets <see cref="ErrorCode.CommandIdReused"/>.</summary>
+    private static readonly FrozenSet<string> s_perToken = FrozenSet.Create(StringComparer.Ordinal,
+        "exp", "iat", "nbf", "jti", "auth_time", "nonce", "sid", "at_hash", "c_hash", "uti", "aio", "rh");
 
     /// <summary>The hash of the user, the address and the body. Spacing, escaping and the order of JSON properties do not count.</summary>
-    public static uint Of(HttpContext context, BufferedBody body, bool withHeaders = false)
+    public static uint Of(HttpContext context, BufferedBody body)
     {
         var (request, user) = (context.Request, RequestKey.IdOf(context.User));
         var address = HashMix.Chain(HashMix.Text(request.Path.Value), HashMix.Text(request.QueryString.Value));
-        var hash = HashMix.Chain(HashMix.Chain(address, HashMix.Text(user)), OfBody(body.Bytes.Span));
-        return Shorten(withHeaders ? HashMix.Chain(hash, OfHeaders(request, hasUser: user is not null)) : hash);
+        return Shorten(HashMix.Chain(HashMix.Chain(address, HashMix.Text(user)), OfBody(body.Bytes.Span)));
     }
 
     /// <summary>The hash of the user and of a text that the application chose.</summary>
     public static uint Of(HttpContext context, string identity) =>
         Shorten(HashMix.Chain(HashMix.Text(identity), HashMix.Text(RequestKey.IdOf(context.User))));
 
-    private static uint Shorten(ulong hash) => Math.Max(1, (uint)HashMix.Mix(hash));
-
-    /// <summary>The credentials of a known user may be renewed between attempts.</summary>
-    private static ulong OfHeaders(HttpRequest request, bool hasUser)
+    /// <summary>The hash of some headers and of the user's claims.</summary>
+    public static uint OfContext(HttpContext context, string[] headers)
     {
-        var hash = HashMix.Text(request.Host.Host);
-        foreach (var (name, value) in request.Headers)
-        {
-            if (name.ToUpperInvariant() is var upper && !s_perAttempt.Contains(name) && !(hasUser && upper is "AUTHORIZATION" or "COOKIE"))
-                hash += HashMix.Mix(HashMix.Chain(HashMix.Text(upper), HashMix.Text(value)));
-        }
-        return hash;
+        var hash = 0UL;
+        foreach (var name in headers)
+            hash += OfPair(name.ToUpperInvariant(), context.Request.Headers[name]);
+        foreach (var claim in context.User.Claims.Where(claim => !s_perToken.Contains(claim.Type)))
+            hash += OfPair(claim.Type, claim.Value);
+        return Shorten(hash);
     }
+
+    private static ulong OfPair(string name, string? value) => HashMix.Mix(HashMix.Chain(HashMix.Text(name), HashMix.Text(value)));
+
+    private static uint Shorten(ulong hash) => Math.Max(1, (uint)HashMix.Mix(hash));
 
     private static ulong OfBody(ReadOnlySpan<byte> json)
     {

@@ -188,8 +188,8 @@ public sealed class PagedBookTests
     }
 
     [Theory]
-    [InlineData(384, 94_371, 8_000, 12_000)]
-    [InlineData(96, 23_592, 1_500, 5_000)]
+    [InlineData(384, 75_497, 8_000, 12_000)]
+    [InlineData(96, 18_874, 1_500, 5_000)]
     [InlineData(16_000, 250_000, 100_000, 100_000)]
     public void Defaults_follow_the_limit_of_the_heap(int mebibytes, int window, int leastStates, int mostStates)
     {

@@ -51,6 +51,28 @@ public sealed class RepeatedRequestTests
     }
 
     [Fact]
+    public async Task Claims_and_cookies_that_a_route_reads_count_and_other_headers_do_not()
+    {
+        await using var app = await StartAsync();
+        async Task<int> StatusAsync(string user, string cart) => (await app.Client.PostAsync("/daybook/cart", One, "key",
+            NamedUser.As(user), ("Cookie", $"cart={cart}"), ("X-Proxy-Trace", $"{Guid.NewGuid()}"))).Status;
+
+        Assert.Equal((200, 200), (await StatusAsync("ann/north", "a"), await StatusAsync("ann/north", "a")));
+        Assert.Equal((422, 422), (await StatusAsync("ann/south", "a"), await StatusAsync("ann/north", "b")));
+        _refuses = true; // before it reads either
+        Assert.Equal(200, await StatusAsync("ann/north", "a"));
+    }
+
+    [Theory, InlineData(0, "accepted"), InlineData(-1, "rejected")]
+    public async Task Request_with_marks_is_recognized_although_no_event_is_encrypted(int amount, string outcome)
+    {
+        await using var app = await StartAsync();
+
+        for (var attempt = 0; attempt < 3; attempt++)
+            Assert.Equal(outcome, (await PostAsync(app, "personal", $$"""{"amount":{{amount}}}""")).Text("outcome"));
+    }
+
+    [Fact]
     public async Task Body_that_a_constructor_rejects_does_not_get_the_outcome_of_another()
     {
         await using var app = await StartAsync();
@@ -69,11 +91,11 @@ public sealed class RepeatedRequestTests
 
         await app.Services.GetRequiredService<IPersonalData>().ForgetAsync(member.Stream);
 
-        Assert.Equal(422, (await PostAsync(app, "personal", One)).Status);
+        Assert.Contains("do not resend it", (await PostAsync(app, "personal", One)).Problem(422), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Redaction_erases_the_receipt_and_the_key_stays_used()
+    public async Task Redaction_erases_the_address_and_the_retry_keeps_its_outcome()
     {
         await using var app = await StartAsync();
         await PostAsync(app, "generated", One);
@@ -81,7 +103,9 @@ public sealed class RepeatedRequestTests
 
         await app.Services.GetRequiredService<IBookHost>().Local!.Admin.RedactAsync(new(jar.Stream, [1], [new("amount")], "A mistake"));
 
-        Assert.Equal(422, (await PostAsync(app, "generated", One)).Status);
+        var retry = await PostAsync(app, "generated", One);
+        Assert.Equal(201, retry.Status);
+        Assert.Null(retry.Response.Headers.Location);
     }
 
     [Fact]
@@ -92,7 +116,8 @@ public sealed class RepeatedRequestTests
         context.Request.Headers["X-Shop"] = "north";
         using var body = await BufferedBody.ReadAsync(context);
 
-        Assert.Equal("2e7d421d c4bbd09a", $"{RequestHashes.Of(context, body):x8} {RequestHashes.Of(context, body, withHeaders: true):x8}");
+        Assert.Equal(
+            "2e7d421d 8295edea", $"{RequestHashes.Of(context, body):x8} {RequestHashes.OfContext(context, ["X-Shop"]):x8}");
     }
 
     private static Task<Answer> PostAsync(Gateway app, string route, string body) => app.Client.PostAsync($"/daybook/{route}", body, "key");
@@ -108,7 +133,10 @@ public sealed class RepeatedRequestTests
             all.MapCommand<Contents, Put>("/header",
                 (body, _, request) => new Put(request.HttpContext.Request.Headers["X-Shop"] + NewKey(), body.Amount),
                 put => $"/jar/{put.Jar}");
-            all.MapCommand<Contents, Join>("/personal", (body, _) => new Join(NewKey(), $"Ann {body.Amount}"), c => $"/member/{c.Member}");
+            all.MapCommand<Contents, Put>(
+                "/cart", (body, _, request) => new Put(NewKey() + request.HttpContext.Request.Cookies["cart"], body.Amount));
+            all.MapCommand<Contents, Join>("/personal",
+                (body, _) => new Join(NewKey(), body.Amount == 0 ? null : $"Ann {body.Amount}"), join => $"/member/{join.Member}");
         },
         book: book => book.AddHandlers(typeof(Members)).Configure(options => options.Partitions = 8));
 
@@ -125,6 +153,7 @@ public sealed class RepeatedRequestTests
 
     public static class Members
     {
-        public static Decision Handle(Join command, Member? member) => Decision.Emit(new Joined(command.Name));
+        public static Decision Handle(Join command, Member? member) =>
+            command.Name == "Ann -1" ? Decision.Reject("banned") : Decision.Emit(new Joined(command.Name));
     }
 }

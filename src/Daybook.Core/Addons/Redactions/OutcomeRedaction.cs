@@ -16,18 +16,17 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
     public bool WriteHeader(in JournalRecord record, RecordEncoder edited)
     {
         var start = edited.Length;
-        return WriteResult(record, edited) | BlankReceipt(record.Command, edited, start);
+        return WriteResult(record, edited) | BlankAddress(record.Command, edited, start);
     }
 
-    /// <summary>The address that a redacted command created may have the old value in any encoding, so its receipt is overwritten.
-    /// </summary>
-    private bool BlankReceipt(RecordedCommand command, RecordEncoder edited, int start)
+    /// <summary>The address that a redacted command created may have the old value in any encoding, so it is overwritten.</summary>
+    private bool BlankAddress(RecordedCommand command, RecordEncoder edited, int start)
     {
         var receipt = command.Header(CustomHeaders.Receipt);
         if (receipt.TrimEnd((byte)' ').Length <= RequestReceipt.HashLength || !scope.Plan.HasCommand(command.Id.Value)
             || !command.Bytes.Overlaps(receipt, out var at))
             return false;
-        Encoding.UTF8.GetBytes(RequestReceipt.Blank.Text.PadRight(receipt.Length), edited.Slice(start + at, receipt.Length));
+        edited.Slice(start + at, receipt.Length)[RequestReceipt.HashLength..].Fill((byte)' ');
         return true;
     }
 

@@ -78,10 +78,10 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     };
 
     /// <inheritdoc cref="PersonalContent.MayBeIn"/>
-    public static bool MayHoldPersonalData(Type type)
+    public static bool MayHoldPersonalData(Type type, bool onlyMarks = false)
     {
         if (TypeReflection.IsSupported)
-            return PersonalContent.MayBeIn(type);
+            return PersonalContent.MayBeIn(type, onlyMarks);
         return true;
     }
 

@@ -12,13 +12,15 @@ internal static class PersonalContent
     private const int MostTypes = 1000; // a generic type can expand without end
 
     /// <summary>True if a member is marked, or if a declared type does not show which members there are.</summary>
-    public static bool MayBeIn(Type type)
+    /// <param name="type">The type.</param>
+    /// <param name="onlyMarks">True to disregard the members that it does not show.</param>
+    public static bool MayBeIn(Type type, bool onlyMarks = false)
     {
         var (seen, open) = (new HashSet<Type>([type]), new Stack<Type>([type]));
         while (open.TryPop(out var next))
         {
-            if (seen.Count > MostTypes || next == typeof(object) || (next.IsAbstract && !KnownTypes.IsOfFramework(next))
-                || PropertyMarks.ByName<PersonalDataAttribute>(next).Any())
+            var isHidden = next == typeof(object) || (next.IsAbstract && !KnownTypes.IsOfFramework(next));
+            if (seen.Count > MostTypes || (isHidden && !onlyMarks) || PropertyMarks.ByName<PersonalDataAttribute>(next).Any())
                 return true;
             foreach (var part in PartsOf(next).Where(seen.Add))
                 open.Push(part);

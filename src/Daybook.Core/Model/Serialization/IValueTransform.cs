@@ -40,8 +40,8 @@ internal interface IValueTransform
     /// <summary>A recorded outcome as its sender received it.</summary>
     ValueTask<Outcome> OpenAsync(Outcome recorded, CancellationToken cancellationToken);
 
-    /// <summary>The text to record for the receipt of an accepted command; null if its events have nothing that is transformed.</summary>
-    string? SealReceipt(RequestReceipt receipt, IEnumerable<object> events);
+    /// <summary>The text to record for the receipt of a command; null if its decision says nothing about that.</summary>
+    string? SealReceipt(in DecidedCommand decided, RequestReceipt receipt);
 
     /// <summary>The <see cref="RequestReceipt.Text"/> of a recorded receipt.</summary>
     ValueTask<string> OpenReceiptAsync(string recorded, CancellationToken cancellationToken);

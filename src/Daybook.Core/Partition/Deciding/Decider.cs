@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
@@ -57,8 +58,6 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             var decision = request.Decide(states,
                 new CommandContext(request.Id, new DateTimeOffset(context.Now, TimeSpan.Zero), request.Options.Tenant));
             var verdict = decision is Rejection rejection ? Verdict.Rejected(rejection) : Plan(request, decision, targets, states);
-            if (verdict.Kind == VerdictKind.Accepted && request.Options.Receipt is { IsPersonal: true } or { Address: not null })
-                SealReceipt(request, verdict);
             return context.Model.Codec.Transforms && (decision.IsRejected || verdict.Kind == VerdictKind.Accepted)
                 ? SealOutcome(verdict, request, decision, targets, states)
                 : verdict;
@@ -180,19 +179,20 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     private Verdict SealOutcome(
         in Verdict verdict, WriteRequest request, Decision decision, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
-        var recorded = context.Model.Codec.Transform.SealOutcome(new()
+        var decided = new DecidedCommand
         {
             Command = request.Command, Decision = decision, Result = (EventData?)request.Result, Targets = targets, States = states,
             Events = decision.IsRejected ? [] : verdict.Writes.SelectMany(static write => write.Events),
             Level = context.Batches.Level, Options = request.Options,
-        });
+        };
+        var transform = context.Model.Codec.Transform;
+        if (request.Options.Receipt is { } receipt && decided.Level >= BookLevels.V05)
+            request.SealedReceipt = transform.SealReceipt(decided, decision.IsRejected ? receipt with { Address = null } : receipt);
+        var recorded = transform.SealOutcome(decided);
         return recorded is null ? verdict
             : recorded is string detail ? verdict with { RecordedDetail = detail }
             : verdict with { RecordedResult = recorded };
     }
-
-    private void SealReceipt(WriteRequest request, in Verdict verdict) => request.SealedReceipt =
-        context.Model.Codec.Transform.SealReceipt(request.Options.Receipt!, verdict.Writes.SelectMany(static write => write.Events));
 
     private void Conflict(WriteRequest request, StreamHead head)
     {

@@ -194,7 +194,7 @@ internal sealed class Recorder(PartitionContext context)
     {
         var header = request.Header(time, context.Model.Codec.Transforms ? null : request.Result);
         if (ReceiptOf(request) is { } receipt)
-            header = header with { Receipt = (receipt with { Address = null }).Text };
+            header = header with { Receipt = request.SealedReceipt ?? (receipt with { Address = null }).Text };
         return context.Batches.Level >= BookLevels.V03
             ? RejectionHeaders.Add(header, request.Name, streams)
             : RejectionHeaders.Remove(header);
@@ -207,7 +207,7 @@ internal sealed class Recorder(PartitionContext context)
     /// <summary>What may be recorded of a receipt without encryption.</summary>
     private RequestReceipt? ReceiptOf(WriteRequest request) =>
         request.Options.Receipt is not { } receipt || context.Batches.Level < BookLevels.V05 ? null
-        : receipt.IsPersonal && context.Model.Codec.Transforms ? RequestReceipt.Blank
+        : receipt.Privacy == RequestPrivacy.Marked && context.Model.Codec.Transforms ? RequestReceipt.Blank
         : receipt;
 
     private Location Rejected(in CommandHeader header, string reason, string? detail)

@@ -81,7 +81,7 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>That of its latest search in other partitions, until it has its reply.</summary>
     public IdClearance? Clearance { get; set; }
 
-    /// <summary>Its receipt as its last accepting decision encrypted it; null if that needed no encryption.</summary>
+    /// <summary>Its receipt as the <see cref="IValueTransform"/> prepared it for this attempt; null if it has not.</summary>
     public string? SealedReceipt { get; set; }
 
     /// <summary>How far back its id is looked for among the permanent ones (<see cref="CommandOptions.CausedAt"/>).</summary>
@@ -120,7 +120,8 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     }
 
     /// <summary>Drops what an earlier attempt has left behind. The request must hold no locks.</summary>
-    public void BeginAttempt() => (All, _widening, Wait.IsDecided) = (_widening?.Inherited() ?? All, null, false);
+    public void BeginAttempt() =>
+        (All, _widening, Wait.IsDecided, SealedReceipt) = (_widening?.Inherited() ?? All, null, false, null);
 
     /// <summary>Has only those locked that it names.</summary>
     public void Shrink() => (All, _widening) = (Named == 1 ? null : All![..Named], null);

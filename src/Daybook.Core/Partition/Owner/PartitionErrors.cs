@@ -51,6 +51,11 @@ internal static class PartitionErrors
         $"The id {work.Id} belongs to appended or imported events, and was sent again for '{work.Name}'. If this is a retry, the command " +
         "may have taken effect: do not resend it with a new id. Read the stream to check. This attempt wrote nothing.");
 
+    /// <summary>For a request whose receipt neither matches that of an accepted one, nor shows that it is another.</summary>
+    public static DaybookException ReusedOrRepeated(WriteRequest work) => new(ErrorCode.CommandIdReused,
+        $"A request with the id {work.Id} was accepted, but it had other headers or claims, or its data was erased. If this is a retry, " +
+        "do not resend it with a new key. This attempt wrote nothing.");
+
     /// <summary>For a new command while no id can leave the window.</summary>
     public static DaybookException IndexLags(PartitionId partition) => new(ErrorCode.Overloaded,
         $"The command index of partition {partition} has fallen behind, so it cannot record more command ids. {SendAgain}");

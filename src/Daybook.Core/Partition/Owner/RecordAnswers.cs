@@ -23,6 +23,8 @@ internal static class RecordAnswers
                 && other.Options.Receipt?.Matches(recorded.Receipt) != true:
                 return new Reply(other, CommandFingerprint.IsOf(CommandFingerprint.Append, recorded.Fingerprint)
                     ? PartitionErrors.ReusedAfterAppend(other)
+                    : outcome is Outcome.Accepted && other.Options.Receipt?.MayMatch(recorded.Receipt) == true
+                    ? PartitionErrors.ReusedOrRepeated(other)
                     : PartitionErrors.Reused(other, model.NameOf(recorded.Fingerprint)));
             case WriteRequest retry:
                 retry.IsRetry = true;

@@ -85,11 +85,10 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
     public ValueTask<Outcome> OpenAsync(Outcome recorded, CancellationToken cancellationToken) =>
         Values?.OpenAsync(recorded, cancellationToken) ?? new(recorded);
 
-    public string? SealReceipt(RequestReceipt receipt, IEnumerable<object> events) =>
-        Values is null ? null : PersonalReceipts.Seal(Values, receipt, events);
+    public string? SealReceipt(in DecidedCommand decided, RequestReceipt receipt) => PersonalReceipts.Seal(this, decided, receipt);
 
     public ValueTask<string> OpenReceiptAsync(string recorded, CancellationToken cancellationToken) =>
-        Values is null ? new(recorded) : PersonalReceipts.OpenAsync(Values, recorded, cancellationToken);
+        PersonalReceipts.OpenAsync(Values, recorded, cancellationToken);
 
     public CommandOptions ToRecord(object command, CommandOptions options) => Values?.ToRecord(command, options) ?? options;
 

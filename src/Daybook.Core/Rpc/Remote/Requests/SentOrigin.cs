@@ -8,14 +8,12 @@ namespace Daybook.Core.Rpc;
 /// place of the result in the header of a request, which earlier releases skip.</summary>
 internal static class SentOrigin
 {
-    private const byte Rebuilt = 1, Personal = 2;
-
     /// <returns>An <see cref="EventData"/>, or null if there is nothing to carry.</returns>
     public static object? Pack(CommandOptions options)
     {
         if (options is { IsRebuilt: false, Receipt: null })
             return null;
-        var flags = (options.IsRebuilt ? Rebuilt : 0) | (options.Receipt is { IsPersonal: true } ? Personal : 0);
+        var flags = (int)(options.Receipt?.Privacy ?? 0) << 1 | (options.IsRebuilt ? 1 : 0);
         return new EventData("origin", (byte[])[(byte)flags, .. Encoding.UTF8.GetBytes(options.Receipt?.Text ?? "")]);
     }
 
@@ -27,7 +25,7 @@ internal static class SentOrigin
         if (RecordedCommand.Read(ref start).Result() is not { Data.Span: [var flags, .. var text] })
             return header;
         var receipt = text.IsEmpty ? null
-            : RequestReceipt.Parse(Encoding.UTF8.GetString(text)) with { IsPersonal = (flags & Personal) != 0 };
-        return header with { Options = header.Options with { IsRebuilt = (flags & Rebuilt) != 0, Receipt = receipt } };
+            : RequestReceipt.Parse(Encoding.UTF8.GetString(text)) with { Privacy = (RequestPrivacy)(flags >> 1) };
+        return header with { Options = header.Options with { IsRebuilt = (flags & 1) != 0, Receipt = receipt } };
     }
 }
