@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
@@ -16,7 +17,7 @@ internal sealed class NetworkTransport(MessageCodec codec, Action<PartitionId, b
         if (carry is null)
             deliver(message);
         else
-            carry(Encode(message), Decoding(deliver));
+            carry(Encode(message), Decoding(deliver, message is GrantMessage grant ? [.. grant.States] : []));
     }
 
     public bool TrySendAway(TransactionMessage message)
@@ -25,7 +26,23 @@ internal sealed class NetworkTransport(MessageCodec codec, Action<PartitionId, b
         return send is not null;
     }
 
-    private Action<byte[]> Decoding(Action<TransactionMessage> deliver) => frame => deliver(codec.Read(frame));
+    private Action<byte[]> Decoding(Action<TransactionMessage> deliver, StreamState[] granted) =>
+        frame => deliver(WithLocalStates(codec.Read(frame), granted));
+
+    /// <summary>The message has not left the process, so states that need a local fold have had one.</summary>
+    private static TransactionMessage WithLocalStates(TransactionMessage decoded, StreamState[] granted)
+    {
+        if (decoded is not GrantMessage { Foreign: { } grant })
+            return decoded;
+        for (var i = 0; i < grant.States.Length; i++)
+        {
+            if (grant.Targets.Span[i].Model?.Dependency is { NeedsLocalFold: true })
+                grant.States[i] = granted[i];
+            else if (grant.States[i].State is ForeignState)
+                return decoded;
+        }
+        return grant;
+    }
 
     private byte[] Encode(TransactionMessage message)
     {
