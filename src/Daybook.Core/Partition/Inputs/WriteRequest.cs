@@ -10,8 +10,7 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>How many timer events may follow the expected version.</summary>
     private int _timerEvents;
 
-    /// <summary>Null unless the current attempt has added aggregates.</summary>
-    private Widening? _widening;
+    private Extras? _extras;
 
     /// <inheritdoc cref="CommandWait"/>
     public CommandWait Wait;
@@ -43,7 +42,7 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     }
 
     /// <summary>Whether its states may have changed, so that it cannot be decided again under the same locks.</summary>
-    public bool MustRestart => _widening is { MustRestart: true };
+    public bool MustRestart => Widened is { MustRestart: true };
 
     /// <summary>How many of its attempts have ended with <see cref="MustRestart"/>.</summary>
     public byte Refolds { get; set; }
@@ -79,10 +78,13 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     public bool NeedsClearance { get; set; }
 
     /// <summary>That of its latest search in other partitions, until it has its reply.</summary>
-    public IdClearance? Clearance { get; set; }
+    public IdClearance? Clearance { get => _extras?.Clearance; set => ExtrasFor(value)?.Clearance = value; }
 
     /// <summary>Its receipt as the <see cref="IValueTransform"/> prepared it for this attempt; null if it has not.</summary>
-    public string? SealedReceipt { get; set; }
+    public string? SealedReceipt { get => _extras?.SealedReceipt; set => ExtrasFor(value)?.SealedReceipt = value; }
+
+    /// <summary>Null unless the current attempt has added aggregates.</summary>
+    private Widening? Widened { get => _extras?.Widening; set => ExtrasFor(value)?.Widening = value; }
 
     /// <summary>How far back its id is looked for among the permanent ones (<see cref="CommandOptions.CausedAt"/>).</summary>
     public virtual long CausedAt => Options.CausedAt;
@@ -114,17 +116,17 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <param name="mustRestart">See <see cref="MustRestart"/>.</param>
     public Widening Extend(IEnumerable<Target> missing, HashSet<StreamId> needed, bool mustRestart)
     {
-        var initial = _widening?.Initial ?? All?.Length ?? 1;
+        var initial = Widened?.Initial ?? All?.Length ?? 1;
         All = [.. All ?? [First], .. missing.Select(tag => tag with { Required = false, IsTag = true })];
-        return _widening = new(All, initial, needed, mustRestart);
+        return Widened = new(All, initial, needed, mustRestart);
     }
 
     /// <summary>Drops what an earlier attempt has left behind. The request must hold no locks.</summary>
     public void BeginAttempt() =>
-        (All, _widening, Wait.IsDecided, SealedReceipt) = (_widening?.Inherited() ?? All, null, false, null);
+        (All, Widened, Wait.IsDecided, SealedReceipt) = (Widened?.Inherited() ?? All, null, false, null);
 
     /// <summary>Has only those locked that it names.</summary>
-    public void Shrink() => (All, _widening) = (Named == 1 ? null : All![..Named], null);
+    public void Shrink() => (All, Widened) = (Named == 1 ? null : All![..Named], null);
 
     /// <summary>Calls the pure handler.</summary>
     public abstract Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context);
@@ -159,4 +161,16 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
         Options.Headers is not null && Command is { } command && First.Model.Codec is { Transforms: true } codec
             ? codec.Transform.ToRecord(command, Options)
             : Options;
+
+    private Extras? ExtrasFor(object? value) => value is null ? _extras : _extras ??= new();
+
+    /// <summary>What few requests have, so that the others stay small.</summary>
+    private sealed class Extras
+    {
+        public Widening? Widening { get; set; }
+
+        public IdClearance? Clearance { get; set; }
+
+        public string? SealedReceipt { get; set; }
+    }
 }
