@@ -22,7 +22,7 @@ public sealed partial class TextTests
         "src/Daybook.Abstractions/Diagnostics/SafeActivitySource.cs", "src/Daybook.Abstractions/Files/FileRetry.cs",
         "src/Daybook.Abstractions/Files/DiskSize.cs", "src/Daybook.Core/Providers/Files/PhysicalFileSystem.cs",
         "src/Daybook.Core/Providers/Files/ReadOnlyFileSystem.cs", "src/Daybook.Embedded/Compatibility/PhysicalFileSystem.cs",
-        "src/Daybook.EntityFrameworkCore/Outbox/EntityOutboxTable.cs", "src/Daybook.Abstractions/Buffers/BufferPool.cs",
+        "src/Daybook.EntityFrameworkCore/Outbox/RelayContexts.cs", "src/Daybook.Abstractions/Buffers/BufferPool.cs",
     ];
 
     private static readonly string[] Banned =

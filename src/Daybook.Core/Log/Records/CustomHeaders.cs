@@ -99,7 +99,8 @@ internal static class CustomHeaders
         for (var decoder = new RecordDecoder(block); !decoder.AtEnd;)
             headers[decoder.ReadText()] = decoder.ReadText();
         var isHistory = headers.ContainsKey(Written) && headers.Remove(History);
-        var hasHidden = headers.Remove(Cause) | headers.Remove(Written) | headers.Remove(Receipt) | headers.Remove(EventCount, out var count);
+        var hasHidden = headers.Remove(Cause) | headers.Remove(Written) | headers.Remove(Receipt)
+            | headers.Remove(EventCount, out var count);
         return (hasHidden && headers.Count == 0 ? null : headers,
             int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var events) ? events : 0, isHistory);
     }

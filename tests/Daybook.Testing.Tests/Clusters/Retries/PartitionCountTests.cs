@@ -24,8 +24,8 @@ public sealed class PartitionCountTests
             .Configure(options => (options.Partitions, options.CommandIdScope) = (partitions, scope));
         var (settings, checksAll) = (new ClusterSettings { IsSpread = isSpread, KeepsOptions = true }, scope == CommandIdScope.Book);
         return Enumerable.Range(0, s_seeds)
-            .Select(seed => Record.Exception(
-                () => SimulatedCluster.Run(seed, book, cluster => new TradeRun(cluster, seed, checksAll || !isSpread).RunAsync(), settings)))
+            .Select(seed => Record.Exception(() => SimulatedCluster.Run(
+                seed, book, cluster => new TradeRun(cluster, seed, checksAll || !isSpread).RunAsync(), settings)))
             .OfType<Exception>().Select(failure => failure.Message);
     }
 }

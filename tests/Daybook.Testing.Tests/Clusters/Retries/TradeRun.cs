@@ -85,7 +85,8 @@ internal sealed class TradeRun(SimulatedCluster cluster, int seed, bool checksAl
 
     private async Task<string> SendAsync(TradeAttempt attempt)
     {
-        var options = attempt.Request == 0 ? null : new CommandOptions { IsRebuilt = true, Receipt = new(attempt.Request, attempt.Address) };
+        var options = attempt.Request == 0 ? null
+            : new CommandOptions { IsRebuilt = true, Receipt = new(attempt.Request, attempt.Address) };
         var outcome = await cluster.SettleAsync(async book =>
         {
             try
