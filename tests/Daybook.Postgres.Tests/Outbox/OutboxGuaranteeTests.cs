@@ -63,11 +63,15 @@ public sealed class OutboxGuaranteeTests
     public async Task Command_does_not_get_the_outcome_of_another_with_its_id()
     {
         await using var club = new ClubHost();
-        await club.StartAsync(book: book => book.Configure(options => options.CommandIdScope = CommandIdScope.Partition));
+        await club.StartAsync(
+            book: book => book.AddHandlers(typeof(DiaryHandlers)).Configure(options => options.CommandIdScope = CommandIdScope.Partition));
         var (id, far) = (ClubHost.NewId(), FarFromAnn(club));
         Assert.IsType<Outcome.Accepted>(await club.RelayAsync(new Jot("ann", "a"), id));
         await using var db = club.Open();
-        var (nearby, distant) = (db.Enqueue(new Jot("ann", "x"), id), db.Enqueue(new Jot(far, "x"), id));
+        var nearby = db.Enqueue(new Jot("ann", "x"), id);
+        await using (await db.Database.BeginTransactionAsync())
+            await db.SaveChangesAsync();
+        var distant = db.Enqueue(new Jot(far, "x"), id);
         await using (await db.Database.BeginTransactionAsync())
             await db.SaveChangesAsync();
 
