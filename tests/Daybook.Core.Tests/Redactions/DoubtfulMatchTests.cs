@@ -15,7 +15,6 @@ public sealed class DoubtfulMatchTests
     private static readonly RedactionRequest s_request = new(new StreamId("parcel/1"), [1], [new("address")], "Wrong person");
 
     [Theory]
-    [InlineData("brien@example.com", "o'brien@example.com"), InlineData("Bahnhofstr.12", "Bahnhofstr.12 b")]
     [InlineData(Wrong, "12 Station Road"), InlineData(Wrong, "Flat 1, 2 Station Road"), InlineData(Wrong, Wrong)]
     [InlineData("ann@example.org", "jo.ann@example.org"), InlineData("上海市南京东路一百号", "上海市南京东路一百号三楼")]
     public async Task Copies_of_another_events_value_stay_and_are_listed(string wrong, string right)

@@ -21,8 +21,7 @@ public sealed class RemovalTests
         Assert.Superset(new HashSet<string> { "IDaybook.OutcomeOfAsync", "export", "bytes", "outbox" }, await FindAsync(book, marked.Card));
 
         var strict = await marked.In(book.Book).Admin.PreviewRedactionAsync(request);
-        Assert.DoesNotContain("Commands in the outbox: 1.", strict.OtherChanges); // the card is only a part of its text
-        Assert.Contains(strict.Doubtful, place => place.StartsWith("A queued command for", StringComparison.Ordinal));
+        Assert.Contains("Commands in the outbox: 1.", strict.OtherChanges);
         request = request with { IncludeDoubtful = true };
         var report = await marked.In(book.Book).Admin.PreviewRedactionAsync(request);
         await RedactWithFaultsAsync(book, request);

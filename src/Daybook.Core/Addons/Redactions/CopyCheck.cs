@@ -42,8 +42,7 @@ internal sealed class CopyCheck(bool isStrict, CopyPlace place, IEnumerable<Kept
 
     private bool IsCertain(string text, int start, int end) =>
         !Continues(text, start, -1) && !Continues(text, end - 1, 1)
-        && (place == CopyPlace.Message || (place == CopyPlace.Data && end - start == text.Length)
-            || ((place == CopyPlace.Unrelated || IsOfRedactedCommand) && IsIdentifier(text[start..end])))
+        && (place == CopyPlace.Message || (place == CopyPlace.Data && end - start == text.Length) || IsIdentifier(text[start..end]))
         && !sources.Any(source => MayBeFrom(source, text, start, end));
 
     /// <summary>A value that was recorded again to encrypt it is still needed by commands and states, but not by old outcomes.</summary>
@@ -65,14 +64,13 @@ internal sealed class CopyCheck(bool isStrict, CopyPlace place, IEnumerable<Kept
             ? value.Count(char.IsAsciiDigit) >= OldValue.LongNumber
             : value.Any(each => char.IsAsciiDigit(each) || each == '@'));
 
-    /// <summary>Whether a word or number continues past one end of a match, as in "12", "1/2", "o'neil" and "jo.ann".</summary>
+    /// <summary>Whether a word or number continues past one end of a match, as in "12", "1/2" and "jo.ann".</summary>
     private static bool Continues(string text, int edge, int step)
     {
         var (own, next, beyond) = (text[edge], At(edge + step), At(edge + step + step));
         return next switch
         {
             '-' or '.' or '_' or '+' or '@' => char.IsLetterOrDigit(beyond),
-            '\'' => step < 0 && char.IsLetter(beyond),
             '/' or ',' or ':' => char.IsDigit(own) && char.IsDigit(beyond),
             _ => char.IsLetterOrDigit(next) && IsUnspaced(own) == IsUnspaced(next),
         };
