@@ -4,13 +4,13 @@ using Microsoft.AspNetCore.Http;
 namespace Daybook.AspNetCore;
 
 /// <summary>
-/// An aggregate as HTTP: 200 with its state, and an <c>ETag</c> of its version and a hash of the body; 304 if the client has that body
-/// already (<c>If-None-Match</c>); 412 if <c>If-Match</c> names another; 404 if it does not exist. Errors quote the key only if it is
-/// a route value or query value of the request.
+/// An HTTP result for an aggregate. It returns 200 with the state and an <c>ETag</c> (the version and a hash of the body), 304 if
+/// <c>If-None-Match</c> matches, 412 if <c>If-Match</c> does not match, or 404 if the aggregate does not exist. Errors include the key only
+/// if it came from the route or query string.
 /// </summary>
 /// <param name="aggregate">What <see cref="IDaybook.ReadAsync"/> returned.</param>
-/// <param name="view">Makes the answer; null for the state as it is.</param>
-/// <param name="json">How the answer is written; null for the JSON options of the application.</param>
+/// <param name="view">Maps the state to the response body; null to return the state itself.</param>
+/// <param name="json">The serializer options; null for the application's JSON options.</param>
 public sealed class AggregateResult<TState>(Aggregate<TState> aggregate, Func<TState, object>? view = null,
     JsonSerializerOptions? json = null) : IResult
     where TState : class

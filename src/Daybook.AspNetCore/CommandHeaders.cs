@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Reads what the headers of a request say about its command.</summary>
+/// <summary>Reads a command's id and options from HTTP request headers.</summary>
 public static class CommandHeaders
 {
     /// <summary>The header that holds the id of the command.</summary>
@@ -16,9 +16,9 @@ public static class CommandHeaders
     public const string CausationId = "X-Causation-Id";
 
     /// <summary>
-    /// The id that the client chose for the command. A GUID is taken as it is. Any other text of up to 200 characters belongs to its
-    /// sender: the same text from two authenticated users, or for two tenants, gives two ids. The tenant is that of the gateway
-    /// (<see cref="DaybookHttpOptions.TenantOf"/>), and elsewhere the header <see cref="DaybookHttpOptions.TenantHeader"/>.
+    /// Gets the command id from the <c>Idempotency-Key</c> header. A GUID is used unchanged. Any other text, of up to 200 characters, is
+    /// scoped to the authenticated user and the tenant. The tenant comes from <see cref="DaybookHttpOptions.TenantOf"/> in a gateway, and
+    /// from the <see cref="DaybookHttpOptions.TenantHeader"/> header elsewhere.
     /// </summary>
     /// <remarks>Call it in the method that sends the command. Then a retry is also recognized if a release up to 0.1.0 recorded the
     /// command, under an id that ignored the tenant. If the command contains its id, use <see cref="IdOfAsync"/>.</remarks>
@@ -45,10 +45,9 @@ public static class CommandHeaders
     }
 
     /// <summary>
-    /// The options of the command: the versions that <c>If-Match</c> and <c>If-None-Match</c> allow for its aggregate (RFC 9110), and the
-    /// ids in <see cref="CorrelationId"/> and <see cref="CausationId"/>. Each header may be missing. In a gateway's group with
-    /// <see cref="DaybookHttpOptions.RecordUser"/>, they also have the authenticated user. They wait for the projections that the endpoint
-    /// names with <see cref="ProjectionConventions.WaitForProjections"/>.
+    /// Creates command options from the optional headers <c>If-Match</c>, <c>If-None-Match</c> (RFC 9110), <see cref="CorrelationId"/> and
+    /// <see cref="CausationId"/>. The options include the authenticated user if the gateway sets
+    /// <see cref="DaybookHttpOptions.RecordUser"/>, and the projections from <see cref="ProjectionConventions.WaitForProjections"/>.
     /// </summary>
     /// <exception cref="HttpProblemException">400: a precondition is neither <c>*</c> nor a list of entity tags.</exception>
     public static CommandOptions OptionsOf(HttpRequest request)

@@ -14,15 +14,23 @@ public static partial class DaybookEndpoints
     /// <c>GET {prefix}/aggregates/{category}/{key}</c>, which reads the state of an aggregate. Works in every host that has an
     /// <see cref="IDaybook"/>, wherever its partitions are owned.
     /// </summary>
-    /// <remarks>Choose what is served with <see cref="DaybookHttpOptions.Expose"/>, and to whom with <c>RequireAuthorization</c>. Without
-    /// either, everybody who reaches the server can send every command, and outside Development a warning is logged. Bodies are read
-    /// and written with the JSON options of the application (<c>ConfigureHttpJsonOptions</c>).</remarks>
+    /// <remarks>
+    /// Choose what is exposed with <see cref="DaybookHttpOptions.Expose"/>, and restrict access with <c>RequireAuthorization</c>. Without
+    /// either, anyone who can reach the server can send every command, and a warning is logged outside Development. Bodies use the
+    /// application's JSON options (<c>ConfigureHttpJsonOptions</c>).
+    /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="prefix">The path before all endpoints. Default <c>/daybook</c>.</param>
     /// <param name="configure">Chooses what is served, and to whom.</param>
-    /// <returns>The group of all endpoints, for conventions such as <c>RequireAuthorization</c>, and for further endpoints whose errors are
-    /// to be answered in the same way.</returns>
+    /// <returns>
+    /// The route group, for conventions such as <c>RequireAuthorization</c>. Endpoints that you add to it get the same error handling.
+    /// </returns>
     /// <exception cref="DaybookException">The host has no book, or a registration or option is wrong; the message names it.</exception>
+    /// <example>
+    /// <code>
+    /// app.MapDaybook("/api", options => options.Expose&lt;Transfer>().Expose&lt;Account>()).RequireAuthorization();
+    /// </code>
+    /// </example>
     public static RouteGroupBuilder MapDaybook(this IEndpointRouteBuilder endpoints, string prefix = "/daybook",
         Action<DaybookHttpOptions>? configure = null)
     {
@@ -52,16 +60,25 @@ public static partial class DaybookEndpoints
     }
 
     /// <summary>
-    /// Maps an endpoint of your own that sends a command, for an address or a body that <see cref="MapDaybook"/> does not have. It takes
-    /// the same headers and gives the same answers. The body is read with the JSON options of the application
-    /// (<c>ConfigureHttpJsonOptions</c>); it is validated like those of the gateway.
+    /// Maps a command to a custom route or request body. The endpoint has the same headers, validation and responses as those of
+    /// <see cref="MapDaybook"/>, and uses the application's JSON options (<c>ConfigureHttpJsonOptions</c>).
     /// </summary>
-    /// <param name="group">The group that <see cref="MapDaybook"/> returned, whose book, tenant and answers to errors then hold here too;
-    /// or another one, in an application that answers exceptions itself (<see cref="ProblemResult"/>).</param>
-    /// <param name="pattern">The address.</param>
-    /// <param name="commandOf">Makes the command of a body and the id that the client chose. It may be called more than once.
-    /// An <see cref="HttpProblemException"/> refuses the body, unless the command has a recorded outcome.</param>
-    /// <param name="created">The address of what the command has created, for an answer with 201; null when it creates nothing.</param>
+    /// <param name="group">
+    /// The group that <see cref="MapDaybook"/> returned, which supplies the book, tenant and error handling. With any other group, handle
+    /// exceptions yourself (<see cref="ProblemResult"/>).
+    /// </param>
+    /// <param name="pattern">The route pattern.</param>
+    /// <param name="commandOf">
+    /// Creates the command from the body and the client's command id. It may be called more than once. An
+    /// <see cref="HttpProblemException"/> fails the request, unless the command has a recorded outcome.
+    /// </param>
+    /// <param name="created">Returns the URL of the created resource, for a 201 response; null if the command creates nothing.</param>
+    /// <example>
+    /// <code>
+    /// var api = app.MapDaybook("/api", options => options.ExposeNothing());
+    /// api.MapCommand("/transfers", (TransferBody body, CommandId id) => new Transfer(body.From, body.To, body.Amount));
+    /// </code>
+    /// </example>
     public static RouteHandlerBuilder MapCommand<TBody, TCommand>(
         this RouteGroupBuilder group, string pattern, Func<TBody, CommandId, TCommand> commandOf, Func<TCommand, string>? created = null)
         where TBody : notnull
@@ -136,14 +153,12 @@ public static partial class DaybookEndpoints
     }
 
     /// <summary>
-    /// Maps an endpoint that sends the events of all streams to other programs, as server-sent events: those that there are, then each that
-    /// becomes durable. The id of an event is the place after it; a client that connects again names its last one,
-    /// and misses none and gets none twice. While there is no event, a comment keeps the connection open
-    /// (<see cref="DaybookHttpOptions.EventHeartbeat"/>).
+    /// Maps an endpoint that streams existing and new events as server-sent events. A client that reconnects with its last event id
+    /// continues without gaps or duplicates. Heartbeats keep an idle connection open (<see cref="DaybookHttpOptions.EventHeartbeat"/>).
     /// </summary>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
-    /// <param name="pattern">The address.</param>
-    /// <param name="filter">Which events may be read there; null for all.</param>
+    /// <param name="pattern">The route pattern.</param>
+    /// <param name="filter">The events to expose; null for all.</param>
     /// <returns>The endpoint, for conventions such as <c>RequireAuthorization</c>.</returns>
     public static RouteHandlerBuilder MapEvents(this RouteGroupBuilder group, string pattern = "/events", EventFilter? filter = null)
     {

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>What <see cref="DaybookEndpoints.MapDaybook"/> serves, and to whom.</summary>
+/// <summary>Options for the HTTP gateway that <see cref="DaybookEndpoints.MapDaybook"/> maps.</summary>
 public sealed class DaybookHttpOptions
 {
     private readonly HashSet<Type> _exposed = [];
@@ -23,8 +23,10 @@ public sealed class DaybookHttpOptions
     /// the book that was added without a key.</summary>
     public string? Book { get; set; }
 
-    /// <summary>The largest body of a command, in bytes. Default 1 MiB. It replaces the server's own limit. If you set it, it also
-    /// applies to the group's <c>MapCommand</c> routes.</summary>
+    /// <summary>
+    /// The maximum size of a command's request body, in bytes. Default 1 MiB. It replaces the server's own limit. If you set it, it also
+    /// applies to the group's <c>MapCommand</c> routes.
+    /// </summary>
     public long MaxBodyBytes { get; set => (field, HasBodyLimit) = (value, true); } = 1024 * 1024;
 
     /// <summary>How long <see cref="DaybookEndpoints.MapEvents"/> stays silent before it sends a comment, so that proxies keep the
@@ -32,9 +34,9 @@ public sealed class DaybookHttpOptions
     public TimeSpan EventHeartbeat { get; set; } = DefaultHeartbeat;
 
     /// <summary>
-    /// On whose behalf a command is sent (<see cref="CommandOptions.Tenant"/>); null for nobody's. It separates no data; see
-    /// <see cref="SeparateTenants"/>. A client can write what it likes into a header, so take the tenant from the authenticated user where
-    /// handlers rely on it. Default: the header <see cref="TenantHeader"/>.
+    /// Gets a request's tenant (<see cref="CommandOptions.Tenant"/>), or null if it has none. This alone does not isolate data; see
+    /// <see cref="SeparateTenants"/>. Clients can forge headers, so take the tenant from the authenticated user if handlers rely on it.
+    /// Default: the header <see cref="TenantHeader"/>.
     /// </summary>
     public Func<HttpContext, string?> TenantOf { get; set; } = static context => CommandHeaders.TextOf(context.Request, TenantHeader);
 
@@ -59,8 +61,8 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Serves a command, or an aggregate by the type of its state. Once something was exposed, nothing else is served. Default: all that is
-    /// registered with the book, except commands that are marked with <see cref="InternalCommandAttribute"/>.
+    /// Exposes a command type, or an aggregate by its state type. After any <c>Expose</c> call, only exposed types are served. Without one,
+    /// all registered types are served, except commands marked with <see cref="InternalCommandAttribute"/>.
     /// </summary>
     public DaybookHttpOptions Expose<T>()
     {
@@ -68,16 +70,16 @@ public sealed class DaybookHttpOptions
         return this;
     }
 
-    /// <summary>Serves no command and no aggregate that is not exposed by another call. Alone, it makes a group for events and for
-    /// endpoints of your own.</summary>
+    /// <summary>
+    /// Hides all commands and aggregates that are not explicitly exposed. Use it for a group with only events and custom endpoints.
+    /// </summary>
     public DaybookHttpOptions ExposeNothing()
     {
         _isRestricted = true;
         return this;
     }
 
-    /// <summary>Serves all aggregates: alone, it makes a gateway that only reads. Once this or something else was exposed,
-    /// nothing else is served.</summary>
+    /// <summary>Exposes all aggregates for reading. Unless you also expose commands, the gateway is read-only.</summary>
     public DaybookHttpOptions ExposeAggregates()
     {
         _exposesAggregates = true;
@@ -85,8 +87,8 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Answers an accepted command of a type with 201 and, as <c>Location</c>, the address of the first aggregate that it names. For
-    /// commands that are accepted only if that aggregate did not exist.
+    /// Responds with 201 when a command of this type is accepted, with the URL of its first aggregate as <c>Location</c>. Use it for
+    /// commands that always create that aggregate.
     /// </summary>
     public DaybookHttpOptions Creates<TCommand>()
     {
@@ -94,9 +96,10 @@ public sealed class DaybookHttpOptions
         return this;
     }
 
-    /// <summary>Requires an authorization policy of the application for a command, or for an aggregate by the type of its state. It adds to
-    /// the policies that were required of all endpoints. For a command that the gateway does not serve, it applies to the group's
-    /// <c>MapCommand</c> routes.</summary>
+    /// <summary>
+    /// Requires an authorization policy for a command type or an aggregate's state type, in addition to the group's policies. For a command
+    /// that the gateway does not serve, it applies to the group's <c>MapCommand</c> routes.
+    /// </summary>
     /// <param name="policy">The name of the policy.</param>
     public DaybookHttpOptions Authorize<T>(string policy)
     {
@@ -106,10 +109,10 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Serves the commands that plugins handle, whichever are loaded. Once this or something else was exposed, nothing else is served.
-    /// Default: they are served as all others.
+    /// Exposes the commands of all loaded plugins. After any <c>Expose</c> call, only exposed types are served. Without one, plugin
+    /// commands are served like any others.
     /// </summary>
-    /// <param name="policy">An authorization policy of the application that they require; null for none of their own.</param>
+    /// <param name="policy">An additional authorization policy for these commands, or null.</param>
     public DaybookHttpOptions ExposePlugins(string? policy = null)
     {
         _exposesPlugins = true;

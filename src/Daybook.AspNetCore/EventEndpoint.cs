@@ -8,11 +8,11 @@ using Microsoft.Extensions.Hosting;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>An event as HTTP sends it.</summary>
-/// <param name="Stream">Its stream.</param>
-/// <param name="Version">Its version there.</param>
-/// <param name="Time">When it was decided.</param>
-/// <param name="Data">The body as stored; one that is not JSON as text in base 64.</param>
+/// <summary>The payload of a server-sent event.</summary>
+/// <param name="Stream">The event's stream.</param>
+/// <param name="Version">The event's version in that stream.</param>
+/// <param name="Time">When its command was handled.</param>
+/// <param name="Data">The stored body, or a Base64 string if the body is not JSON.</param>
 public sealed record StreamedEvent(string Stream, long Version, DateTimeOffset Time, JsonElement Data);
 
 /// <summary>Sends the events of all streams as server-sent events, which begin anew after the last one that the client names.</summary>

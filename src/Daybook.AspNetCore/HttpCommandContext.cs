@@ -12,7 +12,7 @@ public sealed class HttpCommandContext
 
     internal HttpCommandContext(HttpContext httpContext, string? tenant) => (Http, Tenant) = (httpContext, tenant);
 
-    /// <summary>The whole request. Its body has been read already.</summary>
+    /// <summary>The request's HTTP context. The body has already been read.</summary>
     public HttpContext HttpContext
     {
         get

@@ -6,17 +6,17 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>An accepted command, as HTTP answers it.</summary>
+/// <summary>The HTTP response body for an accepted command.</summary>
 /// <param name="CommandId">Its id.</param>
 /// <param name="Outcome"><c>accepted</c>.</param>
 /// <param name="Version">The version of the first aggregate that it names; use it as <c>If-Match</c>.</param>
 /// <param name="Position">Its position in the book.</param>
-/// <param name="Result">What the handler returned (<see cref="Decision{TResult}"/>); left out for nothing.</param>
+/// <param name="Result">The handler's result (<see cref="Decision{TResult}"/>); omitted if there is none.</param>
 public sealed record AcceptedCommand(
     Guid CommandId, string Outcome, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] long Version, string Position,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Result = null)
 {
-    /// <summary>The projections that the response waited for, but that may not show the command yet; left out for none.</summary>
+    /// <summary>The projections that the response waited for, but that may not have applied the command yet; omitted if none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Behind { get; init; }
 
@@ -67,8 +67,8 @@ public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, lo
 }
 
 /// <summary>
-/// An outcome as HTTP: 200 or 201 for an accepted command, 422 for a rejected one, 412 or 409 for a conflict with or without
-/// <c>If-Match</c>, and 504 while the outcome is in doubt.
+/// An HTTP result for a command's outcome: 200 or 201 if accepted, 422 if rejected, 409 for a conflict (412 with <c>If-Match</c>), and 504
+/// if the outcome is in doubt.
 /// </summary>
 /// <param name="outcome">The outcome of the command.</param>
 /// <param name="created">The path of the resource that the command created; null when it created none.</param>

@@ -7,9 +7,9 @@ namespace Daybook.AspNetCore;
 public static class ProjectionConventions
 {
     /// <summary>
-    /// Responds to an accepted command only when these projections show it. If one is late or parked, the status is the same, and the body
-    /// names it in <see cref="AcceptedCommand.Behind"/>. It covers every command and append that the endpoint sends without its own
-    /// <see cref="CommandOptions.WaitFor"/>.
+    /// Delays the response to an accepted command until these projections have applied its events. A lagging or parked projection does not
+    /// change the status code, and is listed in <see cref="AcceptedCommand.Behind"/>. This applies to every command and append that the
+    /// endpoint sends without its own <see cref="CommandOptions.WaitFor"/>.
     /// </summary>
     /// <param name="builder">A route or a group. A route's own list replaces its group's.</param>
     /// <param name="projections">Their names. They replace those marked <c>RepliesWait</c>, so an empty list turns waiting off.</param>

@@ -3,10 +3,12 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Tells a <c>MapCommand</c> route which parts of a request make it the same request.</summary>
+/// <summary>Configures how a <c>MapCommand</c> route recognizes a retried request.</summary>
 public static class RequestIdentityExtensions
 {
-    /// <summary>A request with the same key, user and text gets the first outcome, even if the lookup now has another result or fails.
+    /// <summary>
+    /// Treats requests with the same idempotency key, user and <paramref name="identify"/> result as retries. A retry gets the first
+    /// outcome, even if the route's data lookup now fails or returns something else.
     /// </summary>
     /// <param name="route">A <c>MapCommand</c> route with this type of body.</param>
     /// <param name="identify">Returns the parts of the request that are not personal. The book keeps a hash of them for ever.</param>
@@ -27,7 +29,9 @@ public static class RequestIdentityExtensions
         return route;
     }
 
-    /// <summary>The same for a route without a body.</summary>
+    /// <summary>
+    /// Treats requests with the same idempotency key, user and <paramref name="identify"/> result as retries, on a route without a body.
+    /// </summary>
     /// <param name="route">A <c>MapCommand</c> route.</param>
     /// <param name="identify">Returns the parts of the request that are not personal. The book keeps a hash of them for ever.</param>
     public static RouteHandlerBuilder RecognizeRetriesBy(this RouteHandlerBuilder route, Func<HttpCommandContext, string> identify)

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Gives an application's own endpoints the tenant's part of the book.</summary>
+/// <summary>Extension methods for accessing the current tenant's data in custom endpoints.</summary>
 public static class TenantHttpExtensions
 {
     /// <summary>Returns the book as the request's tenant sees it.</summary>

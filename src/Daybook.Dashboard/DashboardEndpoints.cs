@@ -14,7 +14,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Daybook.Dashboard;
 
-/// <summary>Shows a book in the browser.</summary>
+/// <summary>Extension methods for mapping the web dashboard.</summary>
 public static class DashboardEndpoints
 {
     /// <summary>
@@ -31,6 +31,11 @@ public static class DashboardEndpoints
     /// <exception cref="DaybookException">The host has no such book, the token is too short, or
     /// <see cref="DashboardOptions.IrreversibleActionPolicy"/> is set without <see cref="DashboardOptions.ActionPolicy"/>
     /// (<see cref="ErrorCode.InvalidArgument"/>).</exception>
+    /// <example>
+    /// <code>
+    /// app.MapDaybookDashboard().RequireAuthorization("operators");
+    /// </code>
+    /// </example>
     public static RouteGroupBuilder MapDaybookDashboard(
         this IEndpointRouteBuilder endpoints, string prefix = "/dashboard", Action<DashboardOptions>? configure = null)
     {

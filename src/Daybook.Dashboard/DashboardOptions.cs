@@ -1,6 +1,6 @@
 namespace Daybook.Dashboard;
 
-/// <summary>What <see cref="DashboardEndpoints.MapDaybookDashboard"/> shows, and what may be done there.</summary>
+/// <summary>Options for the dashboard that <see cref="DashboardEndpoints.MapDaybookDashboard"/> maps.</summary>
 public sealed class DashboardOptions
 {
     /// <summary>The key of the book that is shown, in a host that has several. Default null:
@@ -8,9 +8,9 @@ public sealed class DashboardOptions
     public string? Book { get; set; }
 
     /// <summary>
-    /// A secret of at least 16 characters that admits to the dashboard, for applications that have no users. Browsers ask for it as a
-    /// password, and the tool sends it as <c>--token</c>. It is ignored where an authorization policy applies. Default null: the
-    /// configuration value <c>Daybook:Dashboard:Token</c>, if there is one.
+    /// An access token of at least 16 characters, for applications without user accounts. Browsers ask for it as a password, and the tool
+    /// sends it as <c>--token</c>. It is ignored where an authorization policy applies. Default null: the configuration value
+    /// <c>Daybook:Dashboard:Token</c>, if there is one.
     /// </summary>
     public string? Token { get; set; }
 
@@ -21,8 +21,8 @@ public sealed class DashboardOptions
     public bool AllowLocalRequests { get; set; }
 
     /// <summary>
-    /// The authorization policy of the application that a user must fulfil to change anything, such as to retry the event that a projection
-    /// is parked at. Default null: nothing can be changed. Every action is recorded in the book with the name of the user.
+    /// The authorization policy required for actions, such as retrying a projection's failed event. Default null: the dashboard is
+    /// read-only. Every action is recorded in the book with the user's name.
     /// </summary>
     public string? ActionPolicy { get; set; }
 

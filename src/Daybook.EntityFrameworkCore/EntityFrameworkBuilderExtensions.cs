@@ -2,7 +2,7 @@ using Daybook.Projections;
 
 namespace Daybook.EntityFrameworkCore;
 
-/// <summary>Adds read models of entities to a book.</summary>
+/// <summary>Extension methods for adding EF Core projections to a book.</summary>
 public static class EntityFrameworkBuilderExtensions
 {
     /// <summary>Adds a projection that derives from <see cref="EntityProjection{TContext}"/>. The container, if there is one, supplies its

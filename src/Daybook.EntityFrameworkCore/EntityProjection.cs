@@ -7,33 +7,35 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Daybook.EntityFrameworkCore;
 
 /// <summary>
-/// A read model of entities. Its context works in the transaction that moves the checkpoint, so entities, checkpoint and epoch are
-/// committed together or not at all: each event has its effect once, and an overtaken owner has none (invariants F2, F8). Carries
-/// <see cref="ProjectionAttribute"/>; added by
+/// The base class for projections that write EF Core entities. Entities and the checkpoint commit in one transaction, so each event is
+/// applied exactly once, even after a failover. Mark the class with <see cref="ProjectionAttribute"/>, and register it with
 /// <see cref="EntityFrameworkBuilderExtensions.AddEntityProjection"/>.
 /// </summary>
 /// <remarks>
-/// The context is made for each batch and saved after each event, so the rows do not depend on how events are batched. A batch may be
-/// applied again after a conflict or a crash, with all earlier work rolled back, so the code must have no effect outside the context, nor
-/// begin a transaction. An event on which it throws parks the projection there.
+/// A context is created for each batch and saved after each event, so the rows do not depend on batching. After a conflict or crash, a
+/// batch may be rolled back and applied again. The code must therefore have no side effects outside the context, and must not begin a
+/// transaction. An exception parks (stops) the projection at that event.
 /// </remarks>
 /// <typeparam name="TContext">The context with the entities.</typeparam>
-/// <param name="options">The options of the context, as the application reads with them. The connection and the retries are replaced,
-/// and change tracking is always on.</param>
+/// <param name="options">
+/// The application's options for the context. The connection and retry strategy are replaced, and change tracking is always on.
+/// </param>
 public abstract class EntityProjection<TContext>(DbContextOptions<TContext> options) : IRelationalProjection
     where TContext : DbContext
 {
     /// <summary>How many events <see cref="LoadAsync"/> gets at most. Each save examines all tracked entities.</summary>
     private const int MaxLoaded = 64;
 
-    /// <summary>Changes the entities for one event. What it finds or queries includes the changes of all earlier events.</summary>
+    /// <summary>Applies one event to the entities. Queries on the context see the changes of all earlier events.</summary>
     /// <param name="context">The context of the batch; saved after each event.</param>
     /// <param name="projected">The event.</param>
     /// <param name="cancellationToken">Cancels the batch; it is rolled back.</param>
     protected abstract ValueTask ApplyAsync(TContext context, ProjectedEvent projected, CancellationToken cancellationToken);
 
-    /// <summary>Loads what the next events are about to change with one query, so that <c>FindAsync</c> needs none for each event. If you
-    /// override it, entities stay tracked between these events instead of being read again. Default: does nothing.</summary>
+    /// <summary>
+    /// Override this to preload the entities for several events with one query, instead of one <c>FindAsync</c> query per event. Entities
+    /// then stay tracked between these events. The default implementation does nothing.
+    /// </summary>
     /// <param name="context">The context of the batch.</param>
     /// <param name="events">The next events of the batch, in order.</param>
     /// <param name="cancellationToken">Cancels the batch; it is rolled back.</param>
@@ -41,9 +43,9 @@ public abstract class EntityProjection<TContext>(DbContextOptions<TContext> opti
         ValueTask.CompletedTask;
 
     /// <summary>
-    /// Makes the tables of this version, empty, in the transaction that records its first start. Default: creates all tables of the
-    /// context's model, and fails when one of them exists. Override it where migrations create the tables, to delete what an earlier
-    /// version left in them.
+    /// Creates empty tables when this version of the projection first starts, in the transaction that records the start. By default, it
+    /// creates all tables of the context's model, and fails if one exists. If migrations create the tables, override it to delete the
+    /// previous version's rows.
     /// </summary>
     protected virtual async ValueTask CreateTablesAsync(TContext context, CancellationToken cancellationToken)
     {
@@ -53,7 +55,7 @@ public abstract class EntityProjection<TContext>(DbContextOptions<TContext> opti
         await create.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Makes the context. Default: calls its constructor that takes the options alone.</summary>
+    /// <summary>Creates the context. By default, it calls the constructor that takes only the options.</summary>
     protected virtual TContext CreateContext(DbContextOptions<TContext> options) =>
         typeof(TContext).GetConstructor([typeof(DbContextOptions<TContext>)]) is { } constructor
         ? (TContext)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [options], null)

@@ -53,7 +53,7 @@ public static class GrainStorageExtensions
         return silo;
     }
 
-    /// <summary>Adds the storage provider for grains that name none.</summary>
+    /// <summary>Adds Daybook as the default grain storage provider.</summary>
     /// <inheritdoc cref="AddDaybookGrainStorage"/>
     public static ISiloBuilder AddDaybookGrainStorageAsDefault(this ISiloBuilder silo) =>
         silo.AddDaybookGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
@@ -73,7 +73,7 @@ public static class GrainStorageExtensions
         return silo;
     }
 
-    /// <summary>Adds the log-consistency provider for grains that name none.</summary>
+    /// <summary>Adds Daybook as the default log-consistency provider.</summary>
     /// <inheritdoc cref="AddDaybookGrainStorage"/>
     public static ISiloBuilder AddDaybookLogConsistencyProviderAsDefault(this ISiloBuilder silo) =>
         silo.AddDaybookLogConsistencyProvider(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);

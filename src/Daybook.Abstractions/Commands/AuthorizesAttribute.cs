@@ -1,11 +1,13 @@
 namespace Daybook;
 
 /// <summary>
-/// Declares whether a behavior decides who may send a command. If it does, its failures always reach the sender. If not, the retry of a
-/// recorded command gets the recorded outcome instead. It applies to an <see cref="ICommandBehavior"/> and to MediatR's behaviors.
+/// Declares whether an <see cref="ICommandBehavior"/> or a MediatR behavior performs authorization. Failures of an authorizing behavior
+/// always reach the sender. If any other behavior fails on a retry of a recorded command, the sender gets the recorded outcome.
 /// </summary>
-/// <remarks>Without this attribute, words such as <c>Auth</c> or <c>Role</c> in the names of the class, its reasons and its exceptions
-/// decide.</remarks>
+/// <remarks>
+/// Without this attribute, Daybook looks for words such as <c>Auth</c> or <c>Role</c> in the class name, the rejection reason and the
+/// exception name.
+/// </remarks>
 /// <param name="value">False for a behavior that only validates, limits or observes.</param>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class AuthorizesAttribute(bool value = true) : Attribute

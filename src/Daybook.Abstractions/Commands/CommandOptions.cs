@@ -6,34 +6,48 @@ namespace Daybook;
 
 /// <summary>The options of a command, for <see cref="IDaybook.SendAsync{TCommand}"/>. The ids, the tenant, the user and the headers are
 /// recorded with its outcome, and its events carry them as <see cref="EventMetadata"/>.</summary>
+/// <example>
+/// <code>
+/// var options = new CommandOptions { User = "user-17", WaitFor = ["balances"] };
+/// Outcome outcome = await book.SendAsync(new Transfer("alice", "bob", 30), id, options);
+/// </code>
+/// </example>
 public sealed record CommandOptions
 {
-    /// <summary>The default: no options.</summary>
+    /// <summary>An instance with every option at its default.</summary>
     public static CommandOptions None { get; } = new();
 
-    /// <summary>The message or command that caused this command; at most 200 characters. Default null.</summary>
+    /// <summary>The id of the message or command that caused this command; at most 200 characters. Default null.</summary>
     public string? CausationId { get; init; }
 
-    /// <summary>Shared by everything that belongs to one conversation; at most 200 characters. Default null.</summary>
+    /// <summary>An id shared by all commands and events of one workflow; at most 200 characters. Default null.</summary>
     public string? CorrelationId { get; init; }
 
-    /// <summary>On whose behalf it is sent; at most 200 characters. Default null.</summary>
+    /// <summary>
+    /// The tenant to record with the command; at most 200 characters. Default null. To keep tenants' data separate, use <c>ForTenant</c>.
+    /// </summary>
     public string? Tenant { get; init; }
 
     /// <summary>Who sent the command; at most 4,000 characters. Default null. Events have it as the header <c>daybook.user</c>, which
     /// <see cref="Headers"/> cannot set. It is not encrypted and cannot be erased, so use an opaque id.</summary>
     public string? User { get; init; }
 
-    /// <summary>Further values to record with the command, by name. A name has 1 to 200 characters, and a value at most 4,000. Do not
-    /// change the dictionary until the command has its outcome. Default null.</summary>
+    /// <summary>
+    /// Custom metadata to record with the command. A name has 1 to 200 characters, and a value at most 4,000. Do not modify the dictionary
+    /// until the command completes. Default null.
+    /// </summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
-    /// <summary>The version at which a command for one aggregate must find it. Default: any version.
-    /// Refused for several aggregates.</summary>
+    /// <summary>
+    /// The version that the aggregate must have, for optimistic concurrency. A mismatch returns <see cref="Outcome.Conflict"/>. Default:
+    /// any version. Not allowed for a command on several aggregates.
+    /// </summary>
     public ExpectedVersion ExpectedVersion { get; init; } = ExpectedVersion.Any;
 
-    /// <summary>The projections that must show the command before it returns as accepted. An empty list waits for none. Null means those
-    /// marked <c>RepliesWait</c>, except for appends, reactions and timers. A behavior cannot change it. Default null.</summary>
+    /// <summary>
+    /// The names of the projections that must apply an accepted command's events before the call returns. An empty list waits for none.
+    /// Null waits for those marked <c>RepliesWait</c>, except in appends, reactions and timers. A behavior cannot change it. Default null.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? WaitFor { get; init; }
 
@@ -61,7 +75,7 @@ public sealed record CommandOptions
     /// <summary>The tenant whose scope has issued these options. An application cannot set it, unlike a header.</summary>
     internal string? Scope { get; init; }
 
-    /// <summary>These options with one more header, or with another value of it.</summary>
+    /// <summary>Returns a copy of these options with a header added or replaced.</summary>
     public CommandOptions With(string header, string value) => this with
     {
         Headers = new Dictionary<string, string>(Headers ?? ImmutableDictionary<string, string>.Empty) { [header] = value },

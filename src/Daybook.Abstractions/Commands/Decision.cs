@@ -2,7 +2,16 @@ using System.Runtime.InteropServices;
 
 namespace Daybook;
 
-/// <summary>What a handler returns: events to record, or a rejection. A plain value; nothing happens until the engine acts on it.</summary>
+/// <summary>
+/// The return value of a command handler: the events to record, or a rejection. A decision is immutable, and has no effect until the
+/// handler returns it.
+/// </summary>
+/// <example>
+/// <code>
+/// public static Decision Handle(Withdraw c, Account account) =>
+///     account.Balance &lt; c.Amount ? Decision.Reject("insufficient-funds") : Decision.Emit(new Withdrawn(c.Amount));
+/// </code>
+/// </example>
 public partial class Decision
 {
     private readonly Decision? _before;
@@ -16,26 +25,25 @@ public partial class Decision
 
     private Decision(Decision before, Emission last) => (_before, _last, Count) = (before, last, before.Count + 1);
 
-    /// <summary>Accepted, but nothing happened: no event is recorded.</summary>
+    /// <summary>A decision that accepts the command without recording any events.</summary>
     public static Decision Nothing { get; } = new();
 
-    /// <summary>How many events were emitted.</summary>
+    /// <summary>The number of emitted events.</summary>
     public int Count { get; }
 
-    /// <summary>True when the command was refused: this is a <see cref="Rejection"/>.</summary>
+    /// <summary>Whether this decision is a <see cref="Rejection"/>.</summary>
     public bool IsRejected => this is Rejection;
 
-    /// <summary>Why it was refused, as a short stable code such as <c>insufficient-funds</c>; null when it was not.</summary>
+    /// <summary>The rejection code, such as <c>insufficient-funds</c>; null if the command is accepted.</summary>
     public virtual string? Reason => null;
 
-    /// <summary>A sentence for people about the refusal; null when none was given.</summary>
+    /// <summary>A human-readable explanation of the rejection; null if none was given.</summary>
     public virtual string? Detail => null;
 
     /// <summary>What the sender gets, on its way from a <see cref="Decision{TResult}"/> to the journal; null for nothing.</summary>
     internal virtual object? Result => null;
 
-    /// <summary>The events in the order in which they were emitted; index from 0. Reading one takes time in proportion to the number of
-    /// events after it.</summary>
+    /// <summary>Gets an emitted event by its zero-based index. The cost is proportional to the number of events after it.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The index is negative, or not less than <see cref="Count"/>.</exception>
     public Emission this[int index]
     {
@@ -50,62 +58,82 @@ public partial class Decision
         }
     }
 
-    /// <summary>Records an event on the only aggregate of the handler.</summary>
+    /// <summary>Accepts the command and emits an event. If the handler has several aggregates, use <see cref="On(object)"/>.</summary>
     /// <param name="event">A value of a registered event type.</param>
     public static Decision Emit(object @event) => Nothing.And(@event);
 
-    /// <summary>Names the aggregate that the next event belongs to:
-    /// <c>Decision.On(c.From).Emit(sent).On(c.To).Emit(received)</c>.</summary>
-    /// <param name="key">The key as it stands in the command. It is not null: an optional aggregate whose key is null gets no
-    /// events.</param>
+    /// <summary>Selects the aggregate that gets the next event.</summary>
+    /// <param name="key">The aggregate's key, as it appears in the command. It must not be null, even for an optional aggregate.</param>
     /// <remarks>If several aggregates of the command have this key, the key's type and the event select one. If they do not, the command
     /// fails; use <see cref="On{TState}"/>.</remarks>
+    /// <example>
+    /// <code>
+    /// return Decision.On(c.From).Emit(new Withdrawn(c.Amount)).On(c.To).Emit(new Deposited(c.Amount));
+    /// </code>
+    /// </example>
     public static DecisionTarget On(object key) => Nothing.On(key);
 
-    /// <summary>Names the aggregate that the next event belongs to by its state and its key. Use it when aggregates of different types can
-    /// have the same key: <c>Decision.On&lt;Customer&gt;(c.Customer).Emit(paid)</c>.</summary>
+    /// <summary>
+    /// Selects the aggregate that gets the next event, by state type and key. Use it when aggregates of different types can have the same
+    /// key: <c>Decision.On&lt;Customer&gt;(c.Customer).Emit(paid)</c>.
+    /// </summary>
     /// <typeparam name="TState">The state type of one of the handler's parameters.</typeparam>
     /// <param name="key">The key as it appears in the command.</param>
     public static DecisionTarget On<TState>(object key)
         where TState : class => Nothing.On<TState>(key);
 
-    /// <summary>Records events on the only aggregate of the handler, in their order; none is <see cref="Nothing"/>.</summary>
+    /// <summary>Emits events in order on the handler's only aggregate. An empty sequence returns <see cref="Nothing"/>.</summary>
     public static Decision EmitAll(IEnumerable<object> events)
     {
         ArgumentNullException.ThrowIfNull(events);
         return events.Aggregate(Nothing, static (decision, @event) => decision.And(@event));
     }
 
-    /// <summary>Refuses the command. The refusal is recorded, so a retry with the same command id gets the same answer.</summary>
+    /// <summary>Rejects the command. The rejection is recorded, so a retry with the same command id gets the same outcome.</summary>
     /// <param name="reason">A short stable code, for example <c>insufficient-funds</c>.</param>
-    /// <param name="detail">A sentence for people; optional.</param>
+    /// <param name="detail">An optional human-readable explanation.</param>
+    /// <exception cref="ArgumentException"><paramref name="reason"/> is null or empty.</exception>
     public static Rejection Reject(string reason, string? detail = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(reason);
         return new Rejection(reason, detail);
     }
 
-    /// <summary>Records one more event on the aggregate of the last one, or on the only aggregate of the handler. A chain of calls costs
-    /// time in proportion to its length.</summary>
+    /// <summary>Adds an event for the same aggregate as the previous event, or for the handler's only aggregate.</summary>
+    /// <exception cref="InvalidOperationException">This decision is a rejection.</exception>
     public Decision And(object @event)
     {
         ArgumentNullException.ThrowIfNull(@event);
         return Plus(_last with { Event = @event, IsChained = true });
     }
 
-    /// <summary>Has the book send a command once, at a time or soon after; a time in the past means now. Such a timer has a name, of 1 to
-    /// 200 characters, in its aggregate, which is that of the last event (<see cref="And(object)"/>): a later decision that schedules
-    /// under the same name replaces it, and <see cref="Cancel"/> ends it. The book needs <c>AddTimers()</c>.</summary>
+    /// <summary>
+    /// Sets a timer that sends a command once. The timer belongs to the same aggregate as the previous event. Requires <c>AddTimers()</c>
+    /// on the builder.
+    /// </summary>
+    /// <param name="command">The command to send.</param>
+    /// <param name="at">The earliest time to send it. A time in the past means now.</param>
+    /// <param name="name">
+    /// The timer's name within its aggregate; 1 to 200 characters. Scheduling the same name again replaces the timer, and
+    /// <see cref="Cancel"/> removes it.
+    /// </param>
+    /// <example>
+    /// <code>
+    /// return Decision.Emit(new Held()).Schedule(new Expire(c.Hold), c.Deadline, "expiry");
+    /// </code>
+    /// </example>
     public Decision Schedule(object command, DateTimeOffset at, string name) => And(new ScheduledCommand(command, at, name));
 
-    /// <summary>Ends a timer of the aggregate of the last event (<see cref="And(object)"/>). One that does not exist, or has sent its
-    /// command, is no error.</summary>
+    /// <summary>
+    /// Cancels a timer of the same aggregate as the previous event. It is not an error if the timer does not exist or has already fired.
+    /// </summary>
     public Decision Cancel(string name) => And(new CancelledCommand(name));
 
     /// <summary>
-    /// Gives the sender a result. It is recorded with the command, so that a retry gets the same one: a value that the book's serializer
-    /// writes and reads, such as a record. The handler returns a <see cref="Decision{TResult}"/>.
+    /// Adds a result for the sender, and makes the handler's return type <see cref="Decision{TResult}"/>. The result is recorded so that a
+    /// retry gets the same value, so the book's serializer must be able to write and read it.
     /// </summary>
+    /// <exception cref="InvalidOperationException">This decision is a rejection.</exception>
     public Decision<TResult> Return<TResult>(TResult result)
         where TResult : notnull
     {
@@ -136,11 +164,11 @@ public partial class Decision
 }
 
 /// <summary>One event of a decision and the aggregate it belongs to.</summary>
-/// <param name="Key">The key as it stands in the command; null for the only aggregate of the handler.</param>
+/// <param name="Key">The aggregate's key, as it appears in the command; null for the handler's only aggregate.</param>
 /// <param name="Event">The event.</param>
 public readonly record struct Emission(object? Key, object Event)
 {
-    /// <summary>The state that was named with <see cref="Decision.On{TState}"/>; otherwise null.</summary>
+    /// <summary>The state type that was passed to <see cref="Decision.On{TState}"/>; otherwise null.</summary>
     public Type? StateType { get; init; }
 
     /// <summary>Whether it was added with <see cref="Decision.And(object)"/>, which repeats the key of the previous event.</summary>

@@ -1,13 +1,13 @@
 namespace Daybook;
 
-/// <summary>A decision, and the aggregate that its next event belongs to.</summary>
-/// <param name="Before">What was decided before.</param>
-/// <param name="Key">The key as it stands in the command.</param>
+/// <summary>The aggregate selected by <see cref="Decision.On(object)"/>. Call <see cref="Emit"/> to add an event to it.</summary>
+/// <param name="Before">The decision built so far.</param>
+/// <param name="Key">The aggregate's key, as it appears in the command.</param>
 public readonly record struct DecisionTarget(Decision Before, object Key)
 {
     internal Type? StateType { get; init; }
 
-    /// <summary>Records an event on the aggregate.</summary>
+    /// <summary>Emits an event on the selected aggregate.</summary>
     /// <param name="event">A value of a registered event type.</param>
     public Decision Emit(object @event)
     {
@@ -16,14 +16,14 @@ public readonly record struct DecisionTarget(Decision Before, object Key)
         return (Before ?? Decision.Nothing).Plus(new Emission(Key, @event) { StateType = StateType });
     }
 
-    /// <summary>Has the book send a command at a time, by a timer of the aggregate: <see cref="Decision.Schedule"/>.</summary>
+    /// <summary>Sets a timer on the selected aggregate; see <see cref="Decision.Schedule"/>.</summary>
     public Decision Schedule(object command, DateTimeOffset at, string name) => Emit(new ScheduledCommand(command, at, name));
 
-    /// <summary>Ends a timer of the aggregate; see <see cref="Decision.Cancel"/>.</summary>
+    /// <summary>Cancels a timer of the selected aggregate; see <see cref="Decision.Cancel"/>.</summary>
     public Decision Cancel(string name) => Emit(new CancelledCommand(name));
 }
 
-/// <summary>Goes on with a decision over several aggregates.</summary>
+/// <summary>Extension methods for adding another aggregate's events to a decision.</summary>
 public static class DecisionExtensions
 {
     // An extension, since a class cannot have a static and an instance method of one name and signature.

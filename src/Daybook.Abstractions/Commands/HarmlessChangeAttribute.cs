@@ -1,8 +1,8 @@
 namespace Daybook;
 
 /// <summary>
-/// Declares that a change to the code of a state gives the same states for all stored events, so that its snapshots stay in use. Daybook
-/// logs both ids when it finds the change. The attribute covers this one change, so a later one is found again.
+/// Declares that a change to a state's <c>Create</c> or <c>Apply</c> code (its fold) gives the same states for all stored events, so
+/// existing snapshots stay valid. Daybook logs both fold ids when it detects the change. Later changes are still detected.
 /// </summary>
 /// <param name="from">The id of the fold that wrote the snapshots.</param>
 /// <param name="to">The id of the changed fold.</param>

@@ -4,10 +4,21 @@ using System.Text.Json.Serialization;
 namespace Daybook;
 
 /// <summary>
-/// What became of a command. A value, never an exception: the four cases are <see cref="Accepted"/>, <see cref="Rejected"/>,
-/// <see cref="Conflict"/> and <see cref="InDoubt"/>. The first three are durable: a retry with the same id within the command retention
-/// returns the same one. As JSON it has its case as <c>outcome</c>.
+/// The result of sending a command: <see cref="Accepted"/>, <see cref="Rejected"/>, <see cref="Conflict"/> or <see cref="InDoubt"/>. The
+/// first three are recorded, so a retry with the same id within the command retention period returns the same outcome.
 /// </summary>
+/// <remarks>In JSON, the property <c>outcome</c> identifies the case.</remarks>
+/// <example>
+/// <code>
+/// string message = await book.SendAsync(command, id) switch
+/// {
+///     Outcome.Accepted => "Done.",
+///     Outcome.Rejected rejected => rejected.Reason,
+///     Outcome.Conflict => "Reload, and retry with a new id.",
+///     _ => "Unknown. Retry with the same id.",
+/// };
+/// </code>
+/// </example>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "outcome")]
 [JsonDerivedType(typeof(Accepted), "accepted")]
 [JsonDerivedType(typeof(Rejected), "rejected")]
@@ -17,42 +28,45 @@ public abstract record Outcome
 {
     private Outcome(CommandId commandId) => CommandId = commandId;
 
-    /// <summary>The command this is the outcome of.</summary>
+    /// <summary>The id of the command.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public CommandId CommandId { get; }
 
     /// <summary>The command took effect; its events are durable.</summary>
     public sealed record Accepted : Outcome
     {
-        /// <summary>States that the command took effect.</summary>
-        /// <param name="commandId">The command.</param>
-        /// <param name="position">The journal record that made it so (for a transaction: the decision of its coordinator).</param>
-        /// <param name="version">The version of the first named aggregate after it.</param>
+        /// <summary>Creates an accepted outcome.</summary>
+        /// <param name="commandId">The id of the command.</param>
+        /// <param name="position">The position of the record that committed it; in a transaction, the coordinator's decision.</param>
+        /// <param name="version">The new version of the command's first aggregate.</param>
         public Accepted(CommandId commandId, Position position, StreamVersion version)
             : base(commandId) => (Position, Version) = (position, version);
 
         /// <summary>
-        /// The journal record that made it so. A transaction across partitions has further positions, so wait for the whole outcome to
-        /// read your own write, or use <see cref="CommandOptions.WaitFor"/>.
+        /// The position of the journal record that committed the command. A transaction across partitions has additional positions, so to
+        /// read your own write, wait for the whole outcome or use <see cref="CommandOptions.WaitFor"/>.
         /// </summary>
         [JsonConverter(typeof(IdentifierConverter))]
         public Position Position { get; }
 
-        /// <summary>The version of the command's first aggregate after it; meaningful for commands of one aggregate.</summary>
+        /// <summary>The new version of the command's first aggregate. Mainly useful for commands on one aggregate.</summary>
         [JsonConverter(typeof(IdentifierConverter))]
         public StreamVersion Version { get; }
 
         /// <summary>
-        /// What the handler returned beside its events (<see cref="Decision{TResult}"/>), also to a retry; null for nothing. Take it by its
-        /// type: <c>outcome is Outcome.Accepted { Result: Ticket ticket }</c>. A result that this program cannot read any more, since its
-        /// type was changed, renamed or removed, is there in its stored form, as an <see cref="EventData"/>.
+        /// The value that the handler returned in a <see cref="Decision{TResult}"/>, or null. A retry gets the same value. Read it with a
+        /// pattern: <c>outcome is Outcome.Accepted { Result: Ticket ticket }</c>.
         /// </summary>
+        /// <remarks>
+        /// If the value can no longer be deserialized because its type was changed, renamed or removed, this is the stored
+        /// <see cref="EventData"/>.
+        /// </remarks>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public object? Result { get; init; }
 
         /// <summary>
-        /// The projections that this reply waited for, but that may not show the command yet because they are late or parked. Null if all
-        /// show it, or if the reply waited for none. It is not recorded, and equality ignores it.
+        /// The projections that the call waited for, but that may not have applied the command's events because they are lagging or parked
+        /// (stopped at a failed event). Null if there are none. It is not recorded, and equality ignores it.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public IReadOnlyList<string>? Behind { get; init; }
@@ -79,47 +93,47 @@ public abstract record Outcome
         }
     }
 
-    /// <summary>The handler refused; nothing was recorded but the refusal itself.</summary>
+    /// <summary>The command was rejected, and no events were recorded.</summary>
     public sealed record Rejected : Outcome
     {
-        /// <summary>States that the handler refused.</summary>
+        /// <summary>Creates a rejected outcome.</summary>
         public Rejected(CommandId commandId, string reason, string? detail)
             : base(commandId) => (Reason, Detail) = (reason, detail);
 
         /// <summary>A short stable code such as <c>insufficient-funds</c>.</summary>
         public string Reason { get; }
 
-        /// <summary>A sentence for people; null when none was given.</summary>
+        /// <summary>A human-readable explanation; null if none was given.</summary>
         public string? Detail { get; }
     }
 
     /// <summary>The stream was not at the expected version; nothing was written.</summary>
     public sealed record Conflict : Outcome
     {
-        /// <summary>States that the stream was not at the expected version.</summary>
+        /// <summary>Creates an outcome for a version conflict.</summary>
         public Conflict(CommandId commandId, StreamId stream, StreamVersion actual)
             : base(commandId) => (Stream, Actual) = (stream, actual);
 
-        /// <summary>The stream in conflict.</summary>
+        /// <summary>The stream whose version did not match.</summary>
         [JsonConverter(typeof(IdentifierConverter))]
         public StreamId Stream { get; }
 
-        /// <summary>The version it was at: read from there on and decide again, with a new command id.</summary>
+        /// <summary>The stream's actual version. Read the current state, and retry with a new command id.</summary>
         [JsonConverter(typeof(IdentifierConverter))]
         public StreamVersion Actual { get; }
     }
 
     /// <summary>
-    /// It is not known whether the command took effect: its owner was lost or failed before it could answer, or cannot read its record. Ask
-    /// <c>IDaybook.OutcomeOfAsync</c>, or send the command again with the same id; both are safe.
+    /// The command may or may not have taken effect: the partition's owner failed before it could reply, or cannot read the command's
+    /// record. Call <c>IDaybook.OutcomeOfAsync</c>, or resend the command with the same id; both are safe.
     /// </summary>
     public sealed record InDoubt : Outcome
     {
-        /// <summary>States that it is not known.</summary>
+        /// <summary>Creates an outcome for a command whose effect is unknown.</summary>
         public InDoubt(CommandId commandId, string cause)
             : base(commandId) => Cause = cause;
 
-        /// <summary>What got in the way, for people.</summary>
+        /// <summary>A human-readable description of the failure.</summary>
         public string Cause { get; }
     }
 }

@@ -1,7 +1,9 @@
 namespace Daybook;
 
-/// <summary>The refusal of a command, made by <see cref="Decision.Reject"/>. It stands for a <see cref="Decision{TResult}"/> too, since it
-/// has no result.</summary>
+/// <summary>
+/// A decision that rejects a command, created by <see cref="Decision.Reject"/>. It converts implicitly to any
+/// <see cref="Decision{TResult}"/>.
+/// </summary>
 public sealed class Rejection : Decision
 {
     internal Rejection(string reason, string? detail)

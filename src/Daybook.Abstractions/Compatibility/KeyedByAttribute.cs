@@ -5,7 +5,7 @@ namespace Daybook;
 
 public sealed partial class KeyedByAttribute
 {
-    /// <summary>Names one property.</summary>
+    /// <summary>Takes the aggregate's key from one property of the command.</summary>
     /// <param name="property">The name of a property of the command.</param>
     [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
     public KeyedByAttribute(string property)

@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>Which way a stream is read.</summary>
+/// <summary>The direction in which a stream is read.</summary>
 public enum ReadDirection
 {
     /// <summary>From older to newer.</summary>

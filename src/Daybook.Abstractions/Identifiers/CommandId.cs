@@ -5,23 +5,27 @@ using System.Text;
 namespace Daybook;
 
 /// <summary>
-/// The idempotency key of a command. A command that is sent twice with the same id has one effect and one outcome (invariant J5) within the
-/// retention (<c>DaybookOptions.CommandRetention</c>). Another command under a used id fails with
-/// <see cref="ErrorCode.CommandIdReused"/>, so create a new id for each.
+/// The idempotency key of a command. Resending a command with the same id within <c>DaybookOptions.CommandRetention</c> returns the first
+/// outcome and has no further effect. Using the id for a different command fails with <see cref="ErrorCode.CommandIdReused"/>.
 /// </summary>
-/// <param name="Value">Any unique value; time-ordered ones (version 7) are cheapest to remember. The empty one is refused.</param>
+/// <param name="Value">Any unique, non-empty GUID. Time-ordered GUIDs (version 7) use the least memory.</param>
+/// <example>
+/// <code>
+/// var id = new CommandId(Guid.CreateVersion7());        // create it once, and reuse it for retries
+/// var derived = CommandId.From("payments", messageId);  // the same for every delivery of a message
+/// </code>
+/// </example>
 public readonly record struct CommandId(Guid Value)
 {
-    /// <summary>True for the default value, which names no command.</summary>
+    /// <summary>Whether this is the default value, which is not a valid id.</summary>
     public bool IsEmpty => Value == Guid.Empty;
 
     /// <summary>
-    /// The id of the command that an incoming message stands for: the same message gives the same command, however often and to whichever
-    /// node it is delivered, so it has one effect as long as it comes within the command retention.
-    /// A UUID of version 8 from a SHA-256 over both texts.
+    /// Derives a command id from a message id, so that a message redelivered within the command retention period takes effect once. The
+    /// result is a version 8 UUID from a SHA-256 hash of both strings.
     /// </summary>
     /// <param name="source">The source of the message id, such as a queue or a partner; ids of two sources never collide.</param>
-    /// <param name="messageId">The sender's id of the message; compared as it stands.</param>
+    /// <param name="messageId">The sender's id for the message, compared exactly.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one of them is empty.</exception>
     public static CommandId From(string source, string messageId)
     {
@@ -32,11 +36,11 @@ public readonly record struct CommandId(Guid Value)
     }
 
     /// <summary>
-    /// The same as a time-ordered id (version 7), which a book remembers without memory for a filter. It differs from the id that the
-    /// overload without a time makes.
+    /// Derives a time-ordered command id (UUID version 7) from a message id and its time. Such ids use less memory for deduplication. The
+    /// result differs from that of the overload without a time.
     /// </summary>
     /// <param name="source">The source of the message id, such as a queue or a partner.</param>
-    /// <param name="messageId">The sender's id of the message; compared as it stands.</param>
+    /// <param name="messageId">The sender's id for the message, compared exactly.</param>
     /// <param name="sentAt">A time that is part of the message. It must be the same at each delivery, to the millisecond.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a text is empty, or the time is before 1970.</exception>
     public static CommandId From(string source, string messageId, DateTimeOffset sentAt)

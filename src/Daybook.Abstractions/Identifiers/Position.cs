@@ -2,9 +2,9 @@ using System.Globalization;
 
 namespace Daybook;
 
-/// <summary>A place in the book: a partition and the journal record in it that made an event visible.</summary>
+/// <summary>The location of a committed event: its partition, and the offset of the journal record that made it visible.</summary>
 /// <param name="Partition">The partition.</param>
-/// <param name="Offset">The record. For a participant of a transaction, the record that resolved it.</param>
+/// <param name="Offset">The record's offset. In a participant of a transaction, this is the record that resolved the transaction.</param>
 public readonly record struct Position(PartitionId Partition, JournalOffset Offset)
 {
     /// <inheritdoc/>

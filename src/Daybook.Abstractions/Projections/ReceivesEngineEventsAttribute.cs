@@ -1,9 +1,9 @@
 namespace Daybook.Projections;
 
 /// <summary>
-/// Declares the hidden events of the engine that a projection, a reaction or the selector of an outlet handles, in addition to those that
-/// its code is seen to mention. Use it where Daybook cannot read all of that code, as in a trimmed or native program. The consumer then
-/// gets no other hidden event, and a failure at a declared one is treated like any other failure.
+/// Declares which of Daybook's own events a projection, reaction or outlet selector handles, in addition to those detected in its code. Use
+/// it where Daybook cannot inspect that code, as in a trimmed or native AOT application. Other engine events stay hidden, and a failure on
+/// a declared event is treated like any other failure.
 /// </summary>
 /// <param name="events"><c>EventRedacted</c>, <c>CancelledCommand</c>, both or none.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]

@@ -14,7 +14,7 @@ public sealed class BookAdmin
     /// <summary>The book, for the extension members of <see cref="BookAdmin"/>.</summary>
     internal IDaybook Book { get; }
 
-    /// <summary>Reads the book's level, the older processes that still run on it, and the progress of its upgrade steps.</summary>
+    /// <summary>Reads the book's compatibility level, the processes that still run an older release, and the upgrade's progress.</summary>
     /// <param name="cancellationToken">Stops waiting for the store.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: this process is a client of silos, or the book is
     /// limited to a tenant.</exception>
@@ -25,8 +25,8 @@ public sealed class BookAdmin
     }
 
     /// <summary>
-    /// Raises the book to the level of this release. It cannot be undone: older releases can no longer open the book. Commands continue
-    /// meanwhile, and the partitions run their remaining upgrade steps in the background. A finalized book is left unchanged.
+    /// Raises the book's compatibility level to this release. This cannot be undone: older releases can no longer open the book. Commands
+    /// continue meanwhile, and remaining upgrade steps run in the background. Does nothing if the book is already finalized.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting. The book may be finalized anyway.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an older process is running, this process is a client of
@@ -38,7 +38,10 @@ public sealed class BookAdmin
         await hosted.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Whether reactions, outlets and timers are off, as they are in a separated copy until an operator turns them on.</summary>
+    /// <summary>
+    /// Checks whether reactions, outlets and timers are disabled. They start disabled in a separated copy of a book, such as a copy for
+    /// staging.
+    /// </summary>
     /// <inheritdoc cref="GetUpgradeStatusAsync"/>
     public async ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken = default)
     {
@@ -46,8 +49,10 @@ public sealed class BookAdmin
         return await hosted.Storage.AreSideEffectsOffAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Starts reactions, outlets and timers in all processes, for good. They catch up on all events since they last ran, and
-    /// overdue timers fire. A book in which they are on is left unchanged.</summary>
+    /// <summary>
+    /// Permanently enables reactions, outlets and timers in all processes. They catch up on all events since they last ran, and overdue
+    /// timers fire. Does nothing if they are already enabled.
+    /// </summary>
     /// <inheritdoc cref="GetUpgradeStatusAsync"/>
     public async ValueTask TurnOnSideEffectsAsync(CancellationToken cancellationToken = default)
     {

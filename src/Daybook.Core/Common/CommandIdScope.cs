@@ -4,16 +4,20 @@ namespace Daybook;
 public enum CommandIdScope
 {
     /// <summary>
-    /// In the whole book if one process owns it. On silos and spread replicas, in the whole book for commands that can create an
-    /// aggregate and those that a <c>MapCommand</c> route or a reaction builds, and in the first aggregate's partition for all others.
+    /// Searches the whole book if one process owns all partitions. With several owners (silos or spread replicas), it does so for commands
+    /// that can create an aggregate or that a <c>MapCommand</c> route or a reaction builds. For other commands, it searches the first
+    /// aggregate's partition.
     /// </summary>
     Automatic,
 
-    /// <summary>In the whole book, for every command. On silos and spread replicas, each command then takes one more round trip, and
-    /// waits while any partition has no owner.</summary>
+    /// <summary>
+    /// Searches the whole book for every command. On silos and spread replicas, each command then takes one more round trip, and waits
+    /// while any partition has no owner.
+    /// </summary>
     Book,
 
-    /// <summary>Only in the partition of the command's first aggregate. A retry that names another aggregate can take effect
-    /// again.</summary>
+    /// <summary>
+    /// Searches only the partition of the command's first aggregate. A retry for another aggregate can take effect again.
+    /// </summary>
     Partition,
 }

@@ -1,12 +1,19 @@
 namespace Daybook;
 
-/// <summary>How a book behaves, set by <see cref="DaybookBuilder.Configure"/>. Checked when the book is built. Copied,
-/// so later changes have no effect.</summary>
+/// <summary>
+/// The main options of a book, set with <see cref="DaybookBuilder.Configure"/>. They are validated and copied when the book is built, so
+/// later changes have no effect.
+/// </summary>
+/// <example>
+/// <code>
+/// var builder = new DaybookBuilder().Configure(options => options.CommandRetention = TimeSpan.FromDays(7));
+/// </code>
+/// </example>
 public sealed partial class DaybookOptions
 {
     /// <summary>
-    /// The number of partitions on which streams are hashed; 1 to 4,096. Default 8. Fixed for ever when the book is first opened: a book
-    /// opened with another number is refused.
+    /// The number of partitions that streams are distributed over; 1 to 4,096. Default 8. It is fixed when the book is created, and opening
+    /// the book with a different number fails.
     /// </summary>
     public int Partitions { get; set; } = 8;
 
@@ -17,8 +24,8 @@ public sealed partial class DaybookOptions
     internal bool AllowsUnmatchedPlacement { get; set; }
 
     /// <summary>
-    /// For how long a retry finds the first outcome of its command, at any rate of commands; zero to 36,500 days. Default 1 d. A later
-    /// retry may count as a new command. The commands of reactions and timers are remembered for ever.
+    /// How long command ids are remembered, so that a retry returns the first outcome regardless of load; zero to 36,500 days. Default 1 d.
+    /// A later retry may run as a new command. Commands from reactions and timers are remembered forever.
     /// </summary>
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
 
@@ -29,54 +36,64 @@ public sealed partial class DaybookOptions
     public CommandIdScope CommandIdScope { get; set; }
 
     /// <summary>
-    /// How many bytes a process uses for what the book keeps in memory: caches, command windows, batches and queues; from
-    /// 16 MiB to the heap's limit, which follows that of the container. Default null: 60 % of that limit. <see cref="CommandWindow"/>,
-    /// <see cref="CommandFilterBytes"/> and <see cref="CachedStates"/> are lowered to fit, unless you change them.
+    /// The memory for the book's caches, command windows, batches and queues in each process, in bytes; from 16 MiB to the heap limit,
+    /// which follows the container's limit. Default null: 60 % of that limit. <see cref="CommandWindow"/>, <see cref="CommandFilterBytes"/>
+    /// and <see cref="CachedStates"/> are lowered to fit, unless you change them.
     /// </summary>
     public long? MemoryBudget { get; set; }
 
     /// <summary>
-    /// How many of its last commands each partition keeps in memory, and remembers even past <see cref="CommandRetention"/>; 1,000 to
-    /// 10,000,000. Default 250,000. Each takes about 80 bytes.
+    /// The number of recent commands that each partition keeps in memory to detect retries, even past <see cref="CommandRetention"/>; 1,000
+    /// to 10,000,000. Default 250,000. Each takes about 80 bytes.
     /// </summary>
     public int CommandWindow { get; set; } = 250_000;
 
     /// <summary>
-    /// How many bytes a process uses for the filters of the command ids that have left the window; at least 0. Default 192 MiB. Each random
-    /// id takes about 2 bytes. Beyond the limit, a new command with such an id costs reads of the ledger store. Time-ordered ids need none.
+    /// The memory per process for filters that detect command ids older than the <see cref="CommandWindow"/>, in bytes; at least 0. Default
+    /// 192 MiB. Each random id takes about 2 bytes. Beyond the limit, checking a new random id requires storage reads. Time-ordered ids
+    /// need no filter.
     /// </summary>
     public long CommandFilterBytes { get; set; } = 192L * 1024 * 1024;
 
-    /// <summary>How many folded states each partition keeps in memory; at least 16. Default 100,000. Unless you change it, fewer are kept
-    /// if they are large, and up to a third more that were used only once.</summary>
+    /// <summary>
+    /// The number of aggregate states that each partition caches; at least 16. Default 100,000. At the default, the cache holds fewer
+    /// states if they are large, and up to a third more that were used only once.
+    /// </summary>
     public int CachedStates { get; set; } = 100_000;
 
-    /// <summary>The number of events of a stream after which its state is written as a snapshot; 0 for never. Default 200. A state of more
-    /// than 16 KiB also waits for one event per 128 bytes, or until its stream has grown by half. A snapshot comes earlier if the events
-    /// are scattered or large, and so costly to load.</summary>
+    /// <summary>
+    /// The number of events between snapshots of an aggregate; 0 disables snapshots. Default 200. A state larger than 16 KiB also waits for
+    /// one event per 128 bytes, or until its stream has grown by half. A snapshot is taken earlier if the events are scattered or large,
+    /// and therefore slow to load.
+    /// </summary>
     public int SnapshotEvery { get; set; } = 200;
 
     /// <summary>
-    /// The number of records of a partition after which a recovery point is taken; it bounds what a takeover must replay. A book that is
-    /// closed takes one earlier if that makes the next opening read less. At least 1,000. Default 500,000. Unless you change it, a
-    /// book at level 0.3.0 takes one after about 180,000, or more with a larger <see cref="CommandWindow"/>.
+    /// The number of journal records between a partition's recovery points, which limits the replay after a restart or failover; at least
+    /// 1,000. Default 500,000. At the default, a book at level 0.3.0 or later takes one after about 180,000 records, or more with a larger
+    /// <see cref="CommandWindow"/>. Closing a book also takes one if that shortens the next start.
     /// </summary>
     public int RecoveryPointEvery { get; set; } = 500_000;
 
-    /// <summary>The largest record, that is all events of a command in one partition, in bytes; 1 KiB to 16 MiB. Default 1 MiB.</summary>
+    /// <summary>
+    /// The maximum size of a journal record, which holds all of a command's events in one partition, in bytes; 1 KiB to 16 MiB. Default 1
+    /// MiB.
+    /// </summary>
     public int MaxRecordBytes { get; set; } = 1024 * 1024;
 
-    /// <summary>How many aggregates one command or read may name; 2 to 1,000. Default 100.</summary>
+    /// <summary>The maximum number of aggregates in one command or read; 2 to 1,000. Default 100.</summary>
     public int MaxStreamsPerTransaction { get; set; } = 100;
 
-    /// <summary>How many requests may be in flight before further ones are refused as overloaded; at least 1. Default 100,000; 10,000 in a
-    /// client of silos, which take about a second for as many.</summary>
+    /// <summary>
+    /// The maximum number of concurrent requests; at least 1. Further requests fail with <see cref="ErrorCode.Overloaded"/>. Default
+    /// 100,000; 10,000 in a client of silos.
+    /// </summary>
     public int MaxRequestsInFlight { get; set; } = 100_000;
 
     /// <summary>
-    /// How long a command waits in a cluster, and how long any request is sent again while its partition has no owner, moves or does not
-    /// answer; 100 ms to an hour. Default 10 s, longer than a killed silo keeps its leases. After it a command is refused, or in doubt when
-    /// an attempt may have been decided. Without a cluster, commands have no timeout.
+    /// The timeout for a command in a cluster, and for retrying any request whose partition is unavailable; 100 ms to an hour. Default 10
+    /// s, longer than a killed silo keeps its leases. A command that times out fails, or is in doubt if it may have run. Without a cluster,
+    /// commands have no timeout.
     /// </summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
@@ -88,38 +105,36 @@ public sealed partial class DaybookOptions
     public TimeSpan HandlerTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long <see cref="DaybookBuilder.OpenAsync"/> waits for a book that another process owns before it fails as
-    /// <see cref="ErrorCode.NotOwner"/>; from zero to a day. Default 30 s, longer than a killed owner keeps its leases. A host does not
-    /// wait for it. A folder that another process uses is an error immediately (<see cref="ErrorCode.AlreadyInUse"/>);
-    /// <see cref="DaybookBuilder.Start"/> waits for it.
+    /// How long <see cref="DaybookBuilder.OpenAsync"/> waits for another process to release the book before it fails with
+    /// <see cref="ErrorCode.NotOwner"/>; zero to a day. Default 30 s, longer than a killed owner keeps its leases. A host does not wait. A
+    /// folder that is in use fails immediately with <see cref="ErrorCode.AlreadyInUse"/>, but <see cref="DaybookBuilder.Start"/> waits for
+    /// it.
     /// </summary>
     public TimeSpan OwnershipTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether a host starts although the book cannot be owned here yet, because another process owns it, its folder is in use or a server
-    /// is down: it then stands by, serves read models, refuses commands as <see cref="ErrorCode.NotOwner"/>, and takes over by itself.
-    /// Default true. False lets the start of the host fail as <see cref="DaybookBuilder.OpenAsync"/> does,
-    /// for programs that run one task and end.
+    /// Whether a host starts as a standby if another process owns the book, its folder is in use, or a server is down. A standby serves
+    /// read models, fails commands with <see cref="ErrorCode.NotOwner"/>, and takes over automatically. Default true. If false, startup
+    /// fails as <see cref="DaybookBuilder.OpenAsync"/> does, which suits one-off jobs.
     /// </summary>
     public bool StandBy { get; set; } = true;
 
     /// <summary>
-    /// Whether a standby or replica follows the journals while another process owns the book, so that it has little to read when it takes
-    /// over. Default true. Each such process then reads all that the owner writes, and keeps the command windows and recent heads in
-    /// memory.
+    /// Whether a standby or replica keeps reading the journals while another process owns the book, for a faster failover. Default true.
+    /// Each such process reads everything that the owner writes, and keeps recent command ids and stream heads in memory.
     /// </summary>
     public bool WarmStandby { get; set; } = true;
 
     /// <summary>
-    /// With how many free bytes the disk of the ledgers counts as almost full: the health checks tagged <c>progress</c> are red then; 0 for
-    /// never. Default 1 GiB. Only the disk of this machine is looked at, not those of bookies.
+    /// The free space on the ledgers' disk, in bytes, below which the health checks tagged <c>progress</c> fail; 0 disables the check.
+    /// Default 1 GiB. Only the local disk is checked, not the disks of bookies.
     /// </summary>
     public long LowDiskBytes { get; set; } = 1L << 30;
 
     /// <summary>
-    /// How many commands a second may begin a trace of their own, where somebody listens to traces; 0 for none. Default 100. At full load,
-    /// 1,000 of them would cost the book 5 to 8 % of its commands. Those that are sent within an activity, such as that of an HTTP
-    /// request, always belong to it, and metrics count every command.
+    /// The maximum number of commands per second that start a new trace when tracing is enabled; 0 for none. Default 100. At full load,
+    /// 1,000 costs 5 to 8 % of throughput. Commands sent within an activity, such as an HTTP request, always join its trace, and metrics
+    /// count every command.
     /// </summary>
     public int MaxTracesPerSecond { get; set; } = 100;
 
@@ -132,9 +147,10 @@ public sealed partial class DaybookOptions
     private const string ReadAsDays =
         " In a setting, .NET reads '20' as 20 days and '24:00:00' as 24 days. Write '00:00:20' or '1.00:00:00'.";
 
-    /// <summary>Checks every option.</summary>
-    /// <exception cref="DaybookException">One is out of its range (<see cref="ErrorCode.InvalidArgument"/>);
-    /// the message names it.</exception>
+    /// <summary>Validates the options.</summary>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.InvalidArgument"/>: an option is out of range. The message names it.
+    /// </exception>
     public void Validate()
     {
         Within(nameof(Partitions), Partitions, 1, 4096);

@@ -50,7 +50,7 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
     public static PlacementRule ByKeyPrefix(char separator, params string[] categories) =>
         new(new PlacementText(null, separator, PlacementText.Names(categories)));
 
-    /// <summary>Reads the text that <see cref="ToString"/> returns.</summary>
+    /// <summary>Parses a rule from the text that <see cref="ToString"/> returns.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text is not a rule.</exception>
     public static PlacementRule Parse(string text) => new(PlacementText.Parse(text));
 

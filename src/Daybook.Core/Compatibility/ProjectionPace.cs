@@ -5,7 +5,7 @@ namespace Daybook.Projections;
 
 public sealed partial class ProjectionPace
 {
-    /// <summary>Creates a pace that runs on the thread pool.</summary>
+    /// <summary>Creates a throttle for projection work that runs on the thread pool.</summary>
     [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
     public ProjectionPace(double share, TimeProvider time)
         : this(share, time, scheduler: null)

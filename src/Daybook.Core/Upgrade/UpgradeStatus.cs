@@ -11,13 +11,15 @@ public sealed class UpgradeStatus
         IReadOnlyList<UpgradeProgress> pendingSteps) =>
         (Level, NewestLevel, IsFinalizing, OlderProcesses, PendingSteps) = (level, newestLevel, isFinalizing, olderProcesses, pendingSteps);
 
-    /// <summary>The book's level. The release with this version can run on the book, and you can roll back to it.</summary>
+    /// <summary>
+    /// The book's compatibility level. The Daybook release with this version can open the book, so you can roll back to it.
+    /// </summary>
     public Version Level { get; }
 
-    /// <summary>The level that finalizing raises the book to.</summary>
+    /// <summary>The compatibility level that the book will have once the upgrade is finalized.</summary>
     public Version NewestLevel { get; }
 
-    /// <summary>Whether the book is at the newest level.</summary>
+    /// <summary>Whether the book is at the newest compatibility level.</summary>
     public bool IsFinalized => Level >= NewestLevel;
 
     /// <summary>Whether a finalization is in progress or was interrupted. Older releases cannot start until it ends.</summary>

@@ -8,10 +8,10 @@ using SQLitePCL;
 namespace Daybook.Embedded.Subjects;
 
 /// <summary>
-/// Keeps the keys of data subjects in an SQLite file. What is erased is overwritten in the file, and its journal is removed before a call
-/// returns. A copy of the file still has the keys that were there: keep copies for a shorter time than you promise to forget somebody in.
+/// Stores data subjects' keys in a SQLite file. An erased key is overwritten, and SQLite's journal is removed, before the call returns.
+/// Copies of the file still contain the key, so delete them within your erasure deadline.
 /// </summary>
-/// <param name="path">The file; it and its folder are made with the first key.</param>
+/// <param name="path">The file's path. The file and its folder are created when the first key is stored.</param>
 public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
 {
     private const int Format = 1;

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Daybook.EntityFrameworkCore;
 
-/// <summary>A transactional outbox in an application's own context. The book may be on any store.</summary>
+/// <summary>Extension methods for a transactional outbox in an EF Core context. The book may be on any store.</summary>
 public static class OutboxExtensions
 {
     /// <summary>Sends the commands that a context queues. Call it inside <c>AddDaybook</c>, in every process of the book.</summary>
@@ -55,6 +55,14 @@ public static class OutboxExtensions
     /// replaces an unsaved command with the same id.</param>
     /// <param name="options">Its user, correlation and other options.</param>
     /// <exception cref="DaybookException">The command is invalid, or the context has no outbox. Nothing was added.</exception>
+    /// <example>
+    /// <code>
+    /// db.Orders.Add(order);
+    /// QueuedCommand queued = db.Enqueue(new Transfer("alice", "shop", 30));
+    /// await db.SaveChangesAsync();
+    /// Outcome outcome = await queued.OutcomeAsync();
+    /// </code>
+    /// </example>
     public static QueuedCommand Enqueue(this DbContext context, object command, CommandId? id = null, CommandOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(context);

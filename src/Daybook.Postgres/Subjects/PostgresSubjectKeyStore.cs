@@ -8,15 +8,15 @@ using Npgsql;
 
 namespace Daybook.Postgres.Subjects;
 
-/// <summary>
-/// Keeps the keys of data subjects in a table of PostgreSQL, for all processes of a cluster. Writes are synchronous, whatever the session's
-/// default is. If the database has standbys, replication must be synchronous too: a key that is lost in a failover takes a person's data
-/// with it. An erased key is gone from the table's file when the call returns. Backups of the database, its write-ahead log and standbys
-/// that lag behind still have it, so keep these for a shorter time than you promise to forget somebody in.
-/// </summary>
+/// <summary>Stores data subjects' keys in a PostgreSQL table that all processes of a cluster share.</summary>
 /// <param name="connectionString">The Npgsql connection string. The role needs the right to create the schema, or to create tables in it
 /// if it exists.</param>
 /// <param name="schema">The schema; one per book.</param>
+/// <remarks>
+/// Commits are always synchronous. Replication to standbys must be synchronous too, because a key lost in a failover makes that person's
+/// data unreadable. An erased key is gone from the table's file when the call returns. Backups, the write-ahead log and lagging standbys
+/// still contain it, so expire them within your erasure deadline.
+/// </remarks>
 public sealed class PostgresSubjectKeyStore(string connectionString, string schema = "daybook_keys") : ISubjectKeyStore
 {
     private const int Listed = 1000;

@@ -6,7 +6,7 @@ namespace Daybook.Testing.Faults;
 
 public sealed partial class FaultyLedgerStore
 {
-    /// <summary>Wraps a store, and runs on the thread pool.</summary>
+    /// <summary>Wraps a ledger store to inject faults, using the thread pool.</summary>
     [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
     public FaultyLedgerStore(ILedgerStore inner)
         : this(inner, scheduler: null)

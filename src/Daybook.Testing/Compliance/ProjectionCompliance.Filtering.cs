@@ -73,7 +73,9 @@ public abstract partial class ProjectionCompliance
         }
     }
 
-    /// <summary>Before the projection has started, a query finds nothing. What one sink could not run is rejected by all.</summary>
+    /// <summary>
+    /// Unsupported queries are rejected by every sink, even before the projection starts. Valid ones return nothing then.
+    /// </summary>
     public async Task Query_that_is_not_supported_is_rejected_even_without_documents()
     {
         var query = (await OpenSinkAsync()).ReadModel(new OfferProjection()).Query();

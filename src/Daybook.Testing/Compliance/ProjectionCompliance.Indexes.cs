@@ -28,7 +28,7 @@ public abstract partial class ProjectionCompliance
         });
     }
 
-    /// <summary>Each alternative can be read from an index, and the pages still have every document once and in order.</summary>
+    /// <summary>A query with OR conditions on indexed properties returns every document once and in order.</summary>
     public async Task Query_merges_alternatives_from_indexes()
     {
         var (model, stored) = await IndexedOffersAsync(new OfferGenerator(seed: 5));

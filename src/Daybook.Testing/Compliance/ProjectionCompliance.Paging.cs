@@ -48,7 +48,7 @@ public abstract partial class ProjectionCompliance
         await SortsAsync(o => o.Place!.City);
     }
 
-    /// <summary>Values that are written differently but are equal are ties, and the key decides in both directions.</summary>
+    /// <summary>Equal sort values with different representations are ordered by document key, in both directions.</summary>
     public async Task Query_sorts_ties_by_key()
     {
         var (model, _) = await OffersAsync(
@@ -64,7 +64,7 @@ public abstract partial class ProjectionCompliance
         await ExpectPagesAsync("😀 a \uFFFD B", model.Query().OrderBy(o => o.Price).ThenBy(o => o.Named));
     }
 
-    /// <summary>Every mix of directions pages through three sort keys with ties and nulls.</summary>
+    /// <summary>Paging works with three sort keys in every combination of directions, including ties and nulls.</summary>
     public async Task Query_pages_through_several_sort_keys()
     {
         var random = new Random(1);

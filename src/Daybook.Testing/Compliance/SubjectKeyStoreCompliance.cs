@@ -4,17 +4,19 @@ using Daybook.Subjects;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>What every <see cref="ISubjectKeyStore"/> must keep.</summary>
+/// <summary>The contract tests that every <see cref="ISubjectKeyStore"/> must pass.</summary>
 public abstract class SubjectKeyStoreCompliance : ComplianceSuite
 {
     private static readonly string[] s_names = ["ann", "Ann", "änn", "a'nn", "a\"nn", "%", "_", "ann ", "\U0001F600"];
     private static readonly DateTimeOffset s_noon = new(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Opens a key store; the first call in a test gives an empty one, later ones the same as another process has it. The suite
-    /// does not dispose of it.</summary>
+    /// <summary>
+    /// Opens the store under test. The first call in a test returns an empty store, and later calls open the same store as another process
+    /// would. The suite does not dispose of it.
+    /// </summary>
     protected abstract ValueTask<ISubjectKeyStore> OpenStoreAsync();
 
-    /// <summary>The key of a subject is the one that was kept first.</summary>
+    /// <summary>Adding a second key for a subject keeps the first key.</summary>
     public async Task First_key_of_a_subject_stays()
     {
         var store = await OpenStoreAsync();
@@ -27,7 +29,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         ExpectKey(first, (await store.FindAsync([first.Subject, "carl"])).Single());
     }
 
-    /// <summary>Names are compared as they are, and may hold anything.</summary>
+    /// <summary>Subject names are compared exactly, and may contain any character.</summary>
     public async Task Subjects_differ_by_every_character()
     {
         var store = await OpenStoreAsync();
@@ -49,7 +51,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         Expect.True((await store.FindAsync(["bob"])).Single().ForgottenAt is null);
     }
 
-    /// <summary>Somebody of whom there is nothing yet can be forgotten.</summary>
+    /// <summary>A subject that has no key can be forgotten.</summary>
     public async Task Subject_without_a_key_can_be_forgotten()
     {
         var store = await OpenStoreAsync();
@@ -57,7 +59,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         ExpectForgotten((await store.AddAsync([NewKey("ann")])).Single());
     }
 
-    /// <summary>A reader that continues where the list ended misses nobody, even if many are forgotten at the same time.</summary>
+    /// <summary>Paging through forgotten subjects misses none, even if many are forgotten concurrently.</summary>
     public async Task Forgotten_are_listed_in_order()
     {
         var (store, seen) = (await OpenStoreAsync(), new List<string>());

@@ -7,14 +7,16 @@ namespace Daybook;
 /// <summary>What a book has recorded about a command. The command's content is not recorded.</summary>
 public sealed record CommandRecord
 {
-    /// <summary>Whether it was accepted, rejected or in conflict, and its id.</summary>
+    /// <summary>The command's outcome, which includes its id.</summary>
     public required Outcome Outcome { get; init; }
 
-    /// <summary>When it was decided, in UTC.</summary>
+    /// <summary>The time at which the command was handled, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }
 
-    /// <summary>The name of its type, without the namespace. Accepted commands, and rejections below level 0.3.0, record only a hash
-    /// of it, so it is null for them unless this process has a handler for the type.</summary>
+    /// <summary>
+    /// The command's type name, without the namespace. Accepted commands, and rejections below compatibility level 0.3.0, record only a
+    /// hash of the name. For those, it is null unless this process has a handler for the type.
+    /// </summary>
     public string? Type { get; init; }
 
     /// <summary>For a rejection or conflict, the aggregates that the command named, in order. For an accepted command, those that got
@@ -22,8 +24,10 @@ public sealed record CommandRecord
     [JsonConverter(typeof(IdentifierConverter))]
     public IReadOnlyList<StreamId> Aggregates { get; init; } = [];
 
-    /// <summary>False if <see cref="Aggregates"/> may be incomplete: the rejection was recorded below level 0.3.0, or a record of the
-    /// accepted command was truncated or not found.</summary>
+    /// <summary>
+    /// Whether <see cref="Aggregates"/> is known to be complete. False if a rejection was recorded below compatibility level 0.3.0, or a
+    /// record of an accepted command was truncated or not found.
+    /// </summary>
     public bool HasAllAggregates { get; init; }
 
     /// <summary>The <see cref="CommandOptions.User"/> that it was sent with; null for none.</summary>

@@ -19,14 +19,16 @@ public interface IOutboxTable
     Task<long> CountAsync(CancellationToken cancellationToken) =>
         ReadAsync("", int.MaxValue, cancellationToken).LongCountAsync(cancellationToken).AsTask();
 
-    /// <summary>Prepares the table to work while the application holds all connections of its pool. An open book calls it every few
-    /// seconds.</summary>
+    /// <summary>
+    /// Reserves resources so that the outbox keeps working when the application exhausts its connection pool. An open book calls this every
+    /// few seconds.
+    /// </summary>
     Task ReserveAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Releases what <see cref="ReserveAsync"/> holds, because the book closes.</summary>
     Task ReleaseAsync() => Task.CompletedTask;
 
-    /// <summary>Whether a row has the key.</summary>
+    /// <summary>Checks whether a row with the given key exists.</summary>
     Task<bool> ContainsAsync(string key, CancellationToken cancellationToken);
 
     /// <summary>Replaces the content of the rows with a key, if there are any.</summary>

@@ -3,11 +3,13 @@ using Daybook.Outboxes;
 
 namespace Daybook;
 
-/// <summary>The administration of outboxes.</summary>
+/// <summary>Extension methods for administering outboxes.</summary>
 public static class OutboxAdminExtensions
 {
-    /// <summary>Makes the book forget an outbox, so that redactions and deletions of tenants no longer wait for it. First remove it from
-    /// every process, and drop or empty its table. Its dead letters stay.</summary>
+    /// <summary>
+    /// Unregisters an outbox, so that redactions and tenant deletions no longer wait for it. First remove it from every process, and drop
+    /// or empty its table. Its dead letters are kept.
+    /// </summary>
     /// <param name="admin">The book's administration.</param>
     /// <param name="name">The class name of its <c>DbContext</c>, or <c>postgres</c>.</param>
     /// <param name="cancellationToken">Stops waiting for the store.</param>
@@ -30,8 +32,10 @@ public static class OutboxAdminExtensions
         return true;
     }
 
-    /// <summary>Lets this book send the rows that were queued for another one, which it replaces. A restored, promoted or re-partitioned
-    /// book does not normally need it.</summary>
+    /// <summary>
+    /// Lets this book send outbox commands that were queued for the book it replaces. A restored, promoted or repartitioned book does not
+    /// normally need this.
+    /// </summary>
     /// <param name="admin">The book's administration.</param>
     /// <param name="formerBook">The id that the job <c>outbox-relay</c> reports. Stop that book first.</param>
     /// <param name="cancellationToken">Stops waiting for the store.</param>

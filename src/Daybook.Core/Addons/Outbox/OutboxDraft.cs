@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Daybook.Outboxes;
 
-/// <summary>A command on its way into an outbox table, for the packages that write the row. Not thread-safe.</summary>
+/// <summary>A serialized command that is about to be inserted into an outbox table. For outbox providers; not thread-safe.</summary>
 [Experimental("DAYBOOK900")]
 public sealed class OutboxDraft
 {
@@ -26,28 +26,28 @@ public sealed class OutboxDraft
             Site, command, scope.Qualify(Id), isIdGiven: id is not null, scope.IsNone ? options : TenantBook.OptionsIn(scope, options));
     }
 
-    /// <summary>The table that the relay reads.</summary>
+    /// <summary>The outbox table that the command is written to.</summary>
     public IOutboxTable Table => Site.Table;
 
-    /// <summary>The key of its row; null until that is written.</summary>
+    /// <summary>The key of the command's row; null until the row is written.</summary>
     public string? Key { get; set; }
 
-    /// <summary>Whether its transaction may still commit after it has seemed to end.</summary>
+    /// <summary>Whether the database transaction's result is unknown, so that it may still commit.</summary>
     public bool IsInDoubt { get; set; }
 
-    /// <summary>Whether its transaction is known to have committed.</summary>
+    /// <summary>Whether the database transaction is known to have committed.</summary>
     public bool HasCommitted { get; set; }
 
-    /// <summary>Whether its transaction is known to have rolled back.</summary>
+    /// <summary>Whether the database transaction is known to have rolled back.</summary>
     public bool HasRolledBack { get; set; }
 
-    /// <summary>Whether a different command took its id before its row was written.</summary>
+    /// <summary>Whether a different command with the same id replaced this one before it was saved.</summary>
     public bool IsReplaced { get; set; }
 
     /// <summary>The id under which the book records the command. It differs between tenants.</summary>
     public Guid RecordedId => Entry.Id;
 
-    /// <summary>Whether the book's level allows a key with a prefix. It is known after <see cref="SealAsync"/>.</summary>
+    /// <summary>Whether the book's compatibility level allows prefixed row keys. Valid after <see cref="SealAsync"/>.</summary>
     public bool AllowsKeyPrefix { get; private set; }
 
     /// <summary>It changes when the host starts or stops.</summary>
@@ -59,11 +59,11 @@ public sealed class OutboxDraft
 
     internal CommandOptions? Options { get; }
 
-    /// <summary>The key that follows another in its transaction; after null, the first of a new transaction.</summary>
+    /// <summary>Returns the next row key in a transaction. Pass null to get the first key of a new transaction.</summary>
     public string KeyAfter(string? previous) =>
         previous is null ? OutboxKey.First(Site.Clock.GetUtcNow(), Site.Scheduler.NewId()) : OutboxKey.Next(previous);
 
-    /// <summary>Returns the content of its row, with personal data encrypted.</summary>
+    /// <summary>Returns the content of the command's row, with personal data encrypted.</summary>
     public async Task<string> SealAsync(CancellationToken cancellationToken)
     {
         using var outside = OutcomeWait.OutsideTransaction(); // a key must not roll back with the application's transaction
@@ -75,7 +75,7 @@ public sealed class OutboxDraft
     /// <summary>Logs that the command was discarded before its row was written.</summary>
     public void WarnUnsaved() => Site.WarnUnsaved(Entry);
 
-    /// <summary>Logs that a different command has taken its id.</summary>
+    /// <summary>Logs that a different command with the same id replaced this one.</summary>
     public void WarnReplaced() => Site.WarnReplaced(Entry);
 
     /// <summary>Whether both commands have the same type and content.</summary>
@@ -85,7 +85,7 @@ public sealed class OutboxDraft
         return Entry.Type == other.Entry.Type && Entry.Body.AsSpan().SequenceEqual(other.Entry.Body);
     }
 
-    /// <summary>Tells the relay that the row is committed, or soon will be. It does not wait or throw.</summary>
+    /// <summary>Notifies the background sender that the row is committed, or soon will be. It does not block or throw.</summary>
     public void Announce() => Site.Announce(Key ?? "");
 
     /// <summary>Whether a commit that threw may have succeeded, as after a lost connection or a cancellation.</summary>
@@ -95,10 +95,10 @@ public sealed class OutboxDraft
         return TransientErrors.Is(failure);
     }
 
-    /// <summary>Notes that a commit threw.</summary>
+    /// <summary>Records a commit failure, and sets <see cref="IsInDoubt"/> if the commit may have succeeded.</summary>
     public void NoteFailure(Exception failure) => IsInDoubt |= MayHaveCommitted(failure);
 
-    /// <summary>Creates what the application gets.</summary>
+    /// <summary>Creates the <see cref="QueuedCommand"/> to return to the application.</summary>
     /// <param name="hasEnded">Finds out whether the row's transaction has ended.</param>
     public QueuedCommand ToQueued(Func<CancellationToken, ValueTask<bool>> hasEnded)
     {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Outboxes;
 
-/// <summary>The outbox tables of a book, for the packages that implement them.</summary>
+/// <summary>Registers outbox tables with a book. For outbox providers.</summary>
 [Experimental("DAYBOOK900")]
 public sealed class OutboxTables
 {
@@ -22,7 +22,9 @@ public sealed class OutboxTables
         Add(builder, name, () => table);
     }
 
-    /// <summary>The same for a table that needs the container. <paramref name="addServices"/> receives the book's service key.</summary>
+    /// <summary>
+    /// Adds a table that is created from the service provider. <paramref name="addServices"/> receives the book's service key.
+    /// </summary>
     public static void Register(
         DaybookBuilder builder, string name, Func<IServiceProvider, IOutboxTable> table, Action<IServiceCollection, string?>? addServices)
     {

@@ -9,7 +9,8 @@ public sealed class QueuedCommand
 
     internal QueuedCommand(CommandId id, OutcomeWait wait) => (Id, _wait) = (id, wait);
 
-    /// <summary>The id of the command, as <see cref="IDaybook.OutcomeOfAsync(CommandId, StreamId?, CancellationToken)"/> takes it.
+    /// <summary>
+    /// The command's id, which you can pass to <see cref="IDaybook.OutcomeOfAsync(CommandId, StreamId?, CancellationToken)"/>.
     /// </summary>
     public CommandId Id { get; }
 

@@ -2,13 +2,14 @@ using System.Globalization;
 
 namespace Daybook;
 
-/// <summary>What a redaction changes. It never contains the old values.</summary>
+/// <summary>Describes the changes that a redaction makes. It never contains the old values.</summary>
 /// <param name="Streams">The streams that store the events. It is empty if the fields already have the new values.</param>
-/// <param name="Remains">The places where an old value was found and stays, each as a sentence. All of the tenant's data in the
-/// book is searched.</param>
+/// <param name="Remains">
+/// Descriptions of the places that still contain an old value afterwards. All of the tenant's data in the book is searched.
+/// </param>
 public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IReadOnlyList<string> Remains)
 {
-    /// <summary>What else changes, each as a sentence: results, rejections, dead letters, and timers of other streams.</summary>
+    /// <summary>Descriptions of the other data that is redacted: results, rejections, dead letters, and other streams' timers.</summary>
     public IReadOnlyList<string> OtherChanges { get; init; } = [];
 
     /// <summary>The places that match an old value but may not be copies of it, such as a longer address. They change only with
@@ -33,7 +34,7 @@ public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IRea
 public sealed record RedactedStream(
     StreamId Stream, IReadOnlyList<long> Versions, IReadOnlyList<string> Fields, IReadOnlyList<string> ChangedMembers)
 {
-    /// <summary>How many timers were scheduled with a command that repeats an old value. It is replaced there too.</summary>
+    /// <summary>The number of timers whose scheduled command contains an old value. These commands are redacted too.</summary>
     public int Timers { get; init; }
 
     internal IEnumerable<string> Describe()

@@ -7,7 +7,7 @@ namespace Daybook;
 /// <param name="Reason">Why they are replaced. It is recorded, so it must not quote them.</param>
 public sealed record RedactionRequest(StreamId Stream, IReadOnlyList<long> Versions, IReadOnlyList<RedactedField> Fields, string Reason)
 {
-    /// <summary>Who is responsible, for the record; null for nobody.</summary>
+    /// <summary>The user to record as responsible for the redaction. Optional.</summary>
     public string? User { get; init; }
 
     /// <summary>Whether to also replace the matches that the dry run lists in <see cref="RedactionReport.Doubtful"/>. Decide before you

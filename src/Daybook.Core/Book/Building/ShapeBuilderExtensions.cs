@@ -4,8 +4,8 @@ namespace Daybook;
 public static class ShapeBuilderExtensions
 {
     /// <summary>
-    /// Lets a type read stored values although it has changed incompatibly. Daybook does not convert the values: a member that they lack
-    /// gets its default, and an enum number gets its new meaning. The call covers this one shape, so a later change is found again.
+    /// Accepts an incompatible change to the shape (the serialized members) of a stored type. Stored values are not converted: a missing
+    /// member gets its default, and an enum number gets its new meaning. Later changes are still detected.
     /// </summary>
     /// <param name="builder">The book.</param>
     /// <param name="name">The stored name of the type, as the error message gives it.</param>

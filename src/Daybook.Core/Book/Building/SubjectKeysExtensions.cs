@@ -44,7 +44,7 @@ public static class SubjectKeysExtensions
         return builder;
     }
 
-    /// <summary>Chooses the store that is used where the application chooses none. For storage providers.</summary>
+    /// <summary>Sets the key store to use if the application does not configure one. For storage providers.</summary>
     public static DaybookBuilder UseSubjectKeysByDefault(this DaybookBuilder builder, ISubjectKeyStore store)
     {
         ArgumentNullException.ThrowIfNull(builder);

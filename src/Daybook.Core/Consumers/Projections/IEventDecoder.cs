@@ -2,7 +2,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Projections;
 
-/// <summary>Turns stored events into the objects that projections see: type registry, serializer and upcasters in one.</summary>
+/// <summary>Deserializes and upcasts stored events for projections.</summary>
 public interface IEventDecoder
 {
     /// <summary>Reads the body of an event. Called from many threads concurrently.</summary>

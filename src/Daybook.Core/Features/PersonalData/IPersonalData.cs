@@ -1,57 +1,66 @@
 namespace Daybook;
 
-/// <summary>The personal data of a book: what its events have about whom, and how somebody is forgotten.</summary>
+/// <summary>Finds and erases a person's data in a book's events, for example for a GDPR request.</summary>
+/// <example>
+/// <code>
+/// await book.PersonalData.ForgetAsync(StreamId.For("customer", "17"));
+/// </code>
+/// </example>
 public interface IPersonalData
 {
     /// <summary>
-    /// Erases the key of a data subject. From then on nobody can read the members of events that are marked with
-    /// <see cref="PersonalDataAttribute"/> and are about the subject, in journals, tiers, backups and exports alike. States, projections
-    /// and reactions get their replacements. Commands that would record new personal data about the subject are rejected as
-    /// <c>forgotten</c>.
+    /// Erases a data subject's encryption key. The subject's <see cref="PersonalDataAttribute"/> values become unreadable in journals,
+    /// tiers, backups and exports, and states, projections and reactions get the replacement values. Commands that would record new
+    /// personal data about the subject are rejected as <c>forgotten</c>.
     /// </summary>
     /// <remarks>
-    /// Read models keep what they have. So the book then records a <see cref="DataSubjectForgotten"/> in each partition, behind everything
-    /// that a projection may have read before: a projection that has personal data removes them there, or is rebuilt. After an error or a
-    /// cancellation call it again; it goes on where it was.
+    /// Read models are not changed automatically. The book records a <see cref="DataSubjectForgotten"/> in each partition, after all events
+    /// that a projection may already have read. Handle that event to remove the data, or rebuild the projection. After an error or
+    /// cancellation, call this method again to resume.
     /// </remarks>
     /// <param name="subject">The subject as events name it: <c>StreamId.For("customer", "17")</c>.
     /// It need not be the name of a stream.</param>
-    /// <param name="cancellationToken">Stops waiting. The key may be erased then.</param>
-    /// <returns>When it was forgotten, and where that is recorded.</returns>
+    /// <param name="cancellationToken">Stops waiting. The key may still be erased.</param>
+    /// <returns>The time of the erasure, and the positions at which it is recorded.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no key store, or the subject has no key and
     /// its category cannot have data subjects. After a transient error, call it again.</exception>
     ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default);
 
-    /// <summary>Reads all events of the book and returns those with personal data about a subject: what a request for information needs,
-    /// and, once the subject is forgotten, the proof that none of them can be read.</summary>
+    /// <summary>
+    /// Scans the whole book for events with personal data about a subject. Use it to answer an access request, or to verify that a
+    /// forgotten subject's data is unreadable.
+    /// </summary>
     /// <param name="subject">The subject as events name it.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <inheritdoc cref="ForgetAsync" path="/exception"/>
     IAsyncEnumerable<PersonalEvent> EventsOfAsync(StreamId subject, CancellationToken cancellationToken = default);
 }
 
-/// <summary>Somebody was forgotten.</summary>
+/// <summary>The result of <see cref="IPersonalData.ForgetAsync"/>.</summary>
 /// <param name="Subject">The subject.</param>
 /// <param name="At">When its key was erased.</param>
-/// <param name="Positions">Where each partition has recorded it. Wait for them, and a projection has dealt with it
-/// (<c>IProjections.WaitForAsync</c>).</param>
+/// <param name="Positions">
+/// The position of the erasure in each partition. Pass them to <c>IProjections.WaitForAsync</c> to wait until a projection has handled it.
+/// </param>
 public sealed record ForgottenSubject(StreamId Subject, DateTimeOffset At, IReadOnlyList<Position> Positions);
 
 /// <summary>An event with personal data.</summary>
 /// <param name="Recorded">The event as it is stored.</param>
-/// <param name="State">Who can read the data.</param>
+/// <param name="State">Whether the data is encrypted, erased or in plain text.</param>
 public sealed record PersonalEvent(RecordedEvent Recorded, PersonalDataState State);
 
-/// <summary>Who can read the personal data of an event.</summary>
+/// <summary>Specifies how the personal data in a stored event is protected.</summary>
 public enum PersonalDataState
 {
-    /// <summary>They are encrypted, and the book has the key.</summary>
+    /// <summary>The data is encrypted, and its key is available.</summary>
     Encrypted = 1,
 
-    /// <summary>They are encrypted, and their key was erased: nobody can.</summary>
+    /// <summary>The data is unreadable because its key was erased.</summary>
     Erased = 2,
 
-    /// <summary>Everybody: the event was recorded before its members were marked with <see cref="PersonalDataAttribute"/>, or its stream
-    /// is named by a <see cref="UniqueAttribute"/> value. Forgetting the subject does not change that.</summary>
+    /// <summary>
+    /// The data is in plain text: the event was stored before <see cref="PersonalDataAttribute"/> was applied, or its stream name contains
+    /// a <see cref="UniqueAttribute"/> value. Forgetting the subject does not erase it.
+    /// </summary>
     Plain = 3,
 }

@@ -4,8 +4,8 @@ using Daybook.Projections;
 namespace Daybook;
 
 /// <summary>
-/// A book as one tenant sees it, which <c>ForTenant</c> returns. Keys, tags, unique values, command ids, documents, data subjects and
-/// subscriptions are the tenant's own, and nothing else can be reached through it, whatever the scope of its caller. Thread-safe.
+/// A view of a book that is limited to one tenant, returned by <c>ForTenant</c>. Keys, tags, unique values, command ids, documents, data
+/// subjects and subscriptions are isolated from other tenants, regardless of the caller's scope. Thread-safe.
 /// </summary>
 public sealed class TenantBook : IDaybook
 {
@@ -29,7 +29,7 @@ public sealed class TenantBook : IDaybook
 
     internal TenantScope Scope { get; }
 
-    /// <summary>The documents that a projection has made of the tenant's events.</summary>
+    /// <summary>Gets a read model that contains only this tenant's documents.</summary>
     public IReadModel<TDocument> ReadModel<TDocument>()
         where TDocument : class => Host.ReadModelIn<TDocument>(Scope);
 

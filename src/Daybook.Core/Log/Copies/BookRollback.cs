@@ -41,8 +41,10 @@ public static class BookRollback
             .ConfigureAwait(false);
     }
 
-    /// <summary>Moves each named subscription that counts lost records back to its last progress within the journals, and drops
-    /// its parked events that were lost.</summary>
+    /// <summary>
+    /// Rewinds each named subscription that is past the end of a journal to its last valid position, and drops its parked events that were
+    /// lost in the rollback.
+    /// </summary>
     [Experimental("DAYBOOK900")]
     public static async ValueTask RewindSubscriptionsAsync(
         ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken = default)

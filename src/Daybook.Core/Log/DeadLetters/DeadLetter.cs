@@ -19,7 +19,9 @@ public sealed record DeadLetter
     /// <summary>The stored type name of the event.</summary>
     public required string Type { get; init; }
 
-    /// <summary>The value of <see cref="ReactionContext.Id"/> in every attempt, by which another system may know the request.</summary>
+    /// <summary>
+    /// The <see cref="ReactionContext.Id"/> of every attempt, which an external system may have received as an idempotency key.
+    /// </summary>
     public required Guid Id { get; init; }
 
     /// <summary>How many attempts have failed, replays included.</summary>
@@ -28,6 +30,6 @@ public sealed record DeadLetter
     /// <summary>When the last attempt failed.</summary>
     public required DateTimeOffset FailedAt { get; init; }
 
-    /// <summary>The error of the last attempt, redacted as in a status; at most 1,000 characters.</summary>
+    /// <summary>The last attempt's error message, with sensitive values removed; at most 1,000 characters.</summary>
     public required string Error { get; init; }
 }

@@ -3,23 +3,23 @@ using System.Text.Json.Serialization;
 
 namespace Daybook;
 
-/// <summary>Whether a tenant can be used.</summary>
+/// <summary>The lifecycle state of a tenant.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<TenantState>))]
 public enum TenantState
 {
-    /// <summary>It accepts commands.</summary>
+    /// <summary>The tenant accepts commands.</summary>
     Active,
 
-    /// <summary>Its commands and timers are being stopped, or reactions are still handling its events.</summary>
+    /// <summary>The tenant's commands and timers are being stopped, or reactions are still handling its events.</summary>
     Suspending,
 
-    /// <summary>It can be read, but accepts no commands, and its timers wait.</summary>
+    /// <summary>The tenant is read-only, and its timers are paused.</summary>
     Suspended,
 
-    /// <summary>It accepts nothing, and its data is being removed. This cannot be undone.</summary>
+    /// <summary>The tenant accepts no requests, and its data is being removed. This cannot be undone.</summary>
     Deleting,
 
-    /// <summary>Its data is gone, and its name cannot be used again.</summary>
+    /// <summary>The tenant's data has been removed, and its name cannot be reused.</summary>
     Deleted,
 }
 
@@ -29,7 +29,7 @@ public sealed record TenantStatus
     /// <summary>The tenant's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Whether it can be used.</summary>
+    /// <summary>The tenant's lifecycle state.</summary>
     public TenantState State { get; init; }
 
     /// <summary>When an operator suspended or deleted it; null for an active tenant.</summary>
@@ -39,10 +39,10 @@ public sealed record TenantStatus
     /// is none.</summary>
     public string? Step { get; init; }
 
-    /// <summary>How much of that step is done, from 0 to 100.</summary>
+    /// <summary>The progress of the current <see cref="Step"/>, from 0 to 100.</summary>
     public int Percent { get; init; }
 
-    /// <summary>Why that step makes no progress; null if it does. The book keeps trying.</summary>
+    /// <summary>The error that is blocking the current <see cref="Step"/>, or null. The book keeps retrying.</summary>
     public string? Error { get; init; }
 }
 

@@ -4,8 +4,8 @@ using Daybook.Core.Serialization;
 
 namespace Daybook.Generated;
 
-/// <summary>Takes the parameters of a handler, in their order. For generated code.</summary>
-/// <typeparam name="TCommand">The command that it decides.</typeparam>
+/// <summary>Registers a handler's parameters, in declaration order. For generated code.</summary>
+/// <typeparam name="TCommand">The command type.</typeparam>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HandlerRegistration<TCommand>
     where TCommand : notnull
@@ -18,9 +18,9 @@ public sealed class HandlerRegistration<TCommand>
 
     internal HandlerRegistration(BookModelBuilder model, JsonEventSerializer json) => (_model, _json) = (model, json);
 
-    /// <summary>A state, or a dictionary of them.</summary>
-    /// <param name="key">Names the aggregate.</param>
-    /// <param name="isRequired">Whether a command is rejected whose aggregate is absent.</param>
+    /// <summary>Adds a parameter that receives an aggregate's state, or a dictionary of states.</summary>
+    /// <param name="key">Reads the aggregate's key from the command.</param>
+    /// <param name="isRequired">Whether the command is rejected if the aggregate does not exist.</param>
     public HandlerRegistration<TCommand> State<TState>(ModelKey<TCommand> key, bool isRequired)
         where TState : class
     {
@@ -30,7 +30,7 @@ public sealed class HandlerRegistration<TCommand>
         return this;
     }
 
-    /// <summary>A state with a <see cref="FixedKeyAttribute"/>.</summary>
+    /// <summary>Adds a parameter that receives a state with a <see cref="FixedKeyAttribute"/>.</summary>
     /// <param name="key">The key.</param>
     /// <param name="isRequired">Whether commands are rejected while the aggregate does not exist.</param>
     public HandlerRegistration<TCommand> FixedState<TState>(string key, bool isRequired)
@@ -41,14 +41,14 @@ public sealed class HandlerRegistration<TCommand>
         return this;
     }
 
-    /// <summary>The <see cref="CommandContext"/>.</summary>
+    /// <summary>Adds a parameter that receives the <see cref="CommandContext"/>.</summary>
     public HandlerRegistration<TCommand> Context()
     {
         _slots.Add(null);
         return this;
     }
 
-    /// <summary>What an <see cref="IPrepare{TCommand, TResult}"/> has prepared.</summary>
+    /// <summary>Adds a parameter that receives the result of an <see cref="IPrepare{TCommand, TResult}"/>.</summary>
     public HandlerRegistration<TCommand> Prepared<TResult>()
         where TResult : class
     {
@@ -56,8 +56,8 @@ public sealed class HandlerRegistration<TCommand>
         return this;
     }
 
-    /// <summary>The handler returns a <see cref="Decision{TResult}"/>.</summary>
-    /// <param name="isIdentity">Whether JSON gives back a value that equals the stored one, and neither can be changed.</param>
+    /// <summary>Declares that the handler returns a <see cref="Decision{TResult}"/>.</summary>
+    /// <param name="isIdentity">Whether the result is immutable, and is unchanged by a JSON round trip.</param>
     public HandlerRegistration<TCommand> Returns<TResult>(bool isIdentity)
     {
         _model.Types.Add(typeof(TResult), isIdentity);

@@ -3,7 +3,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Generated;
 
-/// <summary>What names an aggregate: a property of a command or event, or several. For generated code.</summary>
+/// <summary>Reads an aggregate's key from one or more properties of a command or event. For generated code.</summary>
 /// <typeparam name="TOwner">The command, event or state that has the properties.</typeparam>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ModelKey<TOwner>
@@ -17,17 +17,17 @@ public sealed class ModelKey<TOwner>
     internal int Properties { get; init; } = 1;
 }
 
-/// <summary>Makes <see cref="ModelKey{TOwner}"/>s. For generated code.</summary>
+/// <summary>Factory methods for <see cref="ModelKey{TOwner}"/>. For generated code.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ModelKey
 {
-    /// <summary>A property that holds the key.</summary>
-    /// <param name="property">Its name.</param>
-    /// <param name="read">Reads it.</param>
+    /// <summary>Creates a key from one property.</summary>
+    /// <param name="property">The property's name.</param>
+    /// <param name="read">The property's getter.</param>
     public static ModelKey<TOwner> Of<TOwner, TKey>(string property, Func<TOwner, TKey?> read) =>
         new((aggregate, isRequired) => KeyedSlot<TOwner>.Single(property, read, aggregate, isRequired));
 
-    /// <summary>Several properties that make one key.</summary>
+    /// <summary>Creates a composite key from several properties.</summary>
     public static ModelKey<TOwner> Joined<TOwner>(params ModelKey<TOwner>[] parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
@@ -36,13 +36,13 @@ public static class ModelKey
                 isRequired)) { Properties = parts.Length };
     }
 
-    /// <summary>A property that holds a list of keys.</summary>
+    /// <summary>Creates a list of keys from a collection property.</summary>
     /// <typeparam name="TOwner">The command or event that has it.</typeparam>
     /// <typeparam name="TKey">The type of a key.</typeparam>
     /// <typeparam name="TState">The state that the handler gets for each.</typeparam>
-    /// <param name="property">Its name.</param>
-    /// <param name="read">Reads it.</param>
-    /// <param name="isOptional">Whether null holds no keys.</param>
+    /// <param name="property">The property's name.</param>
+    /// <param name="read">The property's getter.</param>
+    /// <param name="isOptional">Whether null is treated as an empty list.</param>
     public static ModelKey<TOwner> List<TOwner, TKey, TState>(string property, Func<TOwner, IEnumerable<TKey>?> read, bool isOptional)
         where TKey : notnull
         where TState : class =>

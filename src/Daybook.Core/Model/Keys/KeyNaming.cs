@@ -1,12 +1,12 @@
 namespace Daybook;
 
 /// <summary>
-/// How keys are spelled in the names of streams. The namings differ only for decimals with trailing zeros, negative zeros, and times with
-/// seconds, fractions, an offset or a local kind.
+/// Specifies how keys are formatted in stream names. The formats differ only for decimals with trailing zeros, negative zeros, and times
+/// with seconds, fractions, an offset or a local kind.
 /// </summary>
 public enum KeyNaming
 {
-    /// <summary>Equal keys have one spelling, and different keys have different ones. New books use this naming.</summary>
+    /// <summary>Two keys give the same stream name only if they are equal, and equal keys always do. New books use this format.</summary>
     Exact = 0,
 
     /// <summary>The key's <c>ToString</c> in the invariant culture. Books that 0.1.0-preview created use this naming.</summary>

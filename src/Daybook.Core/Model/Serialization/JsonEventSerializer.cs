@@ -8,8 +8,8 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Serialization;
 
 /// <summary>
-/// The default codec: System.Text.Json. Give it source-generated contexts for speed; types they do not know fall back to reflection, except
-/// in a trimmed program, which has none. Decimals keep their digits.
+/// The default event serializer, based on System.Text.Json. Pass source-generated contexts for speed. Other types fall back to reflection,
+/// except in a trimmed application. Decimals keep their precision.
 /// </summary>
 public sealed class JsonEventSerializer : IEventSerializer
 {
@@ -19,8 +19,8 @@ public sealed class JsonEventSerializer : IEventSerializer
     private readonly ConcurrentDictionary<Type, JsonTypeInfo> _types = new();
     private readonly JsonSerializerOptions _options;
 
-    /// <summary>Creates the codec.</summary>
-    /// <param name="resolvers">Source-generated contexts, asked in order before reflection.</param>
+    /// <summary>Creates the serializer.</summary>
+    /// <param name="resolvers">Source-generated contexts, tried in order before reflection.</param>
     public JsonEventSerializer(params IReadOnlyList<IJsonTypeInfoResolver> resolvers)
     {
         ArgumentNullException.ThrowIfNull(resolvers);

@@ -2,25 +2,27 @@ using Daybook.Core.Partition;
 
 namespace Daybook;
 
-/// <summary>What one partition is doing.</summary>
+/// <summary>The status of one partition, as seen by this process.</summary>
 /// <param name="Partition">The partition.</param>
-/// <param name="Epoch">Its owner's epoch; null while nobody owns it here.</param>
-/// <param name="Head">The offset after its last durable record; null while nobody owns it here.</param>
-/// <param name="StalledFor">How long its oldest append has been waiting for the ledger without any news; zero when none is.</param>
-/// <param name="Error">Why nobody owns it; null while somebody does, be it another silo of the cluster.</param>
+/// <param name="Epoch">The owner's epoch (fencing token); null if this process is not the owner.</param>
+/// <param name="Head">The offset after the last durable record; null if this process is not the owner.</param>
+/// <param name="StalledFor">How long the oldest pending append has waited without progress; zero if none is pending.</param>
+/// <param name="Error">Why the partition has no owner; null if this process or another silo owns it.</param>
 public sealed record PartitionStatus(PartitionId Partition, Epoch? Epoch, JournalOffset? Head, TimeSpan StalledFor, string? Error)
 {
-    /// <summary>The process that owns it, where it is not this one and the coordinator knows which; null otherwise.</summary>
+    /// <summary>The other process that owns the partition; null if this process owns it or the owner is unknown.</summary>
     public string? OwnedBy { get; init; }
 
-    /// <summary>How long the oldest transaction that is prepared here has been waiting for its decision, which holds its aggregates; zero
-    /// when none is. Rises while the partition that coordinates it has no owner. Measured at intervals of about a second.</summary>
+    /// <summary>
+    /// How long the partition's oldest prepared transaction has held its locks while waiting to commit or abort; zero if there is none. It
+    /// grows while the coordinating partition has no owner. Updated about once a second.
+    /// </summary>
     public TimeSpan InDoubtFor { get; init; }
 
-    /// <summary>How many commands, reads and transactions wait for an aggregate that another one holds. Default 0.</summary>
+    /// <summary>The number of commands, reads and transactions that are waiting for an aggregate's lock.</summary>
     public int LockWaits { get; init; }
 
-    /// <summary>True while it has an owner here.</summary>
+    /// <summary>Whether this process owns the partition.</summary>
     public bool IsOwned => Epoch is not null;
 
     /// <summary>How long commands have been waiting here without any of them completing; zero when none waits.</summary>

@@ -37,10 +37,10 @@ public interface IDeadLetters
     ValueTask<bool> DropAsync(string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken = default);
 }
 
-/// <summary>How the replay of a dead letter has ended.</summary>
-/// <param name="Error">The error of the reaction, redacted as in a status; null if it succeeded.</param>
+/// <summary>The result of replaying a dead letter.</summary>
+/// <param name="Error">The reaction's error message, with sensitive values removed; null if it succeeded.</param>
 public sealed record ReplayResult(string? Error)
 {
-    /// <summary>Whether the reaction has handled the event, so that the letter is gone.</summary>
+    /// <summary>Whether the reaction handled the event, and the dead letter was removed.</summary>
     public bool Succeeded => Error is null;
 }

@@ -12,7 +12,7 @@ public sealed class OutboxRejection<TCommand>
     /// <summary>The command.</summary>
     public TCommand Command { get; }
 
-    /// <summary>Its outcome. The id is the same in every call, so you can use it as an idempotency key.</summary>
+    /// <summary>The command's outcome. Its id is the same on every retry, so you can use it as an idempotency key.</summary>
     public Outcome Outcome { get; }
 
     /// <summary>The reason of the rejection, or <c>conflict</c>.</summary>

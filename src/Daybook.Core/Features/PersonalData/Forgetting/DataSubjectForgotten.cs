@@ -4,8 +4,8 @@ using Daybook.Projections;
 namespace Daybook;
 
 /// <summary>
-/// A data subject was forgotten. It stands once in each partition, in a stream of the book's own; a projection gets it as any event, and
-/// removes there what it has of the subject.
+/// The event recorded in every partition when a data subject is forgotten. Handle it in a projection to remove the subject's personal data
+/// from the read model.
 /// </summary>
 /// <param name="Subject">The name of the subject, such as <c>customer/17</c>.</param>
 /// <param name="At">When its key was erased.</param>

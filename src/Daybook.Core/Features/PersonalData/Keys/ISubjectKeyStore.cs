@@ -1,27 +1,31 @@
 namespace Daybook.Subjects;
 
 /// <summary>
-/// Keeps the keys under which personal data are encrypted, one for each data subject. To erase a key is to erase the data, so a store lies
-/// apart from the journals and from their backups.
+/// Stores the keys that encrypt personal data, one for each data subject. Erasing a key erases the data, so keep this store separate from
+/// the journals and their backups.
 /// </summary>
-/// <remarks>Every call is made by many threads concurrently. One that fails as <see cref="ErrorCode.Unavailable"/> is made again, also if
-/// it may have had its effect.</remarks>
+/// <remarks>
+/// Implementations must be thread-safe. A call that fails with <see cref="ErrorCode.Unavailable"/> is retried, even if it may have taken
+/// effect.
+/// </remarks>
 public interface ISubjectKeyStore
 {
-    /// <summary>Whether other processes use the same keys. This one then asks at intervals which of them were erased.</summary>
+    /// <summary>Whether other processes use this store. If true, the book polls it for erased keys.</summary>
     bool IsShared { get; }
 
-    /// <summary>Finds keys.</summary>
-    /// <returns>Those that there are, erased ones included, in any order.</returns>
+    /// <summary>Looks up the keys of the given subjects.</summary>
+    /// <returns>The entries that exist, including erased ones, in any order.</returns>
     ValueTask<IReadOnlyList<SubjectKey>> FindAsync(IReadOnlyCollection<string> subjects, CancellationToken cancellationToken = default);
 
-    /// <summary>Keeps the keys of new subjects. They are durable when this returns.</summary>
-    /// <returns>What the subjects have, in any order: the keys that were kept first. A forgotten subject stays so.</returns>
+    /// <summary>Stores keys for subjects that have none. The keys are durable when the call completes.</summary>
+    /// <returns>The stored entry of each subject, in any order. An existing or erased key is never replaced.</returns>
     ValueTask<IReadOnlyList<SubjectKey>> AddAsync(IReadOnlyCollection<SubjectKey> keys, CancellationToken cancellationToken = default);
 
-    /// <summary>Erases the key of a subject, so that no file of the store has it any more, and keeps the name, also of a subject that had
-    /// no key. It is durable when this returns.</summary>
-    /// <returns>The subject; one that was forgotten before has the time of then.</returns>
+    /// <summary>
+    /// Erases a subject's key from all of the store's files, and marks the subject as forgotten even if it had no key. The change is
+    /// durable when the call completes.
+    /// </summary>
+    /// <returns>The subject's entry. If it was already forgotten, the entry keeps the original time.</returns>
     ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default);
 
     /// <summary>Deletes the keys of subjects together with their names, when their tenant is deleted. It is durable when this returns.
@@ -36,15 +40,14 @@ public interface ISubjectKeyStore
             await EraseAsync(key.Subject, at, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Lists subjects in some order of their names that stays, erased ones included,
-    /// so that they can be copied to another store.</summary>
-    /// <param name="after">The name after which to go on; empty for the first.</param>
+    /// <summary>Lists one page of subjects, including forgotten ones, in a stable order by name. Used to copy a store.</summary>
+    /// <param name="after">The last name of the previous page; empty for the first page.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <returns>Some of those that follow; none after the last.</returns>
+    /// <returns>The next page; empty at the end.</returns>
     ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default);
 
-    /// <summary>Lists the subjects that were forgotten, in the order in which that took effect.</summary>
-    /// <param name="after">How many to pass over.</param>
+    /// <summary>Lists the forgotten subjects in the order in which they were forgotten.</summary>
+    /// <param name="after">The number of entries to skip.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default);
 
@@ -57,8 +60,8 @@ public interface ISubjectKeyStore
 
 /// <summary>The key of a data subject.</summary>
 /// <param name="Subject">The name of the subject, such as <c>customer/17</c>.</param>
-/// <param name="Key">Up to 100 bytes, which mean nothing to the store; empty once it was erased.</param>
-/// <param name="ForgottenAt">When it was erased; null while it is there.</param>
+/// <param name="Key">Up to 100 opaque bytes; empty after the key is erased.</param>
+/// <param name="ForgottenAt">When the key was erased; null if it still exists.</param>
 public sealed record SubjectKey(string Subject, ReadOnlyMemory<byte> Key, DateTimeOffset? ForgottenAt = null)
 {
     /// <summary>Begins the new name of a forgotten subject that was deleted. Its number among the forgotten ones follows.</summary>

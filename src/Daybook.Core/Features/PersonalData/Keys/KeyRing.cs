@@ -1,13 +1,14 @@
 namespace Daybook;
 
-/// <summary>Keys that the application holds. The one with the highest id is for what is written now.</summary>
+/// <summary>A key provider with a fixed set of keys in memory. The key with the highest id encrypts new data.</summary>
 public sealed class KeyRing : IKeyProvider
 {
     private readonly Dictionary<int, EncryptionKey> _keys = [];
 
-    /// <summary>Takes the keys.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is none, two have one id, or one has another
-    /// length than 16, 24 or 32 bytes.</exception>
+    /// <summary>Creates a key ring from one or more keys.</summary>
+    /// <exception cref="DaybookException">
+    /// <see cref="ErrorCode.InvalidArgument"/>: there are no keys, two keys have the same id, or a key is not 16, 24 or 32 bytes long.
+    /// </exception>
     public KeyRing(params ReadOnlySpan<EncryptionKey> keys)
     {
         foreach (var key in keys)

@@ -1,6 +1,6 @@
 namespace Daybook.Subjects;
 
-/// <summary>Keeps the keys of data subjects in memory: the reference for what the contract means, and the store of tests.</summary>
+/// <summary>An in-memory store of data subjects' keys, for tests and as a reference implementation.</summary>
 public sealed class MemorySubjectKeyStore : ISubjectKeyStore
 {
     private readonly Lock _lock = new();

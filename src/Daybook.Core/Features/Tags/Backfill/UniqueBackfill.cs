@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>What a backfill of <see cref="UniqueAttribute"/> values has done and found.</summary>
+/// <summary>The result of enforcing <see cref="UniqueAttribute"/> on the values of existing aggregates.</summary>
 /// <param name="Claimed">How many values were not protected before and are now.</param>
 /// <param name="Conflicts">The values that could not be protected, ordered by aggregate.</param>
 public sealed record UniqueBackfill(int Claimed, IReadOnlyList<UniqueConflict> Conflicts);
