@@ -67,6 +67,10 @@
 - name: Rules
 - name: Model
   href: model.md
+- name: Stored types
+  href: stored-types.md
+- name: Testing
+  href: testing.md
 - name: Read models
   href: projections.md
 - name: Reactions
@@ -75,8 +79,24 @@
   href: personal-data.md
 - name: Hosting
   href: hosting.md
+- name: HTTP
+  href: http.md
+- name: Plugins
+  href: plugins.md
+- name: Clusters
+  href: clusters.md
+- name: Orleans grains
+  href: grains.md
+- name: Marten and MediatR
+  href: marten.md
 - name: Storage
   href: storage.md
+- name: PostgreSQL
+  href: postgres.md
+- name: Tiers
+  href: tiers.md
+- name: Indexes and sizes
+  href: sizes.md
 - name: Limits and releases
 - name: Known limitations
   href: known-limitations.md

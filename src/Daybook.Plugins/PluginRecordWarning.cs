@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Plugins;
 
-/// <summary>Warns when the record of plugins is more than half full, once per version; see docs/reference/storage.md.</summary>
+/// <summary>Warns when the record of plugins is more than half full, once per version; see docs/reference/sizes.md.</summary>
 internal sealed partial class PluginRecordWarning(ILogger logger)
 {
     private long? _measured;

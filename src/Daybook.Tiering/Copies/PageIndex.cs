@@ -4,7 +4,7 @@ namespace Daybook.Tiering.Copies;
 
 /// <summary>
 /// The index of a copied ledger: for each page its checksum, and the first entry that begins in it or later. Layout in
-/// docs/reference/storage.md. It stays as it was stored, so that it takes as much memory as it has bytes.
+/// docs/reference/tiers.md. It stays as it was stored, so that it takes as much memory as it has bytes.
 /// </summary>
 internal readonly struct PageIndex
 {

@@ -8,7 +8,7 @@ namespace Daybook.Hosting.Tests.Http;
 [Integration]
 public sealed class GatewayErrorTests
 {
-    // Those of docs/reference/hosting.md; all others are 503.
+    // Those of docs/reference/http.md; all others are 503.
     private static readonly Dictionary<ErrorCode, int> s_statuses = new()
     {
         [ErrorCode.InvalidArgument] = 400, [ErrorCode.UnknownType] = 404, [ErrorCode.Truncated] = 410, [ErrorCode.TooLarge] = 413,

@@ -9,7 +9,7 @@ namespace Daybook;
 /// <summary>
 /// The coordination records <c>shapes/0</c>, <c>shapes/1</c> and so on, which hold the shapes of the application's types. A record never
 /// changes. Creating the next one succeeds for one process only, so two releases cannot miss each other.
-/// Layout in docs/reference/model.md.
+/// Layout in docs/reference/stored-types.md.
 /// </summary>
 /// <param name="Shapes">All shapes, oldest first.</param>
 /// <param name="Count">The number of records.</param>

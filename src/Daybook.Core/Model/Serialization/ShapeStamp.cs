@@ -3,7 +3,7 @@ using System.Text;
 namespace Daybook.Core.Model;
 
 /// <summary>The last member of a stored command, which names the shape in which it was written.
-/// Layout in docs/reference/model.md.</summary>
+/// Layout in docs/reference/stored-types.md.</summary>
 internal static class ShapeStamp
 {
     /// <summary>Stands for the first shape that the book has recorded for the command. It is never stored.</summary>

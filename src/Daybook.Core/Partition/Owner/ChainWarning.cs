@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>Warns long before a book has more ledgers than a backup or a store can list; see docs/reference/storage.md.</summary>
+/// <summary>Warns long before a book has more ledgers than a backup or a store can list; see docs/reference/sizes.md.</summary>
 internal static partial class ChainWarning
 {
     private const long ManyLedgers = 2_000_000;

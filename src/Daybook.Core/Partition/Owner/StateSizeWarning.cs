@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Core.Partition;
 
 /// <summary>Warns about states that approach or exceed the size of a record, at most once a minute for each of the two; see
-/// docs/reference/storage.md.</summary>
+/// docs/reference/sizes.md.</summary>
 internal sealed partial class StateSizeWarning(PartitionServices services)
 {
     private readonly ILogger _logger = services.Logging.CreateLogger(LogCategories.Partitions);

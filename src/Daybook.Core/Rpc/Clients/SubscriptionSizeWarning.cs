@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>Warns while the record of a subscription is more than half full; see docs/reference/storage.md.</summary>
+/// <summary>Warns while the record of a subscription is more than half full; see docs/reference/sizes.md.</summary>
 internal sealed partial class SubscriptionSizeWarning(ILogger logger, TimeProvider time)
 {
     private readonly ConditionLog<string> _large = new(time);

@@ -12,7 +12,7 @@ internal enum Supersession
     Unused,
 }
 
-/// <summary>A shape with which a release has opened the book. Layout in docs/reference/model.md.</summary>
+/// <summary>A shape with which a release has opened the book. Layout in docs/reference/stored-types.md.</summary>
 /// <param name="Kind">The role of the type.</param>
 /// <param name="Name">See <see cref="TypeShape.Name"/>.</param>
 /// <param name="Id">See <see cref="TypeShape.IdOf"/>.</param>

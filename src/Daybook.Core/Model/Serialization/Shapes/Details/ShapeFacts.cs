@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Daybook.Core.Model;
 
-/// <summary>What the text of a shape leaves out about a value. The names are recorded; see docs/reference/model.md.</summary>
+/// <summary>What the text of a shape leaves out about a value. The names are recorded; see docs/reference/stored-types.md.</summary>
 internal sealed record ValueFacts
 {
     public bool Struct { get; set; }

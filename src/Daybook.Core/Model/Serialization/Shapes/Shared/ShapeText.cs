@@ -5,7 +5,7 @@ namespace Daybook.Core.Model;
 
 /// <summary>
 /// Writes a shape on one line: <c>{ lines: [{ item: string }], way: enum(Post = 0, Van = 1) }</c>. The order of members and the names of
-/// classes do not appear. The grammar is in docs/reference/model.md.
+/// classes do not appear. The grammar is in docs/reference/stored-types.md.
 /// </summary>
 internal sealed class ShapeText
 {
