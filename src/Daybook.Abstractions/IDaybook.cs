@@ -32,8 +32,10 @@ public partial interface IDaybook
         TCommand command, CommandId id, CommandOptions? options = null, CancellationToken cancellationToken = default)
         where TCommand : notnull;
 
-    /// <summary>Sends a command by name, for a sender that does not have its type, such as a gateway, or the sender of a plugin's command.
-    /// Everything else is as with a command that has one.</summary>
+    /// <summary>
+    /// Sends a command by its type name. Use it when the type is not available to the caller, as in a gateway or for a plugin's command.
+    /// Otherwise it behaves like the typed overload.
+    /// </summary>
     /// <param name="name">The name of the command's type; with its namespace if several have the same.</param>
     /// <param name="body">The command as JSON, or as the book's serializer writes it.</param>
     /// <param name="id">The command's idempotency key.</param>
@@ -91,7 +93,7 @@ public partial interface IDaybook
     ValueTask<Aggregate<TState>> ReadAsync<TState>(object key, StreamVersion? at = null, CancellationToken cancellationToken = default)
         where TState : class;
 
-    /// <summary>Reads several aggregates at one moment during the call, so no transaction is seen in part. Records nothing.</summary>
+    /// <summary>Reads a consistent snapshot of several aggregates, in which no transaction is partly visible. It writes nothing.</summary>
     /// <param name="aggregates">The state type and key of each. <c>ReadTogetherExtensions</c> has typed overloads.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>One result for each item, in the same order. An aggregate that does not exist has version 0 and no state.</returns>

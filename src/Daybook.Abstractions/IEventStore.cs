@@ -93,7 +93,7 @@ public interface IEventStore
         string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>The events that a named subscription has set aside, the oldest first.</summary>
+    /// <summary>Lists the failed events that a named subscription has parked, oldest first.</summary>
     ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 

@@ -10,8 +10,8 @@ public static class ProblemResult
     internal const string RetryAfter = "1";
 
     /// <summary>
-    /// The answer to a request that failed with an exception of a book, of its endpoints or of the server. It has the
-    /// <see cref="ErrorCode"/> as <c>code</c>, and <c>Retry-After</c> when the error is transient.
+    /// Converts an exception from the book, its endpoints or the server to a problem details response. The response has the
+    /// <see cref="ErrorCode"/> as <c>code</c>, and <c>Retry-After</c> if the error is transient.
     /// </summary>
     /// <param name="exception">The exception.</param>
     /// <param name="showsCause">Whether the answer has the message of an error that is not the client's (status 500 and above). Such a

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Puts the key of an aggregate into a path and takes it out again, whatever characters it has.</summary>
+/// <summary>Encodes and decodes aggregate keys in URL paths, including keys with special characters.</summary>
 public static class RouteKey
 {
     private const string Slash = "%2F";

@@ -3,7 +3,7 @@ using Daybook.Reactions;
 
 namespace Daybook.Messaging;
 
-/// <summary>Adds outlets to a book.</summary>
+/// <summary>Extension methods for adding outlets, which publish a book's events to a message broker.</summary>
 public static class OutletExtensions
 {
     /// <summary>

@@ -14,7 +14,9 @@ public sealed class UniqueAttribute(string reason = "not-unique") : Attribute
     /// <summary>The reason of the rejection.</summary>
     public string Reason { get; } = reason;
 
-    /// <summary>The name under which the values in use are kept; null for that of the property. Set it to the old name when the property is
-    /// renamed, so that all values stay protected while they are backfilled.</summary>
+    /// <summary>
+    /// The name under which the unique values are stored; null to use the property's name. When you rename the property, set this to the
+    /// old name, so that uniqueness stays enforced.
+    /// </summary>
     public string? Name { get; init; }
 }

@@ -18,7 +18,7 @@ public enum ErrorCode
     /// <summary>More requests are in flight than the limit allows. Nothing was written; try again later.</summary>
     Overloaded = 5,
 
-    /// <summary>The partition has no owner here at the moment. Nothing was written; try again.</summary>
+    /// <summary>This process does not currently own the partition. Nothing was written; try again.</summary>
     NotOwner = 6,
 
     /// <summary>The book, store or sink was closed. Nothing was written, and nothing will be before it is opened again.</summary>
@@ -71,7 +71,7 @@ public enum ErrorCode
     /// <summary>A compare-and-set lost against another writer; re-read and decide again.</summary>
     VersionMismatch = 40,
 
-    /// <summary>A later owner holds the checkpoint, lease or journal; this one must stop.</summary>
+    /// <summary>A newer owner has taken over the checkpoint, lease or journal, so the caller must stop writing.</summary>
     StaleEpoch = 41,
 
     /// <summary>A service (the coordinator, the database of read models) could not be reached, did not answer or has no room at the moment.

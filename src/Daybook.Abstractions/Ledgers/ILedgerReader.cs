@@ -12,7 +12,7 @@ public interface ILedgerReader
     /// <summary>True once the ledger is closed: <see cref="LastAddConfirmed"/> is then its last entry, forever.</summary>
     bool IsClosed { get; }
 
-    /// <summary>The last entry that may be read: acknowledged to its writer, as far as this reader knows.</summary>
+    /// <summary>The id of the last readable entry: the last one that this reader knows was acknowledged to the writer.</summary>
     EntryId LastAddConfirmed { get; }
 
     /// <summary>Reads one entry.</summary>

@@ -66,8 +66,8 @@ public partial interface ILedgerStore
     ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// True when listing ledgers and opening them needs no network, so that a book may compare them with its manifests at every opening.
-    /// Where it is false, a book does so only when it finds no manifest.
+    /// Whether ledgers can be listed and opened without network access. If true, a book checks them against its manifests each time it
+    /// opens; otherwise only when it finds no manifest.
     /// </summary>
     bool ListsLocally => false;
 

@@ -6,7 +6,7 @@ public interface ILedgerWriter : IAsyncDisposable
     /// <summary>The ledger's id.</summary>
     LedgerId Id { get; }
 
-    /// <summary>The last entry that is acknowledged; every earlier one is too (invariant L2).</summary>
+    /// <summary>The id of the last acknowledged entry. All earlier entries are acknowledged too.</summary>
     EntryId LastAddConfirmed { get; }
 
     /// <summary>

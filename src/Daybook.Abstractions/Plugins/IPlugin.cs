@@ -48,11 +48,11 @@ public interface IPluginBuilder
     IPluginBuilder AddReaction<TReaction>()
         where TReaction : class, IReaction;
 
-    /// <summary>Adds an aggregate that no handler names, so that it can be read.</summary>
+    /// <summary>Registers an aggregate that is not a parameter of any handler, so that it can be read.</summary>
     IPluginBuilder AddAggregate<TState>()
         where TState : class;
 
-    /// <summary>Adds an event type that no method of a state names.</summary>
+    /// <summary>Registers an event type that has no <c>Create</c> or <c>Apply</c> method.</summary>
     IPluginBuilder AddEvent<TEvent>()
         where TEvent : notnull;
 

@@ -4,9 +4,9 @@ namespace Daybook.Projections;
 public interface IProjectionSink
 {
     /// <summary>
-    /// Names the book whose events the sink receives, before anything is written. A sink that outlives its process stores the id with each
-    /// checkpoint, adopts it where a checkpoint has none, and refuses to start a projection whose checkpoint names another book
-    /// (<see cref="ErrorCode.OtherBook"/>): the offsets of one journal mean nothing in another. Default: nothing.
+    /// Tells the sink which book its events come from, before anything is written. A durable sink stores this id with each checkpoint, and
+    /// adds it to checkpoints that have none. Starting a projection from another book's checkpoint must fail with
+    /// <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.
     /// </summary>
     /// <param name="book">The id of the book, made once when the book is first opened.</param>
     void Bind(Guid book)

@@ -1,6 +1,6 @@
 namespace Daybook.Reactions;
 
-/// <summary>Names a reaction and defines where it starts while it has no progress.</summary>
+/// <summary>Sets a reaction's name, and where it starts reading on its first run.</summary>
 /// <param name="name">
 /// Letters, digits and underscores, starting with a letter; at most 40 characters. Its progress and its idempotency ids depend on the name,
 /// so changing it creates a new reaction. In lists of projections it appears as <c>reaction:NAME</c>.
@@ -11,7 +11,9 @@ public sealed class ReactionAttribute(string name) : Attribute
     /// <summary>The reaction's name.</summary>
     public string Name { get; } = name;
 
-    /// <summary>Where it starts on a partition that it has no progress on. Default: <see cref="ReactionStart.Now"/>.</summary>
+    /// <summary>
+    /// Where the reaction starts in a partition for which it has no stored progress. Default: <see cref="ReactionStart.Now"/>.
+    /// </summary>
     public ReactionStart Start { get; init; } = ReactionStart.Now;
 }
 
@@ -24,6 +26,8 @@ public enum ReactionStart
     /// </summary>
     Now,
 
-    /// <summary>At the first event of the book. It parks when that was truncated (<see cref="ErrorCode.Truncated"/>).</summary>
+    /// <summary>
+    /// Starts at the book's first event. If that was truncated, the reaction stops with <see cref="ErrorCode.Truncated"/>.
+    /// </summary>
     Beginning,
 }

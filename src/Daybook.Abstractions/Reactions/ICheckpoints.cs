@@ -36,9 +36,8 @@ public interface ICheckpoints
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Records that the checkpoint counts records from offset <paramref name="head"/> on that the journal lacks, because the journal was
-    /// restored or lost its end. From then on <see cref="StartAsync"/> refuses it as <see cref="ErrorCode.OtherBook"/>. Default: does
-    /// nothing.
+    /// Marks a checkpoint as invalid because it is past <paramref name="head"/>, the journal's end, after a restore or data loss.
+    /// <see cref="StartAsync"/> then fails with <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.
     /// </summary>
     ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
         ValueTask.CompletedTask;

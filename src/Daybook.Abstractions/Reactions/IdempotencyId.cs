@@ -23,7 +23,9 @@ public readonly record struct IdempotencyId(Guid Value)
         return new(NameBasedId.Of("daybook.reaction", reaction, recorded.Stream.Value, version, recorded.Metadata.CommandId.ToString()));
     }
 
-    /// <summary>The id of a command that the reaction sends, so that a second delivery sends the same command (invariant J5).</summary>
+    /// <summary>
+    /// Derives the id for a command that the reaction sends. A redelivery gets the same id, so the command takes effect once.
+    /// </summary>
     /// <param name="step">Distinguishes several commands of one reaction; empty for the only one.</param>
     public CommandId ToCommandId(string step = "")
     {

@@ -48,8 +48,9 @@ public sealed class BookPosition : IEquatable<BookPosition>
     /// <inheritdoc/>
     public override int GetHashCode() => ToString().GetHashCode(StringComparison.Ordinal);
 
-    /// <summary>The id of the book and an offset for each partition: 33 characters and a few for each partition,
-    /// all of them safe in a URL.</summary>
+    /// <summary>
+    /// Formats the position as URL-safe text with the book's id and each partition's offset: 33 characters, plus a few per partition.
+    /// </summary>
     public override string ToString() => $"{Book:N}-{string.Join('-', _places)}";
 }
 

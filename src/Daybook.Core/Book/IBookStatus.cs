@@ -8,7 +8,7 @@ public interface IBookStatus
     /// <summary>The status of each partition.</summary>
     IReadOnlyList<PartitionStatus> Partitions { get; }
 
-    /// <summary>Why the read models cannot be read here at the moment; null when they can.</summary>
+    /// <summary>The error that currently prevents this process from reading its read models; null if they are available.</summary>
     string? ReadModelsError { get; }
 
     /// <summary>

@@ -2,10 +2,10 @@ using System.Collections;
 
 namespace Daybook;
 
-/// <summary>Typed overloads of <see cref="IDaybook.ReadTogetherAsync"/>, which reads several aggregates at one moment.</summary>
+/// <summary>Typed overloads of <see cref="IDaybook.ReadTogetherAsync"/>, which reads a consistent snapshot of several aggregates.</summary>
 public static class ReadTogetherExtensions
 {
-    /// <summary>Reads two aggregates at one moment.</summary>
+    /// <summary>Reads a consistent snapshot of two aggregates.</summary>
     /// <param name="book">The book.</param>
     /// <param name="first">The key of the first aggregate.</param>
     /// <param name="second">The key of the second.</param>
@@ -26,7 +26,7 @@ public static class ReadTogetherExtensions
         return (As<TFirst>(read[0]), As<TSecond>(read[1]));
     }
 
-    /// <summary>Reads three aggregates at one moment.</summary>
+    /// <summary>Reads a consistent snapshot of three aggregates.</summary>
     /// <param name="book">The book.</param>
     /// <param name="first">The key of the first aggregate.</param>
     /// <param name="second">The key of the second.</param>
@@ -46,7 +46,7 @@ public static class ReadTogetherExtensions
         return (As<TFirst>(read[0]), As<TSecond>(read[1]), As<TThird>(read[2]));
     }
 
-    /// <summary>Reads aggregates of one type at one moment.</summary>
+    /// <summary>Reads a consistent snapshot of several aggregates of one type.</summary>
     /// <param name="book">The book.</param>
     /// <param name="keys">Their keys. A key may be repeated.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -62,7 +62,7 @@ public static class ReadTogetherExtensions
         return [.. read.Select(As<TState>)];
     }
 
-    /// <summary>Reads aggregates of one type at one moment, by keys of a value type such as <see cref="Guid"/>.</summary>
+    /// <summary>Reads a consistent snapshot of several aggregates whose keys are of a value type, such as <see cref="Guid"/>.</summary>
     /// <param name="book">The book.</param>
     /// <param name="keys">Their keys. A key may be repeated.</param>
     /// <param name="cancellationToken">Stops waiting.</param>

@@ -81,7 +81,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(!await reader.WaitAsync(new EntryId(2)));
     }
 
-    /// <summary>Waiting ends when the ledger is recovered by somebody else.</summary>
+    /// <summary>A reader that waits for new entries stops waiting when another client recovers the ledger.</summary>
     public async Task Waiting_ends_when_the_ledger_is_recovered()
     {
         var store = await OpenStoreAsync();

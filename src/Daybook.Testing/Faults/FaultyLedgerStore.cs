@@ -30,11 +30,10 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) =>
         (inner as IPurgingStore)?.PurgeAsync(cancellationToken) ?? default;
 
-    /// <summary>Seeded bug: recovery returns the end of the ledger but neither fences nor closes it.</summary>
+    /// <summary>Injects a bug: recovery returns the end of the ledger, but neither fences nor closes it.</summary>
     public bool DropFence { get; set; }
 
-    /// <summary>Seeded bug: an append that is held is acknowledged immediately, so <see cref="LoseHeld"/> loses acknowledged
-    /// entries.</summary>
+    /// <summary>Injects a bug: held appends are acknowledged immediately, so <see cref="LoseHeld"/> loses acknowledged entries.</summary>
     public bool AcknowledgeEarly { get; set; }
 
     /// <summary>

@@ -19,7 +19,7 @@ public sealed class FaultyUnderStore(IUnderStore inner) : IUnderStore
     /// <summary>A task that blocks new writes and reads until it completes. Null disables this.</summary>
     public Task? Stuck { get; set; }
 
-    /// <summary>Seeded bug: the objects whose puts report success and store nothing. Null for none.</summary>
+    /// <summary>Injects a bug: selects objects whose uploads report success but store nothing. Null for none.</summary>
     public Func<string, bool>? Loses { get; set; }
 
     /// <summary>

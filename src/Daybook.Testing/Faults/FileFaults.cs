@@ -6,7 +6,7 @@ public sealed class FileFaults
     private readonly Dictionary<FileOperation, (int Skip, Exception With)> _failures = [];
     private int? _mutationsLeft;
 
-    /// <summary>Seeded bug: a sync that reports success and makes nothing durable.</summary>
+    /// <summary>Injects a bug: a sync reports success, but makes nothing durable.</summary>
     public bool LyingSync { get; set; }
 
     /// <summary>

@@ -85,7 +85,7 @@ public sealed class ReactionScenario
         return this;
     }
 
-    /// <summary>Expects this many attempts, including the first, for the event that needs most.</summary>
+    /// <summary>Expects that the most-retried event took this many attempts, including the first.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The number is negative.</exception>
     public ReactionScenario ThenAttempts(int attempts)
     {

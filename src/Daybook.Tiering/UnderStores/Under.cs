@@ -1,6 +1,8 @@
 namespace Daybook.Tiering;
 
-/// <summary>Makes under-stores for <see cref="Tiers.Offload"/>.</summary>
+/// <summary>
+/// Factory methods for under-stores: the folders or object storage that <see cref="Tiers.Offload"/> moves closed ledgers to.
+/// </summary>
 public static class Under
 {
     /// <summary>Creates an under-store in a folder, such as a larger disk or a share that all processes of the book mount.</summary>

@@ -99,12 +99,14 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         ServiceLifetime lifetime = ServiceLifetime.Singleton)
         where TPreparation : class => Register(model => model.AddPreparation(typeof(TPreparation), lifetime != ServiceLifetime.Singleton));
 
-    /// <summary>Registers an aggregate that no handler names, so that it can be read.</summary>
+    /// <summary>Registers an aggregate that is not a parameter of any handler, so that it can be read.</summary>
     [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
     public DaybookBuilder AddAggregate<TState>()
         where TState : class => Register(model => model.AddAggregate(typeof(TState)));
 
-    /// <summary>Registers an event type that no method of a state names, so that handlers may emit it and projections read it.</summary>
+    /// <summary>
+    /// Registers an event type that has no <c>Create</c> or <c>Apply</c> method, so that handlers can emit it and projections can read it.
+    /// </summary>
     /// <exception cref="DaybookException">It has no <see cref="EventTypeAttribute"/>, or another type has its name.</exception>
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     public DaybookBuilder AddEvent<TEvent>()

@@ -9,8 +9,9 @@ namespace Daybook.Coordination;
 public static class BookSeparation
 {
     /// <summary>
-    /// Turns the book's side effects off, raises it to level 0.3.0 if it is below, gives up its prefixes in the under-store and its
-    /// replicas, and has its id changed. No process may run the book. After a failure it does not open until this is called again.
+    /// Makes a copied book independent: disables its side effects, raises its compatibility level to at least 0.3.0, detaches it from the
+    /// original's object storage prefixes and replicas, and changes its id. The book must be closed. After a failure, it cannot be opened
+    /// until you call this again.
     /// </summary>
     /// <param name="coordinator">The records of the copy.</param>
     /// <param name="changeId">Gives the book a new id, in its records and read models. Gets one to use, the same on a retry.</param>
