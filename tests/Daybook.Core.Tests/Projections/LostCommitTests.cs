@@ -170,7 +170,7 @@ public sealed class LostCommitTests
         Assert.False(guard.HasConfirmed(new(5), sinceRound: 1));
         Assert.False(guard.HasConfirmed(new(4), sinceRound: 2));
         if (fails)
-            guard.Observe(new RunnerInput.Failed(new IOException(), 0), status, closedRounds: 3);
+            guard.Observe(new RunnerInput.Failed(new IOException()), status, closedRounds: 3);
         else
             guard.Recheck(found: null);
         Assert.False(guard.HasConfirmed(new(4), sinceRound: 1));

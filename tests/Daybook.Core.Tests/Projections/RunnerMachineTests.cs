@@ -5,36 +5,20 @@ namespace Daybook.Core.Tests.Projections;
 public sealed class RunnerMachineTests
 {
     private static readonly ProjectionId Tally = new("tally", 1);
-    private static readonly ProjectionOptions Options = new() { FirstRetryDelay = TimeSpan.FromSeconds(1),
-        MaxRetryDelay = TimeSpan.FromSeconds(5) };
 
-    private readonly RunnerMachine _machine = new(Tally, default, Options);
+    private readonly RunnerMachine _machine = new(Tally, default);
 
     [Fact]
-    public void Pauses_double_up_to_the_longest_and_jitter_takes_off_up_to_half()
+    public void A_success_ends_a_failure_but_a_start_alone_does_not()
     {
-        double Pause(double jitter) => _machine.On(new RunnerInput.Failed(new IOException(), jitter)).Pause.TotalSeconds;
-
-        Assert.Equal([1, 2, 4, 5, 5], [Pause(1), Pause(1), Pause(1), Pause(1), Pause(1)]);
-        Assert.Equal(2.5, Pause(0));
-    }
-
-    [Fact]
-    public void A_success_resets_the_pauses_but_a_start_alone_does_not()
-    {
-        _machine.On(new RunnerInput.Failed(new IOException(), 1));
+        _machine.On(new RunnerInput.Failed(new IOException()));
         _machine.On(new RunnerInput.Paused());
         _machine.On(Started(default, new JournalOffset(4)));
-        Assert.Equal(ProjectionState.Retrying, _machine.State);
-        _machine.On(BatchRead(new JournalOffset(2), new JournalOffset(4), null));
-        Assert.Equal(TimeSpan.FromSeconds(2), _machine.On(new RunnerInput.Failed(new IOException(), 1)).Pause);
+        Assert.Equal((ProjectionState.Retrying, false), (_machine.State, _machine.HasRecovered));
 
-        _machine.On(Started(default, new JournalOffset(4)));
         _machine.On(BatchRead(new JournalOffset(2), new JournalOffset(4), null));
         _machine.On(new RunnerInput.Applied());
-
-        Assert.Equal((ProjectionState.CatchingUp, null, 0), (_machine.State, _machine.Error, _machine.FailedAttempts));
-        Assert.Equal(TimeSpan.FromSeconds(1), _machine.On(new RunnerInput.Failed(new IOException(), 1)).Pause);
+        Assert.Equal((ProjectionState.CatchingUp, null, true), (_machine.State, _machine.Error, _machine.HasRecovered));
     }
 
     [Fact]
@@ -55,7 +39,7 @@ public sealed class RunnerMachineTests
         _machine.On(Started(default, new JournalOffset(4)));
         _machine.On(BatchRead(new JournalOffset(3), new JournalOffset(4), null));
 
-        Assert.Equal(new RunnerStep(RunnerAct.Park), _machine.On(new RunnerInput.Failed(PoisonAt(3), 0)));
+        Assert.Equal(new RunnerStep(RunnerAct.Wait), _machine.On(new RunnerInput.Failed(PoisonAt(3))));
     }
 
     [Theory, InlineData(3, false), InlineData(4, true)]
@@ -66,11 +50,11 @@ public sealed class RunnerMachineTests
     [Fact]
     public void Failure_is_over_when_a_start_finds_nothing_left_to_do()
     {
-        _machine.On(new RunnerInput.Failed(new IOException(), 1));
+        _machine.On(new RunnerInput.Failed(new IOException()));
         _machine.On(Started(default, default));
         _machine.On(new RunnerInput.CaughtUpTold());
 
-        Assert.Equal((ProjectionState.Running, null, 0), (_machine.State, _machine.Error, _machine.FailedAttempts));
+        Assert.Equal((ProjectionState.Running, null, true), (_machine.State, _machine.Error, _machine.HasRecovered));
     }
 
     [Fact]
@@ -84,7 +68,7 @@ public sealed class RunnerMachineTests
 
         _machine.On(Started(default, head));
         _machine.On(BatchRead(head, head, null));
-        _machine.On(new RunnerInput.Failed(new IOException(), 1));
+        _machine.On(new RunnerInput.Failed(new IOException()));
         _machine.On(Started(head, head, skipped: 1));
 
         Assert.Equal((1, false), (_machine.Skipped, _machine.SkipsAny));
@@ -100,16 +84,16 @@ public sealed class RunnerMachineTests
     // The sink applies each range unless a poison record is in it; the run checks that a poison record is never inside an applied range.
     private static void RandomRun(Random random)
     {
-        var machine = new RunnerMachine(Tally, default, Options);
+        var machine = new RunnerMachine(Tally, default);
         const long head = 30;
         var poison = Enumerable.Range(0, (int)head).Where(_ => random.Next(8) == 0).Select(i => (long)i).ToHashSet();
         long checkpoint = 0, read = 0;
         var step = RunnerMachine.First;
         for (var i = 0; i < 500 && !(step.Act == RunnerAct.Read && machine.Checkpoint.Sum.Value == head); i++)
         {
-            if (step.Act != RunnerAct.Pause && step.Act != RunnerAct.Park && random.Next(6) == 0)
+            if (step.Act != RunnerAct.Wait && random.Next(6) == 0)
             {
-                step = machine.On(new RunnerInput.Failed(new IOException(), random.NextDouble()));
+                step = machine.On(new RunnerInput.Failed(new IOException()));
                 continue;
             }
             switch (step.Act)
@@ -128,7 +112,7 @@ public sealed class RunnerMachineTests
                     Assert.InRange(step.Until!.Sum.Value, checkpoint + 1, read);
                     if (First(checkpoint, step.Until!.Sum.Value) is { } bad)
                     {
-                        step = machine.On(new RunnerInput.Failed(PoisonAt(bad), 0));
+                        step = machine.On(new RunnerInput.Failed(PoisonAt(bad)));
                         break;
                     }
                     checkpoint = step.Until!.Sum.Value;
@@ -137,10 +121,10 @@ public sealed class RunnerMachineTests
                 case RunnerAct.TellCaughtUp:
                     step = machine.On(new RunnerInput.CaughtUpTold());
                     break;
-                case RunnerAct.Pause:
+                case RunnerAct.Wait when machine.ParkedAt is null:
                     step = machine.On(new RunnerInput.Paused());
                     break;
-                case RunnerAct.Park:
+                case RunnerAct.Wait:
                     Assert.Equal(checkpoint, machine.ParkedAt!.Position.Offset.Value);
                     Assert.Contains(checkpoint, poison);
                     poison.Remove(checkpoint);

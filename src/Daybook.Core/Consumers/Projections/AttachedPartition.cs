@@ -49,10 +49,10 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
 
     private RunnerJob JobOf(ProjectionBuild build, Random random) => new(build, current => RunnerOf(current, random), context);
 
-    private IProjectionRunner RunnerOf(ProjectionBuild build, Random random)
+    private ProjectionRunner RunnerOf(ProjectionBuild build, Random random)
     {
         if (build.Writer is SideEffect effect)
-            return new SideEffectRunner(effect, feed, _tail.Join(), context, random);
+            return new ProjectionRunner(new EffectBatches(new RunnerSetup(build, Partition, context, random), effect, feed, _tail.Join()));
         var isWhole = build.Feed is null;
         var guard = isWhole ? GuardOf(build.Writer, build.IsAtomic ? Source!.Partitions : [Partition]) : null;
         var completeness = isWhole ? CompletenessOf(build.Writer) : null;
@@ -103,7 +103,7 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
     /// <summary>Whether it reads the partition's own feed, and so may be shown one day.</summary>
     internal bool IsWhole => build.Feed is null;
 
-    internal IProjectionRunner Runner => job.Runner;
+    internal ProjectionRunner Runner => job.Runner;
 
     internal RunnerJob Job => job;
 

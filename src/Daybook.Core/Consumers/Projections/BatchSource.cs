@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Projections;
 
 /// <summary>
@@ -26,13 +28,39 @@ internal abstract class BatchSource(RunnerSetup setup)
     public virtual bool HasBatch => false;
 
     /// <summary>Whether the last read left records behind because its batch was full.</summary>
-    public abstract bool WasCut { get; }
+    public virtual bool WasCut => false;
 
     /// <summary>The events of the last read; null if that batch must be stored even without any.</summary>
-    public abstract IReadOnlyList<ProjectedEvent>? Passable { get; }
+    public virtual IReadOnlyList<ProjectedEvent>? Passable => null;
 
-    /// <inheritdoc cref="IProjectionRunner.Statuses"/>
+    /// <inheritdoc cref="ProjectionRunner.Statuses"/>
     public virtual IEnumerable<ProjectionStatus> Statuses => [Status.Current];
+
+    /// <summary>The progress of a consumer that finishes events after their batch was applied; null for any other.</summary>
+    public virtual (JournalOffset Checkpoint, int Skipped)? Finished => null;
+
+    /// <summary>The coordination record that counts its attempts.</summary>
+    public virtual string AttemptsKeyOn(PartitionId partition) =>
+        AttemptsState.KeyOf(setup.Writer.Projection, setup.Writer.Build, partition);
+
+    /// <summary>Adds what only the source knows to a status.</summary>
+    public virtual ProjectionStatus Describe(ProjectionStatus status) => status;
+
+    /// <summary>What its job does during a step; null if it has no work.</summary>
+    public virtual string? ActivityOf(RunnerAct act) => act switch
+    {
+        RunnerAct.Read => Unapplied > 0 ? "reading events" : null,
+        RunnerAct.Apply => "applying events",
+        RunnerAct.TellCaughtUp => "recording that it has caught up",
+        _ => "claiming its checkpoint",
+    };
+
+    /// <summary>Called after each attempt to start.</summary>
+    public virtual void NoteStart(Exception? failure)
+    {
+        if (setup.Build.IsCurrent)
+            setup.Context.Claims?.Tried(setup.Writer, failure);
+    }
 
     /// <summary>Called before the first step.</summary>
     /// <returns>The token for the steps.</returns>
@@ -64,14 +92,19 @@ internal abstract class BatchSource(RunnerSetup setup)
     /// <summary>Called after the last step. Never throws.</summary>
     public abstract ValueTask EndAsync();
 
-    /// <inheritdoc cref="IProjectionRunner.WaitForAsync"/>
+    /// <summary>Called last, even if it never ran. Can be repeated.</summary>
+    public virtual void Close()
+    {
+    }
+
+    /// <inheritdoc cref="ProjectionRunner.WaitForAsync"/>
     public virtual Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
         Status.WaitForAsync(position.Offset, cancellationToken);
 
-    /// <inheritdoc cref="IProjectionRunner.WaitUntilReleasedAsync"/>
+    /// <inheritdoc cref="ProjectionRunner.WaitUntilReleasedAsync"/>
     public virtual Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
         WaitForAsync(position, cancellationToken);
 
-    /// <inheritdoc cref="IProjectionRunner.Resume"/>
+    /// <inheritdoc cref="ProjectionRunner.Resume"/>
     public virtual void Resume(Position? skip) => Status.Resume(skip?.Offset);
 }

@@ -21,13 +21,13 @@ internal sealed class PartitionBatches : BatchSource
     internal PartitionBatches(RunnerSetup setup, IEventFeed feed, TailReader? tail)
         : base(setup)
     {
-        var (context, machine, guard, completeness) = (setup.Context, setup.Machine, setup.Guard, setup.Completeness);
+        var context = setup.Context;
         var isMirror = EventAudience.In(context, setup.Writer.Projection.Name).Mirror is not null;
         (_writer, _bounds) = (setup.Writer, CheckpointBounds.On(feed));
         _feed = setup.Build.Feed?.Invoke(isMirror && feed is PartitionFeed owned ? new KeptFeed(owned) : feed) ?? feed;
-        _reader = new RunnerReader(_writer, _feed, tail, context, machine, () => setup.Pace) { Guard = guard, Completeness = completeness };
+        _reader = new RunnerReader(setup, _feed, tail);
         _documents = new DocumentMemory(_writer, context.HolderOf(_writer.Projection.Name));
-        Status = new RunnerStatus(_writer, _feed, context, machine) { Guard = guard, Completeness = completeness };
+        Status = new RunnerStatus(this, _feed);
     }
 
     public override RunnerStatus Status { get; }
@@ -75,10 +75,7 @@ internal sealed class PartitionBatches : BatchSource
     {
         if (await _reader.ReadAsync(Next, wait, stop).ConfigureAwait(false) is not { } read)
             return new RunnerInput.Paused();
-        _last = read;
-        return new RunnerInput.BatchRead(
-            new OffsetCheckpoint(read.Next), read.Next >= read.Head, read.Poison,
-            static failed => new OffsetCheckpoint(failed.Position.Offset));
+        return (_last = read).ToInput();
     }
 
     public override void PassOver()

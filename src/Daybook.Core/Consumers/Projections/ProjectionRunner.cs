@@ -3,93 +3,114 @@ using Daybook.Jobs;
 namespace Daybook.Projections;
 
 /// <summary>
-/// Drives one build of a projection: carries out the steps of <see cref="RunnerMachine"/> in order, one at a time. Its
+/// Drives a build of a projection or a side effect: carries out the steps of <see cref="RunnerMachine"/>, one at a time. Its
 /// <see cref="BatchSource"/> reads and stores the batches, and other threads reach it through a <see cref="RunnerStatus"/>.
 /// </summary>
-internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
+internal sealed class ProjectionRunner(BatchSource source)
 {
     private readonly RunnerSetup _setup = source.Setup;
     private readonly RunnerStatus _status = source.Status;
-    private readonly RunnerRetries _retries = new(source);
+    private readonly ActiveFailures _failures = source.Status.Failures;
+    private ActiveFailure? _failure;
     private volatile RoundMember? _member;
 
+    /// <summary>Null where the sink is not checked for lost commits.</summary>
     public CheckpointGuard? Guard => _setup.Guard;
 
+    /// <summary>Null for anything but a read model of the application in a book.</summary>
     public Completeness? Completeness => _setup.Completeness;
 
     public ProjectionStatus Status => _status.Current;
 
+    /// <summary>The status on each partition that it reads.</summary>
     public IEnumerable<ProjectionStatus> Statuses => source.Statuses;
 
+    /// <summary>True from just before the sink is notified that the end of the journal was reached.</summary>
     public bool HasCaughtUp => _setup.HasCaughtUp;
 
-    public bool HasWork => source.Unapplied > 0 || Guard is { IsRecheckDue: true };
+    public bool HasWork => source.ActivityOf(RunnerAct.Read) is not null || Guard is { IsRecheckDue: true };
+
+    private bool MustStop => _failures.Worst?.State == ProjectionState.Stopped;
 
     /// <summary>A runner that is catching up or retrying writes each batch at once, and alone.</summary>
     private RoundMember? MemberNow => _setup.Machine.State == ProjectionState.Running ? _member : null;
 
+    /// <summary>Completes when the record at a position has been applied; fails when it cannot be for now.</summary>
     public Task WaitForAsync(Position position, CancellationToken cancellationToken) => source.WaitForAsync(position, cancellationToken);
 
+    /// <summary>Completes when the runner could start again without the record at a position and all before it.</summary>
     public Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
         source.WaitUntilReleasedAsync(position, cancellationToken);
 
-    public void Resume(Position? skip)
+    /// <summary>Retries what is parked, or skips the event at a position.</summary>
+    public void Resume(Position? skip) => source.Resume(skip);
+
+    public void ResumeAfterTruncation()
     {
-        if (skip is null && Status.State == ProjectionState.Parked)
-            _retries.NoteResumed();
-        source.Resume(skip);
+        if (_status.Published.Code == ErrorCode.Truncated)
+            _failures.TryResume(null);
     }
 
-    public void ResumeAfterTruncation() => _status.ResumeAfterTruncation();
-
+    /// <summary>Readers have begun or ceased to see its build.</summary>
     public void Follow(ProjectionBuild build)
     {
         _setup.Build = build;
         _member?.Wake();
     }
 
+    /// <summary>Runs until a later owner takes over, the feed ends or the token is cancelled. Call it once.</summary>
     public async Task RunAsync(Job job, CancellationToken stop)
     {
-        _status.Report = new RunnerReport(source, job.Progress);
-        _status.Report.Begin(RunnerAct.Start);
+        _status.Report = new RunnerReport(source, job);
+        _status.Refresh();
         using var member = _member = RoundMember.Of(source);
-        var running = source.Begin(stop);
+        var running = _setup.Ending = source.Begin(stop);
         try
         {
             await DriveAsync(running, stop).ConfigureAwait(false);
         }
         finally
         {
-            await _retries.EndAsync().ConfigureAwait(false);
             await source.EndAsync().ConfigureAwait(false);
+            await _failures.Retries.EndAsync().ConfigureAwait(false);
         }
     }
 
+    /// <summary>Shows it as stopped, and fails the waits for it. It must not be running. Can be repeated.</summary>
     public void End()
     {
+        source.Close();
         _status.End();
         Guard?.End(_status.Published);
     }
 
     private async Task DriveAsync(CancellationToken running, CancellationToken stop)
     {
-        for (var step = RunnerMachine.First; step.Act != RunnerAct.Stop;)
+        for (var step = RunnerMachine.First; !MustStop;)
         {
             var input = await TryAsync(step, running).ConfigureAwait(false);
-            if (input is RunnerInput.Failed && stop.IsCancellationRequested)
+            if (input is RunnerInput.Failed && (stop.IsCancellationRequested || MustStop))
                 break;
-            if (step.Act == RunnerAct.Start && _setup.Build.IsCurrent)
-                _setup.Context.Claims?.Tried(_setup.Writer, (input as RunnerInput.Failed)?.Error);
-            step = _setup.Machine.On(input);
-            if (IsParkedAtTentativeNotice())
-                step = _setup.Machine.On(new RunnerInput.Resumed(Skip: false));
+            if (step.Act == RunnerAct.Start)
+                source.NoteStart((input as RunnerInput.Failed)?.Error);
+            step = Decide(input);
             if (step.Act != RunnerAct.Apply)
                 _member?.Withdraw();
             var closedRounds = _setup.Context.Rounds?.Closed ?? 0; // read before waiters are released and can send again
-            _status.Publish(step);
-            _retries.Observe(input);
+            _status.Publish(step.Act);
             Guard?.Observe(input, _status.Published, closedRounds);
         }
+    }
+
+    private RunnerStep Decide(RunnerInput input)
+    {
+        var (machine, step) = (_setup.Machine, _setup.Machine.On(input));
+        if (machine.HasRecovered)
+            _failures.Clear(ActiveFailures.Runner, machine.Checkpoint.Sum.Plus(input is RunnerInput.CaughtUpTold ? 1 : 0));
+        if (step.Act == RunnerAct.Wait && IsParkedAtTentativeNotice())
+            return machine.On(new RunnerInput.Resumed(Skip: false));
+        _failure = step.Act == RunnerAct.Wait ? _failures.Add(ActiveFailures.Runner, machine.Error!, machine.Checkpoint.Sum) : null;
+        return step;
     }
 
     /// <summary>If so, the next read leaves the notice out.</summary>
@@ -114,7 +135,7 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
         }
         catch (Exception error)
         {
-            return new RunnerInput.Failed(source.CauseOf(error), _setup.Random.NextDouble());
+            return new RunnerInput.Failed(source.CauseOf(error));
         }
         finally
         {
@@ -125,8 +146,6 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
     private async ValueTask<RunnerInput> PerformAsync(RunnerStep step, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        if (step.Act is RunnerAct.Pause or RunnerAct.Park)
-            await source.ReleaseAsync().ConfigureAwait(false);
         switch (step.Act)
         {
             case RunnerAct.Start:
@@ -144,11 +163,19 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
                 foreach (var partition in source.Partitions)
                     await _setup.Writer.CaughtUpAsync(partition, source.Epoch, stop).ConfigureAwait(false);
                 return new RunnerInput.CaughtUpTold();
-            case RunnerAct.Pause:
-                await _setup.Context.Scheduler.DelayAsync(step.Pause, _setup.Context.Time, stop).ConfigureAwait(false);
-                return new RunnerInput.Paused();
             default:
-                return await _retries.ParkAsync(stop).ConfigureAwait(false);
+                return await WaitAsync(_failure!, stop).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>A parked runner also starts again when its sink may have lost commits.</summary>
+    private async ValueTask<RunnerInput> WaitAsync(ActiveFailure failure, CancellationToken stop)
+    {
+        await source.ReleaseAsync().ConfigureAwait(false);
+        var (waiting, isParked) = (_failures.WaitAsync(failure).AsTask(), failure.State == ProjectionState.Parked);
+        if (isParked && Guard is not null && !await Guard.WaitAsync(waiting.WaitAsync, stop).ConfigureAwait(false))
+            failure.Resumed.TrySetResult(true);
+        var resumption = await waiting.ConfigureAwait(false);
+        return isParked ? new RunnerInput.Resumed(resumption == Resumption.Skipped) : new RunnerInput.Paused();
     }
 }

@@ -42,6 +42,8 @@ internal sealed record ProjectionRunnerContext(
     internal MemoryHolder HolderOf(string consumer, bool isPaced = false) =>
         Memory.Holder(isPaced ? $"rebuild/{consumer}" : $"consumer/{consumer}");
 
+    internal bool IsOverdue(TimeSpan trouble) => trouble > Options.OverdueAfter;
+
     /// <returns>False if the job did not stop in time, and was abandoned.</returns>
     internal async ValueTask<bool> TryStopAsync(Job job)
     {

@@ -12,6 +12,9 @@ internal sealed record DecodedBatch(JournalOffset Next, JournalOffset Head, List
 
     /// <summary>The events that an operator had skipped.</summary>
     internal List<RecordedEvent> Skipped { get; } = [];
+
+    internal RunnerInput.BatchRead ToInput() =>
+        new(new OffsetCheckpoint(Next), Next >= Head, Poison, static failed => new OffsetCheckpoint(failed.Position.Offset));
 }
 
 /// <summary>

@@ -1,35 +1,36 @@
-using Daybook.Scheduling;
-
 namespace Daybook.Projections;
 
 /// <summary>
-/// What the runner of a projection does next, as a pure state machine: input in, one step out. Invariants:
+/// What the runner of a consumer does next, as a pure state machine: input in, one step out. Invariants:
 /// the checkpoint never goes back but through <see cref="RunnerInput.Started"/>; a step never passes an event that failed, unless a
 /// person had that one event skipped; after a failure that may have been applied, the next step is a start.
 /// </summary>
-internal sealed class RunnerMachine(ProjectionId projection, PartitionId partition, ProjectionOptions options)
+internal sealed class RunnerMachine(ProjectionId projection, PartitionId partition)
 {
     private readonly HashSet<(StreamId Stream, StreamVersion Version, Position Position)> _skip = [];
     private RunnerInput.BatchRead? _read;
     private PoisonEventException? _poison;
     private bool _reachedHead;
     private int _skippedBefore;
-    private int _unknownFailures;
 
-    internal ProjectionState State { get; private set; } = ProjectionState.Starting;
+    /// <summary>Starting, catching up or running, whatever has failed since.</summary>
+    internal ProjectionState Phase { get; private set; } = ProjectionState.Starting;
+
+    internal ProjectionState State => Error is null ? Phase : ProjectionState.Retrying;
 
     internal IProjectionCheckpoint Checkpoint { get; private set; } = new OffsetCheckpoint(default);
 
     internal Exception? Error { get; private set; }
 
-    internal int FailedAttempts { get; private set; }
+    /// <summary>Whether the last input has shown progress, so that a further failure is a new one.</summary>
+    internal bool HasRecovered { get; private set; }
 
     /// <summary>What the sink has recorded as skipped, and what it will with the next batch.</summary>
     internal int Skipped => _skippedBefore + _skip.Count;
 
     internal static RunnerStep First => new(RunnerAct.Start);
 
-    internal RecordedEvent? ParkedAt => State == ProjectionState.Parked ? (Error as PoisonEventException)?.Recorded : null;
+    internal RecordedEvent? ParkedAt => (Error as PoisonEventException)?.Recorded;
 
     internal bool SkipsAny => _skip.Count > 0;
 
@@ -42,17 +43,21 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
         return recorded => copy.Count > 0 && copy.Contains(KeyOf(recorded));
     }
 
-    internal RunnerStep On(RunnerInput input) => input switch
+    internal RunnerStep On(RunnerInput input)
     {
-        RunnerInput.Started started => OnStarted(started),
-        RunnerInput.BatchRead read => OnBatchRead(read),
-        RunnerInput.Applied => OnApplied(),
-        RunnerInput.CaughtUpTold => OnCaughtUpTold(),
-        RunnerInput.Paused => new RunnerStep(RunnerAct.Start),
-        RunnerInput.Resumed resumed => OnResumed(resumed),
-        RunnerInput.Failed failed => OnFailed(failed),
-        _ => throw new ArgumentOutOfRangeException(nameof(input)),
-    };
+        HasRecovered = false;
+        return input switch
+        {
+            RunnerInput.Started started => OnStarted(started),
+            RunnerInput.BatchRead read => OnBatchRead(read),
+            RunnerInput.Applied => OnApplied(),
+            RunnerInput.CaughtUpTold => OnCaughtUpTold(),
+            RunnerInput.Paused => First,
+            RunnerInput.Resumed resumed => OnResumed(resumed),
+            RunnerInput.Failed failed => failed.Error is PoisonEventException poison ? UpTo(poison) : Fail(failed.Error),
+            _ => throw new ArgumentOutOfRangeException(nameof(input)),
+        };
+    }
 
     private RunnerStep OnStarted(RunnerInput.Started started)
     {
@@ -64,7 +69,7 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
         Checkpoint = started.Checkpoint;
         DropPassedSkips();
         if (started.LostFrom is { } head)
-            return Park(ProjectionErrors.BeyondHead(projection, partition, Checkpoint[partition], head));
+            return Fail(ProjectionErrors.BeyondHead(projection, partition, Checkpoint[partition], head));
         return started.IsAtEnd ? TellCaughtUp() : Read();
     }
 
@@ -81,7 +86,7 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
         Recovered();
         _skippedBefore += DropPassedSkips();
         if (_poison is not null)
-            return Park(_poison);
+            return Fail(_poison);
         return isAtEnd && !_reachedHead ? TellCaughtUp() : Read();
     }
 
@@ -96,54 +101,27 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     {
         if (resumed.Skip && ParkedAt is { } recorded)
             _skip.Add(KeyOf(recorded));
-        _poison = null;
-        Recovered();
-        State = ProjectionState.Starting;
-        return new RunnerStep(RunnerAct.Start);
-    }
-
-    private RunnerStep OnFailed(RunnerInput.Failed failed)
-    {
-        if (failed.Error is PoisonEventException poison)
-            return UpTo(poison);
-        switch (ProjectionFailures.Of(failed.Error))
-        {
-            case FailureKind.Stop:
-                (State, Error) = (ProjectionState.Stopped, failed.Error);
-                return new RunnerStep(RunnerAct.Stop);
-            case FailureKind.Park:
-            case FailureKind.RetryThenPark when ++_unknownFailures >= options.AttemptsBeforeParking:
-                return Park(failed.Error);
-            default:
-                return PauseAfter(failed);
-        }
+        (_poison, Error, Phase) = (null, null, ProjectionState.Starting);
+        return First;
     }
 
     private RunnerStep UpTo(PoisonEventException poison)
     {
         if (_read?.Before(poison.Recorded) is not { } before || before.Sum <= Checkpoint.Sum || before.Sum >= _read.Next.Sum)
-            return Park(poison);
+            return Fail(poison);
         (_read, _poison) = (_read with { Next = before }, poison);
         return new RunnerStep(RunnerAct.Apply, before);
     }
 
-    private RunnerStep PauseAfter(RunnerInput.Failed failed)
+    private RunnerStep Fail(Exception error)
     {
-        (State, Error) = (ProjectionState.Retrying, failed.Error);
-        var backoff = new Backoff(options.FirstRetryDelay, options.MaxRetryDelay);
-        return new RunnerStep(RunnerAct.Pause, Pause: backoff.After(++FailedAttempts, failed.Jitter));
-    }
-
-    private RunnerStep Park(Exception error)
-    {
-        (State, Error) = (ProjectionState.Parked, error);
-        return new RunnerStep(RunnerAct.Park);
+        Error = error;
+        return new RunnerStep(RunnerAct.Wait);
     }
 
     private RunnerStep Read()
     {
-        if (FailedAttempts == 0)
-            State = _reachedHead ? ProjectionState.Running : ProjectionState.CatchingUp;
+        Phase = _reachedHead ? ProjectionState.Running : ProjectionState.CatchingUp;
         return new RunnerStep(RunnerAct.Read);
     }
 
@@ -154,5 +132,5 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     private static (StreamId, StreamVersion, Position) KeyOf(RecordedEvent recorded) =>
         (recorded.Stream, recorded.Version, recorded.Position);
 
-    private void Recovered() => (FailedAttempts, _unknownFailures, Error) = (0, 0, null);
+    private void Recovered() => (HasRecovered, Error) = (true, null);
 }

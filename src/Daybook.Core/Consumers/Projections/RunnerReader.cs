@@ -4,40 +4,35 @@ using Daybook.Core.Partition;
 namespace Daybook.Projections;
 
 /// <summary>Reads and decodes the batches of one runner, from the shared tail or the feed, and one batch ahead during a catch-up.</summary>
-/// <param name="writer">Whose batches they are.</param>
+/// <param name="setup">Whose batches they are.</param>
 /// <param name="feed">What it reads.</param>
 /// <param name="tail">Its place in what others read of the same feed; null when it reads alone.</param>
-/// <param name="context">What it shares with other runners.</param>
-/// <param name="machine">Knows which events to skip.</param>
-/// <param name="paceNow">What slows the runner down at the moment; null for nothing.</param>
-internal sealed class RunnerReader(
-    IProjectionWriter writer, IEventFeed feed, TailReader? tail, ProjectionRunnerContext context, RunnerMachine machine,
-    Func<ProjectionPace?> paceNow)
+internal sealed class RunnerReader(RunnerSetup setup, IEventFeed feed, TailReader? tail)
 {
     private const int MostLoggedTypes = 100;
 
-    private readonly EventAudience _audience = EventAudience.In(context, writer.Projection.Name);
+    private readonly ProjectionRunnerContext _context = setup.Context;
+    private readonly RunnerMachine _machine = setup.Machine;
+    private readonly ProjectionId _consumer = setup.Writer.Projection;
     private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
     private readonly ReadAhead _ahead = new();
     private readonly Lock _lock = new();
-    private readonly BatchMemory _usual = new(context.HolderOf(writer.Projection.Name), feed, parts: 16);
-    private readonly BatchMemory _small = new(context.HolderOf(writer.Projection.Name), feed, parts: 64);
-    private BatchMemory? _paced;
+    private BatchMemory? _usual, _small, _paced;
     private BatchLease? _lease;
 
-    /// <inheritdoc cref="IProjectionRunner.Guard"/>
-    internal CheckpointGuard? Guard { get; init; }
+    internal EventAudience Audience { get; init; } = EventAudience.In(setup.Context, setup.Writer.Projection.Name);
 
-    /// <inheritdoc cref="IProjectionRunner.Completeness"/>
-    internal Completeness? Completeness { get; init; }
+    /// <summary>Limits for a consumer that keeps a batch for long. It reads nothing ahead.</summary>
+    internal (int Records, int Parts)? Limit { get; init; }
 
     /// <inheritdoc cref="BatchSource.WasCut"/>
     internal bool WasCut { get; private set; }
 
     /// <summary>A paced build keeps a batch of every partition while they take turns. Large documents need room of their own.</summary>
-    private BatchMemory MemoryNow => paceNow() is not null
-        ? _paced ??= new(context.HolderOf(writer.Projection.Name, isPaced: true), feed, parts: 64)
-        : writer is IGroupedWriter { Weight.BytesPerEvent: > 0 } ? _small : _usual;
+    private BatchMemory MemoryNow => setup.Pace is not null
+        ? _paced ??= new(_context.HolderOf(_consumer.Name, isPaced: true), feed, parts: 64)
+        : setup.Writer is IGroupedWriter { Weight.BytesPerEvent: > 0 } ? _small ??= new(_context.HolderOf(_consumer.Name), feed, parts: 64)
+        : _usual ??= new(_context.HolderOf(_consumer.Name), feed, Limit?.Parts ?? 16);
 
     /// <summary>Discards what was read ahead, because the runner starts again.</summary>
     internal void Reset() => _ahead.Drop();
@@ -51,26 +46,26 @@ internal sealed class RunnerReader(
     {
         Release();
         var lease = _lease = BatchLease.Begin();
-        if (Guard is not null && feed.Head <= from)
+        if (setup.Guard is { } guard && feed.Head <= from)
         {
             DecodedBatch? next = null;
-            await Guard.WaitAsync(async token => next = await FetchAsync(from, lease, machine.Skips, token).ConfigureAwait(false), wait)
+            await guard.WaitAsync(async token => next = await FetchAsync(from, lease, _machine.Skips, token).ConfigureAwait(false), wait)
                 .ConfigureAwait(false);
             return next;
         }
-        var pace = paceNow();
+        var pace = setup.Pace;
         if (pace is not null)
             _ahead.Drop(); // from before the build got a pace
         if (pace is not null && feed.Head > from) // before its turn, which others need to release their memory
-            await MemoryNow.ReserveAsync(lease, from, context.Options.BatchRecords, stop).ConfigureAwait(false);
+            await MemoryNow.ReserveAsync(lease, from, _context.Options.BatchRecords, stop).ConfigureAwait(false);
         var read = pace is not null && feed.Head > from
-            ? await pace.RunAsync(() => FetchAsync(from, lease, machine.Skips, stop), stop).ConfigureAwait(false)
-            : await (_ahead.Take(from, lease) ?? FetchAsync(from, lease, machine.Skips, feed.Head <= from ? wait : stop))
+            ? await pace.RunAsync(() => FetchAsync(from, lease, _machine.Skips, stop), stop).ConfigureAwait(false)
+            : await (_ahead.Take(from, lease) ?? FetchAsync(from, lease, _machine.Skips, feed.Head <= from ? wait : stop))
                 .ConfigureAwait(false);
         // A batch after which a person wants an event skipped is decoded when its turn has come.
-        if (pace is null && read.Poison is null && !machine.SkipsAny
-            && feed.Head.Value - read.Next.Value >= context.Options.BatchRecords
-            && MemoryNow.TryReserve(read.Next, context.Options.RecordsOf(feed.Head.Value - read.Next.Value)) is { } spare)
+        if (pace is null && Limit is null && read.Poison is null && !_machine.SkipsAny
+            && feed.Head.Value - read.Next.Value >= _context.Options.BatchRecords
+            && MemoryNow.TryReserve(read.Next, _context.Options.RecordsOf(feed.Head.Value - read.Next.Value)) is { } spare)
             _ahead.Start(read.Next, spare, FetchAsync(read.Next, spare, static _ => false, stop));
         return read;
     }
@@ -86,49 +81,50 @@ internal sealed class RunnerReader(
         JournalOffset from, BatchLease lease, Func<RecordedEvent, bool> skips, CancellationToken stop)
     {
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
-        await context.Scheduler.YieldAsync().ConfigureAwait(false);
+        await _context.Scheduler.YieldAsync().ConfigureAwait(false);
         var (head, memory) = (feed.Head, MemoryNow);
-        var records = paceNow() is null ? context.Options.RecordsOf(head.Value - from.Value) : context.Options.BatchRecords;
+        var records = setup.Pace is null && Limit is null ? _context.Options.RecordsOf(head.Value - from.Value)
+            : Math.Min(_context.Options.BatchRecords, Limit?.Records ?? int.MaxValue);
         // The tail has all events, so a reader that can skip uses it only once it has caught up.
-        var ranges = _audience.Ranges;
-        if (tail is not null && paceNow() is null && !machine.SkipsAny
-            && (ranges is null || head <= from || machine.State == ProjectionState.Running)
+        var ranges = Audience.Ranges;
+        if (tail is not null && setup.Pace is null && !_machine.SkipsAny
+            && (ranges is null || head <= from || _machine.State == ProjectionState.Running)
             && await tail.ReadAsync(from, records, lease, stop).ConfigureAwait(false) is { } shared)
         {
-            shared.Events.RemoveAll(projected => !_audience.MayGet(projected.Recorded) || context.Decoder.IsDeleted(projected.Recorded));
+            shared.Events.RemoveAll(projected => !Audience.MayGet(projected.Recorded) || _context.Decoder.IsDeleted(projected.Recorded));
             WasCut = tail.WasCut;
             await memory.CountSharedAsync(lease, shared, stop).ConfigureAwait(false);
             return Sifted(shared);
         }
         var limit = await memory.ReserveAsync(lease, from, records, stop).ConfigureAwait(false);
-        var batch = _audience.Narrow(memory.Count(lease, ranges is null
+        var batch = Audience.Narrow(memory.Count(lease, ranges is null
             ? await ReadFeedAsync(from, limit, null, stop).ConfigureAwait(false)
             : await RangeFilter.ReadAsync(ranges, filter => ReadFeedAsync(from, limit, filter, stop)).ConfigureAwait(false)));
         WasCut = memory.WasCut;
         if (batch.First != from || batch.Next <= from)
             throw new InvalidOperationException(
                 $"The feed of partition {feed.Partition} was read from {from} but returned {batch.First} to {batch.Next}.");
-        var decoder = _audience.Mirror ?? context.Decoder;
+        var decoder = Audience.Mirror ?? _context.Decoder;
         await decoder.PrepareAsync(batch.Events, stop).ConfigureAwait(false);
-        return Sifted(BatchDecoder.Decode(batch, head, writer.Projection.Name, decoder, skips, StaysUndecoded));
+        return Sifted(BatchDecoder.Decode(batch, head, _consumer.Name, decoder, skips, StaysUndecoded));
     }
 
-    private DecodedBatch Sifted(DecodedBatch batch) => _audience.Sift(batch, writer.Projection.Name, context.Logger);
+    private DecodedBatch Sifted(DecodedBatch batch) => Audience.Sift(batch, _consumer.Name, _context.Logger);
 
     private ValueTask<FeedBatch> ReadFeedAsync(JournalOffset from, ReadLimit limit, RangeFilter? filter, CancellationToken stop) =>
-        Completeness is not null ? Completeness.ReadAsync(from, limit, filter, stop)
+        setup.Completeness is { } completeness ? completeness.ReadAsync(from, limit, filter, stop)
         : feed is PartitionFeed owned ? owned.ReadFilteredAsync(from, limit, filter, stop)
         : feed.ReadAsync(from, limit.Records, stop);
 
     private bool StaysUndecoded(RecordedEvent recorded)
     {
-        if (!_audience.GetsUndecoded(recorded, context.Decoder))
+        if (!Audience.GetsUndecoded(recorded, _context.Decoder))
             return false;
         bool isFirst;
         lock (_lock)
             isFirst = _undecoded.Count < MostLoggedTypes && _undecoded.Add(recorded.Type);
         if (isFirst)
-            context.Logger.Undecoded(writer.Projection.Label, recorded.Type, recorded.Position);
+            _context.Logger.Undecoded(_consumer.Label, recorded.Type, recorded.Position);
         return true;
     }
 }

@@ -23,15 +23,18 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
 
     public Random Random => random;
 
-    public RunnerMachine Machine { get; } = new(build.Writer.Projection, partition, context.Options);
+    public RunnerMachine Machine { get; } = new(build.Writer.Projection, partition);
 
-    /// <inheritdoc cref="IProjectionRunner.Guard"/>
+    /// <summary>Cancelled when the host stops, or the run cannot continue. Set before the first step.</summary>
+    public CancellationToken Ending { get; set; }
+
+    /// <inheritdoc cref="ProjectionRunner.Guard"/>
     public CheckpointGuard? Guard { get; init; }
 
-    /// <inheritdoc cref="IProjectionRunner.Completeness"/>
+    /// <inheritdoc cref="ProjectionRunner.Completeness"/>
     public Completeness? Completeness { get; init; }
 
-    /// <inheritdoc cref="IProjectionRunner.HasCaughtUp"/>
+    /// <inheritdoc cref="ProjectionRunner.HasCaughtUp"/>
     public bool HasCaughtUp
     {
         get => _hasCaughtUp;

@@ -1,5 +1,5 @@
 using Daybook.Core.Partition;
-using Daybook.Scheduling;
+using Daybook.Reactions;
 using static Daybook.Projections.RunnerErrors;
 
 namespace Daybook.Projections;
@@ -10,32 +10,30 @@ namespace Daybook.Projections;
 /// </summary>
 internal sealed class RunnerStatus
 {
-    private readonly IProjectionWriter _writer;
+    private readonly BatchSource _source;
+    private readonly RunnerSetup _setup;
     private readonly IEventFeed _feed;
-    private readonly ProjectionRunnerContext _context;
-    private readonly RunnerMachine _machine;
     private readonly CheckpointWaiters _waiters;
     private readonly Lock _lock = new();
-    private Promise<bool>? _parked;
-    private Task<bool> _resumed = Task.FromResult(false);
-    private long _troubledSince;
-    private ProjectionStatus _status;
+    private (RunnerAct Act, ProjectionState Phase, JournalOffset Checkpoint, int Skipped) _step =
+        (RunnerAct.Start, ProjectionState.Starting, default, 0);
+    private volatile Snapshot _now;
     private volatile IProjectionCheckpoint? _passed;
     private volatile Action? _waitBegun;
 
-    internal RunnerStatus(IProjectionWriter writer, IEventFeed feed, ProjectionRunnerContext context, RunnerMachine machine)
+    internal RunnerStatus(BatchSource source, IEventFeed feed)
     {
-        (_writer, _feed, _context, _machine) = (writer, feed, context, machine);
-        _waiters = new CheckpointWaiters(context.Scheduler);
-        _status = Snapshot();
-        _troubledSince = context.Time.GetTimestamp();
+        (_source, _setup, _feed) = (source, source.Setup, feed);
+        _waiters = new CheckpointWaiters(_setup.Context.Scheduler);
+        _now = new Snapshot(ProjectionState.Starting, default, 0, null, _setup.Context.Time.GetTimestamp());
+        Attempts = new(source.AttemptsKeyOn(feed.Partition), feed.Epoch, _setup.Context, () => _now.Checkpoint, () => _setup.Ending);
+        Failures = new ActiveFailures(_setup.Writer.Projection, feed.Partition, Attempts, _setup.Random);
+        Failures.Changed += Refresh;
     }
 
-    /// <inheritdoc cref="IProjectionRunner.Guard"/>
-    internal CheckpointGuard? Guard { get; init; }
+    internal AttemptScope Attempts { get; }
 
-    /// <inheritdoc cref="IProjectionRunner.Completeness"/>
-    internal Completeness? Completeness { get; init; }
+    internal ActiveFailures Failures { get; }
 
     /// <summary>What <see cref="PassedAsync"/> waits for instead of the checkpoint; null for the checkpoint.</summary>
     internal Func<JournalOffset>? Progress { get; init; }
@@ -62,21 +60,21 @@ internal sealed class RunnerStatus
     }
 
     /// <summary>The status as the runner last published it.</summary>
-    internal ProjectionStatus Published => _status;
+    internal ProjectionStatus Published => StatusOf(_now);
 
     /// <summary>The published status, with what has changed since.</summary>
     internal ProjectionStatus Current
     {
         get
         {
-            var (passed, status) = (_passed, Volatile.Read(ref _status));
-            var overdue = IsTroubled(status.State)
-                && _context.Time.GetElapsedTime(Volatile.Read(ref _troubledSince)) > _context.Options.OverdueAfter;
+            var (passed, status) = (_passed, Published);
             var checkpoint = passed?.Sum > status.Checkpoint ? passed!.Sum : status.Checkpoint;
-            status = status with { Checkpoint = Guard?.Limit(checkpoint) ?? checkpoint, Head = _feed.Head, IsOverdue = overdue };
-            return Completeness?.Describe(status) ?? status;
+            status = status with { Checkpoint = Guard?.Limit(checkpoint) ?? checkpoint };
+            return _setup.Completeness?.Describe(status) ?? status;
         }
     }
+
+    private CheckpointGuard? Guard => _setup.Guard;
 
     /// <summary>A batch that ends the wait has just checked the sink. A checkpoint from before the call may have been lost since.</summary>
     internal Task WaitForAsync(JournalOffset offset, CancellationToken cancellationToken)
@@ -104,66 +102,40 @@ internal sealed class RunnerStatus
     internal async Task ConfirmAsync(JournalOffset offset, CancellationToken cancellationToken)
     {
         if (Guard is not null && await Guard.ConfirmAsync(offset, cancellationToken).ConfigureAwait(false) is { } halted)
-            throw Halted(halted, _machine.Error);
+            throw Halted(halted, _now.Worst?.Error);
     }
 
-    /// <summary>Sets a parked runner going.</summary>
-    /// <param name="skip">The position of the event to leave out; null to try it again.</param>
+    /// <inheritdoc cref="ActiveFailures.TryResume"/>
     internal void Resume(JournalOffset? skip)
     {
-        lock (_lock)
-        {
-            Unpark(skip);
-            ReleaseWaiters();
-        }
+        if (_now.State == ProjectionState.Stopped || !Failures.TryResume(skip))
+            throw Refused(Current, _now.State == ProjectionState.Parked ? $"is not parked at an event at offset {skip}" : "is not parked");
     }
 
-    /// <summary>Retries if the runner is parked at truncated records.</summary>
-    internal void ResumeAfterTruncation()
+    /// <summary>Shows the machine's state, and what the runner does next.</summary>
+    internal void Publish(RunnerAct next)
     {
+        var machine = _setup.Machine;
         lock (_lock)
-        {
-            if (_parked is not null && _status.Code == ErrorCode.Truncated)
-                Resume(null);
-        }
+            _step = (next, next == RunnerAct.Wait ? ProjectionState.Starting : machine.Phase, machine.Checkpoint.Sum, machine.Skipped);
+        Refresh();
     }
 
-    internal void ResumeIfParked()
+    /// <summary>Shows a change of the failures, or of the progress that is made between steps.</summary>
+    internal void Refresh()
     {
+        Snapshot before, now;
         lock (_lock)
         {
-            if (_parked is not null)
-                Resume(null);
-        }
-    }
-
-    internal async ValueTask<RunnerInput> ParkAsync(CancellationToken stop)
-    {
-        if (Guard is not null && !await Guard.WaitAsync(_resumed.WaitAsync, stop).ConfigureAwait(false))
-            ResumeIfParked();
-        return new RunnerInput.Resumed(await _resumed.WaitAsync(stop).ConfigureAwait(false));
-    }
-
-    internal void Publish(RunnerStep step)
-    {
-        var before = _status.State;
-        var status = Snapshot();
-        lock (_lock)
-        {
-            if (IsTroubled(status.State) && !IsTroubled(before))
-                Volatile.Write(ref _troubledSince, _context.Time.GetTimestamp());
-            if (step.Act == RunnerAct.Park)
-                _resumed = (_parked = new Promise<bool>(_context.Scheduler)).Task;
-            Volatile.Write(ref _status, status);
-            if (step.Act != RunnerAct.Apply)
+            (before, now) = (_now, _now = Take());
+            if (_step.Act != RunnerAct.Apply)
                 _passed = null;
-            Report?.Publish(step.Act, status);
+            if (_step.Phase != ProjectionState.Stopped)
+                Report?.Publish(_step.Act, now.Checkpoint, now.Worst);
             ReleaseWaiters();
         }
-        if (before != status.State || step.Act == RunnerAct.Pause)
-            _context.Logger.StateChanged(
-                status.Projection.Label, status.Partition, status.State, status.Checkpoint, status.Error,
-                ExceptionText.Readable(_machine.Error));
+        if (now is { Worst: null, State: not ProjectionState.Stopped } && now.State != before.State)
+            _setup.Context.Logger.StateChanged(_setup.Writer.Projection.Label, _feed.Partition, now.State, now.Checkpoint, null, null);
     }
 
     /// <summary>Completes the waits that progress has passed, and fails the others if it cannot move by itself.</summary>
@@ -171,55 +143,59 @@ internal sealed class RunnerStatus
     {
         lock (_lock)
         {
-            var checkpoint = Progress?.Invoke() ?? _status.Checkpoint;
-            var isHalted = _status.State == ProjectionState.Stopped || _parked is not null;
+            var (state, checkpoint, _, worst, _) = _now;
+            var isHalted = state == ProjectionState.Stopped || (state == ProjectionState.Parked && checkpoint >= worst!.Offset);
             // A checkpoint beyond its bound counts records that the journal has lost.
-            if (!isHalted || Progress is not null || checkpoint <= (CheckpointBounds.On(_feed)?.Of(_writer) ?? _feed.Head))
-                _waiters.Pass(checkpoint);
+            if (!isHalted || Progress is not null || _source.Finished is not null
+                || checkpoint <= (CheckpointBounds.On(_feed)?.Of(_setup.Writer) ?? _feed.Head))
+                _waiters.Pass(Progress?.Invoke() ?? checkpoint);
             if (isHalted)
-                _waiters.Halt(Halted(_status, _machine.Error));
+                _waiters.Halt(Halted(Published, worst?.Error));
         }
     }
 
     internal void End()
     {
         lock (_lock)
+            _step.Phase = ProjectionState.Stopped;
+        Refresh();
+    }
+
+    private Snapshot Take()
+    {
+        var (checkpoint, skipped) = _source.Finished ?? (_step.Checkpoint, _step.Skipped);
+        var worst = Failures.Worst is { } found && (_step.Phase != ProjectionState.Stopped || found.State == _step.Phase) ? found : null;
+        var state = worst?.State ?? _step.Phase;
+        if ((state, checkpoint, skipped) == (_now.State, _now.Checkpoint, _now.Skipped) && ReferenceEquals(worst, _now.Worst))
+            return _now;
+        var since = worst is { IsOfRunner: false } ? worst.Since
+            : IsTroubled(state) && !IsTroubled(_now.State) ? _setup.Context.Time.GetTimestamp()
+            : _now.TroubledSince;
+        return new Snapshot(state, checkpoint, skipped, worst, since);
+    }
+
+    private ProjectionStatus StatusOf(Snapshot now)
+    {
+        var (worst, isClosed) = (now.Worst, now is { State: ProjectionState.Stopped, Worst: null });
+        return _source.Describe(new ProjectionStatus
         {
-            _parked = null;
-            if (_machine.State != ProjectionState.Stopped)
-                Volatile.Write(ref _status,
-                    _status with { State = ProjectionState.Stopped, Error = "the host was stopped", Code = ErrorCode.Closed });
-            ReleaseWaiters();
-        }
+            Projection = _setup.Writer.Projection,
+            Partition = _feed.Partition,
+            Epoch = _feed.Epoch,
+            State = now.State,
+            Checkpoint = now.Checkpoint,
+            Head = _feed.Head,
+            Error = isClosed ? "the host was stopped" : worst?.Text,
+            Code = isClosed ? ErrorCode.Closed : (worst?.Error as DaybookException)?.Code,
+            ParkedAt = now.State == ProjectionState.Parked ? worst!.Recorded : null,
+            RetryingAt = now.State == ProjectionState.Retrying ? worst!.Recorded : null,
+            FailedAttempts = now.State == ProjectionState.Retrying ? worst!.Count.All : worst?.IsOfRunner == true ? worst.Count.All - 1 : 0,
+            Skipped = now.Skipped,
+            IsOverdue = IsTroubled(now.State) && _setup.Context.IsOverdue(_setup.Context.Time.GetElapsedTime(now.TroubledSince)),
+        });
     }
-
-    private void Unpark(JournalOffset? skip)
-    {
-        if (_parked is null)
-            throw Refused(Current, "is not parked");
-        if (skip is not null && _status.ParkedAt?.Position.Offset != skip)
-            throw Refused(Current, $"is not parked at an event at offset {skip}");
-        Volatile.Write(ref _troubledSince, _context.Time.GetTimestamp());
-        Volatile.Write(ref _status, _status with { State = ProjectionState.Starting, Error = null, Code = null, ParkedAt = null });
-        Report?.Begin(RunnerAct.Start);
-        _parked.TrySetResult(skip is not null);
-        _parked = null;
-    }
-
-    private ProjectionStatus Snapshot() => new()
-    {
-        Projection = _writer.Projection,
-        Partition = _feed.Partition,
-        Epoch = _feed.Epoch,
-        State = _machine.State,
-        Checkpoint = _machine.Checkpoint.Sum,
-        Head = _feed.Head,
-        Error = _machine.Error is { } error ? _context.Decoder.Redact(_machine.ParkedAt, ExceptionText.Of(error)) : null,
-        Code = (_machine.Error as DaybookException)?.Code,
-        ParkedAt = _machine.ParkedAt,
-        FailedAttempts = _machine.FailedAttempts,
-        Skipped = _machine.Skipped,
-    };
 
     private static bool IsTroubled(ProjectionState state) => state is ProjectionState.Starting or ProjectionState.Retrying;
+
+    private sealed record Snapshot(ProjectionState State, JournalOffset Checkpoint, int Skipped, ActiveFailure? Worst, long TroubledSince);
 }

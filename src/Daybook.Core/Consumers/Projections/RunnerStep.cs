@@ -1,6 +1,6 @@
 namespace Daybook.Projections;
 
-/// <summary>What the driver of a projection has to do next.</summary>
+/// <summary>What the driver of a consumer has to do next.</summary>
 internal enum RunnerAct
 {
     /// <summary>Claim the partition and read the checkpoint; answer <see cref="RunnerInput.Started"/>.</summary>
@@ -15,18 +15,12 @@ internal enum RunnerAct
     /// <summary>Notify the sink that the partition has caught up; answer <see cref="RunnerInput.CaughtUpTold"/>.</summary>
     TellCaughtUp,
 
-    /// <summary>Wait for the pause; answer <see cref="RunnerInput.Paused"/>, or <see cref="RunnerInput.Resumed"/> to skip.</summary>
-    Pause,
-
-    /// <summary>Wait for a person; answer <see cref="RunnerInput.Resumed"/>.</summary>
-    Park,
-
-    /// <summary>End.</summary>
-    Stop,
+    /// <summary>Wait out the failure; answer <see cref="RunnerInput.Paused"/> or <see cref="RunnerInput.Resumed"/>.</summary>
+    Wait,
 }
 
 /// <summary>An act with its operand.</summary>
-internal readonly record struct RunnerStep(RunnerAct Act, IProjectionCheckpoint? Until = null, TimeSpan Pause = default);
+internal readonly record struct RunnerStep(RunnerAct Act, IProjectionCheckpoint? Until = null);
 
 /// <summary>What happened, as the driver reports it to the machine.</summary>
 internal abstract record RunnerInput
@@ -56,7 +50,5 @@ internal abstract record RunnerInput
 
     internal sealed record Resumed(bool Skip) : RunnerInput;
 
-    /// <param name="Error">What the act failed with.</param>
-    /// <param name="Jitter">A random number from 0 to below 1.</param>
-    internal sealed record Failed(Exception Error, double Jitter) : RunnerInput;
+    internal sealed record Failed(Exception Error) : RunnerInput;
 }

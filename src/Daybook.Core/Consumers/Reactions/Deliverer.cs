@@ -56,7 +56,8 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
                     break;
             }
         }
-        run.Obstacles.Clear(delivery);
+        if (run.Failures.Clear(delivery, recorded.Position.Offset.Plus(1)))
+            run.Changed();
         _attempts?.End(recorded, delivery);
     }
 
@@ -67,7 +68,8 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
 
     private async ValueTask<Resumption> WaitAsync(RecordedEvent recorded, Delivery delivery, Exception error)
     {
-        var resumption = await run.Obstacles.WaitAsync(delivery, error, recorded.Position.Offset, IsAllowedIn).ConfigureAwait(false);
+        var failure = run.Failures.Add(delivery, error, recorded.Position.Offset);
+        var resumption = await run.Failures.WaitAsync(failure, IsAllowedIn).ConfigureAwait(false);
         if (error is not PoisonEventException)
             return resumption;
         if (resumption != Resumption.Due)

@@ -54,7 +54,7 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
     /// <summary>Returns when all events are in the window, and there is room for another.</summary>
     public override async ValueTask TakeAsync(ProjectionBatch batch, CancellationToken cancellationToken)
     {
-        run.Obstacles.Clear(run.Feed); // reading works, however long the deliveries take
+        run.Failures.Clear(ActiveFailures.Runner, batch.Next); // reading works, however long the deliveries take
         var mayBeFull = true;
         foreach (var projected in batch.Events)
         {
@@ -113,7 +113,7 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
     /// <summary>While enough events can use the slots, reading ahead would only take memory.</summary>
     private bool HasRoom() => !run.Progress.IsFailing && (concurrency == 1
         ? Volatile.Read(ref _running) == 0 && !run.Progress.HasUnstoredEffects
-        : !IsFull && Volatile.Read(ref _running) - run.Obstacles.Count < 2 * concurrency);
+        : !IsFull && Volatile.Read(ref _running) - run.Failures.Count < 2 * concurrency);
 
     private void Add(ProjectedEvent projected)
     {

@@ -28,10 +28,8 @@ internal sealed class EffectProgress(EffectRun run)
     /// <summary>The highest offset before which all was finished, even if the run has gone back since.</summary>
     public JournalOffset Furthest => Locked(static self => self._furthest);
 
-    /// <summary>The number of skipped events, including those that progress has not passed yet.</summary>
-    public int Skipped => Locked(static self => self._skippedBefore + self._skipped.Count);
-
-    public bool SkipsAny => Locked(static self => self._skipped.Count > 0);
+    /// <summary>The checkpoint, and the number of skipped events, including those that it has not passed yet.</summary>
+    public (JournalOffset, int) Finished => Locked(static self => (self._checkpoint, self._skippedBefore + self._skipped.Count));
 
     /// <summary>Whether a crash would repeat the effects of a finished record.</summary>
     public bool HasUnstoredEffects => Locked(static self => self.IsPastEffect);
@@ -75,12 +73,6 @@ internal sealed class EffectProgress(EffectRun run)
         NoteEffect(recorded.Position.Offset);
         lock (_lock)
             _skipped.Add(recorded);
-    }
-
-    public bool Skips(RecordedEvent recorded)
-    {
-        lock (_lock)
-            return _skipped.Exists(skipped => skipped.Stream == recorded.Stream && skipped.Version == recorded.Version);
     }
 
     /// <summary>Notes that all records before an offset are finished. An earlier offset than before is ignored.</summary>
@@ -168,7 +160,7 @@ internal sealed class EffectProgress(EffectRun run)
         }
         _isFailing = false;
         Stored.InBook?.Advance(next, hasEffect);
-        run.Obstacles.Clear(this);
+        run.Failures.Clear(this, next);
         Publish();
     }
 
@@ -177,7 +169,7 @@ internal sealed class EffectProgress(EffectRun run)
         try
         {
             run.Ending.ThrowIfCancellationRequested();
-            await run.Obstacles.WaitAsync(this, error, Checkpoint).ConfigureAwait(false);
+            await run.Failures.WaitAsync(run.Failures.Add(this, error, Checkpoint)).ConfigureAwait(false);
             return true;
         }
         catch (Exception ended)

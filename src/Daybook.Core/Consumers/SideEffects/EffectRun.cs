@@ -4,45 +4,43 @@ using Daybook.Scheduling;
 
 namespace Daybook.Reactions;
 
-/// <summary>What the parts of a <see cref="SideEffectRunner"/> share. Safe for many threads.</summary>
+/// <summary>What the parts of a side effect share on one partition. Safe for many threads.</summary>
 internal sealed class EffectRun
 {
     private readonly Signal _signal;
-    private readonly Action _changed;
+    private readonly RunnerSetup _setup;
 
-    /// <param name="effect">What runs.</param>
-    /// <param name="feed">The partition that it runs on.</param>
-    /// <param name="context">What it shares with other runners.</param>
-    /// <param name="random">Spreads its delays.</param>
-    /// <param name="changed">Called outside of any lock when its progress or its obstacles have changed.</param>
-    public EffectRun(SideEffect effect, IEventFeed feed, ProjectionRunnerContext context, Random random, Action changed)
+    public EffectRun(SideEffect effect, IEventFeed feed, RunnerSetup setup, RunnerStatus status)
     {
-        (Effect, Feed, Context, _changed) = (effect, feed, context, changed);
-        _signal = new Signal(context.Scheduler);
-        Obstacles = new Obstacles(this, random);
+        (Effect, Feed, _setup, Status) = (effect, feed, setup, status);
+        _signal = new Signal(Context.Scheduler);
         Progress = new EffectProgress(this);
+        Failures.Changed += Wake;
+        Failures.Skipped += Progress.Skip;
     }
 
     public SideEffect Effect { get; }
 
     public IEventFeed Feed { get; }
 
-    public ProjectionRunnerContext Context { get; }
+    public ProjectionRunnerContext Context => _setup.Context;
 
-    public Obstacles Obstacles { get; }
+    public RunnerStatus Status { get; }
+
+    public ActiveFailures Failures => Status.Failures;
 
     public EffectProgress Progress { get; }
 
-    /// <summary>Supervises its concurrent parts. Set before anything runs.</summary>
-    public Job Job { get; set; } = null!;
+    /// <summary>Supervises its concurrent parts.</summary>
+    public Job Job => Status.Report!.Job;
 
-    /// <summary>Cancelled when the host stops, or the run cannot continue. Set before anything runs.</summary>
-    public CancellationToken Ending { get; set; }
+    /// <inheritdoc cref="RunnerSetup.Ending"/>
+    public CancellationToken Ending => _setup.Ending;
 
     /// <summary>The host's own token, which is cancelled a moment before <see cref="Ending"/>.</summary>
     public CancellationToken Stopping { get; set; }
 
-    /// <summary>Waits for a condition that depends on the progress, the obstacles or the side effect's own state.</summary>
+    /// <summary>Waits for a condition that depends on the progress, the failures or the side effect's own state.</summary>
     public ValueTask WaitForAsync(Func<bool> condition, CancellationToken cancellationToken) =>
         _signal.WaitForAsync(condition, cancellationToken);
 
@@ -53,18 +51,11 @@ internal sealed class EffectRun
     {
         try
         {
-            _changed();
+            Status.Refresh();
         }
         finally
         {
             _signal.Raise();
         }
     }
-
-    /// <summary>The message of an error, without the personal data of its event.</summary>
-    public string Describe(Exception error, RecordedEvent? recorded) => Context.Decoder.Redact(recorded, ExceptionText.Of(error));
-
-    public void Log(ProjectionState state, JournalOffset offset, Exception? error = null, RecordedEvent? recorded = null) =>
-        Context.Logger.StateChanged(Effect.Id.Label, Feed.Partition, state, offset,
-            error is null ? null : Describe(error, recorded), ExceptionText.Readable(error));
 }

@@ -3,7 +3,7 @@ using Daybook.Projections;
 
 namespace Daybook.Reactions;
 
-// A ProjectionHost lists what it runs as writers. Of a side effect it uses only the name and the flush.
+// A ProjectionHost lists what it runs as writers. A side effect is started and gets its events through EffectBatches.
 internal abstract partial class SideEffect : IProjectionWriter
 {
     ProjectionId IProjectionWriter.Projection => Id;
@@ -13,6 +13,5 @@ internal abstract partial class SideEffect : IProjectionWriter
 
     ValueTask IProjectionWriter.ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken) => throw new UnreachableException();
 
-    ValueTask IProjectionWriter.CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken) =>
-        throw new UnreachableException();
+    ValueTask IProjectionWriter.CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken) => default;
 }

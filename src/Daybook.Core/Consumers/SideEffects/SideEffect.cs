@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Reactions;
 
-/// <summary>A reaction, an outlet, or the sender of timers. A <see cref="SideEffectRunner"/> runs it on each partition.</summary>
+/// <summary>A reaction, an outlet, or the sender of timers. A <see cref="ProjectionRunner"/> runs it on each partition.</summary>
 /// <param name="id">Its name, with the prefix of reactions.</param>
 /// <param name="start">Where it starts while it has no progress.</param>
 /// <param name="checkpoints">Its progress in the sink; null if every owner starts at its takeover.</param>

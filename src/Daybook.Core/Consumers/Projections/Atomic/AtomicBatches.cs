@@ -30,10 +30,7 @@ internal sealed class AtomicBatches : BatchSource
         (_writer, _lead, _source, _context) = ((IAtomicWriter)setup.Writer, lead, source, setup.Context);
         _limit = setup.Build.Feed is { } bound ? new BuildLimit(bound, source.Partitions, lead.Epoch) : null;
         _heads = new AtomicHeads(source, _limit);
-        Status = new RunnerStatus(_writer, lead, _context, setup.Machine)
-        {
-            Guard = setup.Guard, Completeness = setup.Completeness, Progress = () => _status!.Changes,
-        };
+        Status = new RunnerStatus(this, lead) { Progress = () => _status!.Changes };
         _status = new AtomicStatus(Status, source, _heads, _context);
     }
 

@@ -2,57 +2,49 @@ using Daybook.Jobs;
 
 namespace Daybook.Projections;
 
-/// <summary>Reports the steps of a <see cref="ProjectionRunner"/> to its job.</summary>
-internal sealed class RunnerReport(BatchSource source, JobProgress progress)
+/// <summary>Reports a runner to its job. Only the checkpoint counts as progress, so one call that hangs among many is noticed.</summary>
+internal sealed class RunnerReport(BatchSource source, Job job)
 {
     private JournalOffset? _checkpoint;
+    private (long? Failure, string? Activity)? _reported;
+    private long _lastFailure;
 
-    /// <summary>Reports a failure with the text of the status, which has no personal data.</summary>
-    public static void Fail(JobProgress progress, ProjectionStatus status) =>
-        progress.Fail(new DaybookException(status.Code ?? ErrorCode.Unavailable, status.Error!));
+    public Job Job => job;
 
-    public static void Park(JobProgress progress, ProjectionStatus status) => progress.Block(RunnerErrors.Halted(status, null).Message);
-
-    /// <summary>Reports the result of a step, and what comes next.</summary>
-    public void Publish(RunnerAct next, ProjectionStatus status)
+    public void Publish(RunnerAct act, JournalOffset checkpoint, ActiveFailure? worst)
     {
-        if (status.Checkpoint > _checkpoint)
-            Advance(status.Checkpoint);
-        _checkpoint = status.Checkpoint;
-        if (next == RunnerAct.Pause)
-            Fail(progress, status);
-        else if (next == RunnerAct.Park)
-            Park(progress, status);
-        else
-            Begin(next);
+        var isFailing = worst is not null && (!worst.IsOfRunner || act == RunnerAct.Wait);
+        var (before, activity) = (_reported, isFailing ? null : source.ActivityOf(act));
+        var hasAdvanced = act != RunnerAct.Start && checkpoint > _checkpoint;
+        (_checkpoint, _reported) = (act == RunnerAct.Start ? _checkpoint : checkpoint, (isFailing ? worst!.Number : null, activity));
+        if (hasAdvanced)
+            job.Progress.Advance(checkpoint.Value, checkpoint.Value + Math.Max(0, source.Unapplied));
+        else if (_reported == before)
+            return;
+        if (isFailing)
+            Report(worst!);
+        else if (activity is null)
+            job.Progress.Idle();
+        else if (_reported != before)
+            job.Progress.Begin(activity);
     }
 
     /// <summary>The runner has passed over records that change nothing.</summary>
-    public void Passed(JournalOffset next)
-    {
-        Advance(next);
-        Begin(RunnerAct.Read);
-    }
-
-    public void Begin(RunnerAct act)
-    {
-        if (act == RunnerAct.Read && source.Unapplied <= 0)
-            progress.Idle();
-        else
-            progress.Begin(ActivityOf(act));
-    }
+    public void Passed(JournalOffset next) => Publish(RunnerAct.Read, next, null);
 
     /// <inheritdoc cref="JobProgress.Heartbeat"/>
-    public void Heartbeat() => progress.Heartbeat();
+    public void Heartbeat() => job.Progress.Heartbeat();
 
-    private static string ActivityOf(RunnerAct act) => act switch
+    /// <summary>Each failure is counted once, with the text of the status, which has no personal data.</summary>
+    private void Report(ActiveFailure worst)
     {
-        RunnerAct.Start => "claiming its checkpoint",
-        RunnerAct.Read => "reading events",
-        RunnerAct.Apply => "applying events",
-        RunnerAct.TellCaughtUp => "recording that it has caught up",
-        _ => "stopping",
-    };
-
-    private void Advance(JournalOffset next) => progress.Advance(next.Value, next.Value + Math.Max(0, source.Unapplied));
+        var status = source.Status.Published;
+        if (worst.State != ProjectionState.Retrying)
+            job.Progress.Block(RunnerErrors.Halted(status, null).Message);
+        else if (worst.Number > _lastFailure)
+            job.Progress.Fail(new DaybookException(status.Code ?? ErrorCode.Unavailable, status.Error!));
+        else
+            job.Progress.Block(status.Error!);
+        _lastFailure = Math.Max(_lastFailure, worst.Number);
+    }
 }

@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Projections;
 
 namespace Daybook.Reactions;
@@ -10,9 +9,4 @@ namespace Daybook.Reactions;
 /// <param name="Checkpoint">Returns its progress. Stored attempts before that are dropped.</param>
 /// <param name="Ending">Returns the token that is cancelled when it ends.</param>
 internal sealed record AttemptScope(
-    string Key, Epoch Epoch, ProjectionRunnerContext Context, Func<JournalOffset> Checkpoint, Func<CancellationToken> Ending)
-{
-    public static AttemptScope Of(EffectRun run) => new(
-        AttemptsState.KeyOf(run.Effect.Id.Name, run.Feed.Partition), run.Feed.Epoch, run.Context, () => run.Progress.Checkpoint,
-        () => run.Ending);
-}
+    string Key, Epoch Epoch, ProjectionRunnerContext Context, Func<JournalOffset> Checkpoint, Func<CancellationToken> Ending);

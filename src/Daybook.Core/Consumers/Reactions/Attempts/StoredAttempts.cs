@@ -13,7 +13,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
     private static readonly TimeSpan s_suspicion = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
-    private readonly AttemptTable _table = new(AttemptScope.Of(run), book);
+    private readonly AttemptTable _table = new(run.Status.Attempts, book);
     private long? _firstDelivery;
     private int _suspects;
     private bool _hasPassedSuspects;

@@ -1,0 +1,176 @@
+using System.Diagnostics.CodeAnalysis;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+
+namespace Daybook.Reactions;
+
+/// <summary>
+/// The batches of a side effect on one partition. Applying a batch hands it over, so the runner's checkpoint only says where to read.
+/// The run's <see cref="EffectProgress"/> says what is finished.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The runner ends it, which disposes what it holds.")]
+internal sealed class EffectBatches : BatchSource
+{
+    private readonly EffectRun _run;
+    private readonly PartitionEffect _effect;
+    private readonly RunnerReader _reader;
+    private CancellationTokenSource? _ending;
+    private DecodedBatch _last = DecodedBatch.Nothing;
+    private JournalOffset _next;
+    private bool _hasBegun;
+
+    public EffectBatches(RunnerSetup setup, SideEffect effect, IEventFeed feed, TailReader? tail)
+        : base(setup)
+    {
+        _run = new EffectRun(effect, feed, setup, new RunnerStatus(this, feed));
+        _effect = effect.On(_run);
+        _reader = new RunnerReader(setup, feed, tail)
+        {
+            Audience = EventAudience.In(setup.Context, effect.Id.Name) with { SkipsHistory = effect.Start == ReactionStart.Now },
+            Limit = (effect.BatchRecords, effect.BatchParts),
+        };
+    }
+
+    public override RunnerStatus Status => _run.Status;
+
+    public override Epoch Epoch => _run.Feed.Epoch;
+
+    public override IEnumerable<PartitionId> Partitions => [_run.Feed.Partition];
+
+    public override long Behind => _run.Feed.Head.Value - _run.Progress.Checkpoint.Value;
+
+    public override (JournalOffset Checkpoint, int Skipped)? Finished => _run.Progress.Finished;
+
+    private bool IsOff => _run.Effect.Switch is { IsOff: true };
+
+    public override string AttemptsKeyOn(PartitionId partition) => AttemptsState.KeyOf(Setup.Writer.Projection.Name, partition);
+
+    public override string? ActivityOf(RunnerAct act) =>
+        IsOff ? null : act is RunnerAct.Start or RunnerAct.Wait ? "claiming the partition" : Behind > 0 ? "handling events" : null;
+
+    public override ProjectionStatus Describe(ProjectionStatus status) => status.State switch
+    {
+        ProjectionState.Retrying or ProjectionState.Parked when _effect.Remark is { } remark =>
+            status with { Error = $"{status.Error} ({remark})" },
+        ProjectionState.Starting when IsOff =>
+            status with { Checkpoint = _run.Progress.Stored.InSink, Error = SideEffectSwitch.Reason, IsOff = true, IsOverdue = false },
+        ProjectionState.CatchingUp or ProjectionState.Running when _effect.Trouble is var (reason, lasting) => status with
+        {
+            State = ProjectionState.Retrying,
+            Error = reason,
+            Code = ErrorCode.Unavailable,
+            IsOverdue = _run.Context.IsOverdue(lasting),
+        },
+        _ => status,
+    };
+
+    public override Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
+        IsOff ? Task.FromException(SideEffectSwitch.Refusal()) : base.WaitForAsync(position, cancellationToken);
+
+    public override CancellationToken Begin(CancellationToken stop)
+    {
+        var ending = _ending = CancellationTokenSource.CreateLinkedTokenSource(_run.Stopping = stop);
+        Setup.Ending = ending.Token;
+        _run.Failures.Changed += () =>
+        {
+            if (_run.Failures.Worst?.State == ProjectionState.Stopped)
+                _run.Context.Scheduler.Interrupt(ending);
+        };
+        if (_run.Feed is PartitionFeed owned)
+            _run.Job.Attach(WatchOwnerAsync(owned));
+        return _run.Ending;
+    }
+
+    public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
+    {
+        var (stored, checkpoint) = (_run.Progress.Stored, await _run.Progress.Stored.ClaimAsync(stop).ConfigureAwait(false));
+        NoteStart(null); // the rest may wait for the book
+        await _effect.PrepareAsync(stop).ConfigureAwait(false);
+        _run.Effect.NoteStarted(_run.Feed.Partition);
+        if (_run.Effect.Switch is { } held)
+            await held.WaitUntilOnAsync(stop).ConfigureAwait(false);
+        Status.Refresh(); // it may have been off
+        if (!_hasBegun)
+        {
+            await stored.CheckAsync(checkpoint, stop).ConfigureAwait(false);
+            checkpoint = (_run.Feed as PartitionFeed)?.PassCut?.Invoke(_run.Effect.Id, checkpoint) ?? checkpoint;
+            _run.Progress.Begin(checkpoint, await stored.SkippedAsync(stop).ConfigureAwait(false));
+            _hasBegun = true;
+        }
+        _next = await _effect.ResumeAsync(stop).ConfigureAwait(false);
+        return new RunnerInput.Started(new OffsetCheckpoint(_next), _next >= _run.Feed.Head);
+    }
+
+    public override void NoteStart(Exception? failure)
+    {
+        _run.Context.Claims?.Tried(_run.Effect.Id, _run.Effect.Checkpoints is not null, failure);
+        if (failure is not null && (_run.Progress.Stored.InBook is not null || ProjectionFailures.Of(failure) != FailureKind.Retry))
+            _run.Effect.NoteStarted(_run.Feed.Partition); // its status shows the failure
+    }
+
+    /// <summary>Starts again if effects were lost.</summary>
+    public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop)
+    {
+        var loss = _effect.Loss;
+        using var either = loss.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(loss, stop) : null;
+        try
+        {
+            loss.ThrowIfCancellationRequested();
+            return (_last = (await _reader.ReadAsync(_next, either?.Token ?? stop, stop).ConfigureAwait(false))!).ToInput();
+        }
+        catch (OperationCanceledException) when (loss.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            return new RunnerInput.Paused();
+        }
+    }
+
+    public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
+    {
+        var batch = new ProjectionBatch(_run.Feed.Partition, Epoch, _next, until.Sum, BatchDecoder.Before(_last.Events, until.Sum));
+        await ConsumerThreads.CallAsync(_run.Context.Scheduler, () => _effect.TakeAsync(batch, stop)).ConfigureAwait(false);
+        MoveTo(until.Sum);
+        return new RunnerInput.Applied();
+    }
+
+    public override void PassOver() => MoveTo(_last.Next);
+
+    public override ValueTask ReleaseAsync()
+    {
+        MoveTo(_next);
+        return default;
+    }
+
+    public override async ValueTask EndAsync()
+    {
+        using var ending = _ending!;
+        await _run.Context.Scheduler.CancelAsync(ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        MoveTo(_next);
+        await _reader.EndAsync().ConfigureAwait(false);
+        await _effect.DisposeAsync().ConfigureAwait(false);
+        await _run.Progress.EndAsync().ConfigureAwait(false);
+    }
+
+    public override void Close() => _run.Effect.NoteStarted(_run.Feed.Partition);
+
+    private void MoveTo(JournalOffset next)
+    {
+        (_next, _last) = (next, DecodedBatch.Nothing);
+        _reader.Release();
+    }
+
+    /// <summary>A run that waits for a retry or an operator reads nothing, and would not notice that the owner is gone.</summary>
+    private async Task WatchOwnerAsync(PartitionFeed owned)
+    {
+        try
+        {
+            await owned.StoppedAsync(_run.Ending).ConfigureAwait(false);
+            if (_run.Failures.Worst?.State != ProjectionState.Stopped)
+                await _run.Failures.WaitAsync(_run.Failures.Add(this, owned.Stopped!, _run.Progress.Checkpoint)).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            // The run has ended.
+        }
+    }
+}
