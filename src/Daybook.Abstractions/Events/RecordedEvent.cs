@@ -29,4 +29,8 @@ public sealed record RecordedEvent(
 
     /// <summary>Whether this is the event as it stands in another stream than its own.</summary>
     internal bool IsCopy => Tags is [var own, ..] && own != Stream.Value;
+
+    /// <summary>The place of its record in the book's order.</summary>
+    internal SequenceNumber Sequence =>
+        Metadata.Origin.Sequence == default ? SequenceNumber.OfTime(Metadata.Time) : Metadata.Origin.Sequence;
 }

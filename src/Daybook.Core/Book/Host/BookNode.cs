@@ -18,6 +18,8 @@ internal sealed class BookNode(
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
     public Guid Book => book();
 
+    public SequenceClock Clock => router.Clock;
+
     public JobSupervisor Jobs => router.Jobs;
 
     /// <inheritdoc cref="IBookHost.Network"/>

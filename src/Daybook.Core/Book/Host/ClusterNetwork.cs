@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -17,6 +18,7 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
     private readonly RemoteLog _log;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
+    private readonly SequenceClock _clientClock = new(null, isSole: false);
     private volatile BookNode? _node;
     private volatile Refusal? _refusal;
     private volatile bool _hasGotFrame;
@@ -45,6 +47,8 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
     /// <summary>Whether a replica of 0.2.0 may be among the peers. A frame shows that its sender has seen a higher level.</summary>
     private bool IsUnframed => HasOneOwner && !_hasGotFrame && (_node is null || _node.Level < LetterFrame.Level);
 
+    private SequenceClock Clock => _node?.Clock ?? _clientClock;
+
     public void Serve(BookNode node) => _node = node;
 
     public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout) =>
@@ -68,10 +72,11 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
                 Refused(LetterFrame.ReadRefusal(frame));
                 return;
             }
-            var (claims, letters) = LetterFrame.Read(frame);
+            var read = LetterFrame.Read(frame);
+            Clock.Observe(read.Clock);
             _hasGotFrame = true;
             _log.Accepted();
-            Receive(peer, claims, letters);
+            Receive(peer, read.Claims, read.Letters);
         }
         catch (DaybookException e)
         {
@@ -110,7 +115,7 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
 
     void IRouteHost.Send(object peer, Letter[] letters) => _ = _sends.WatchAsync(() => IsUnframed
         ? SendUnframedAsync(peer, Of(letters, LetterKind.Request), Of(letters, LetterKind.Response), letters.Contains(Letter.Probe))
-        : SendAsync(peer, new LetterFrame(_node?.Claims ?? default, letters).ToBytes()));
+        : SendAsync(peer, new LetterFrame(_node?.Claims ?? default, letters) { Clock = HasOneOwner ? default : Clock.Now }.ToBytes()));
 
     ValueTask<byte[]> IRouteHost.AnswerAsync(byte[] request) => _node?.AnswerAsync(request)
         ?? new(ResponseError.ToBytes(new DaybookException(ErrorCode.NotOwner, "This process owns no partitions.")));

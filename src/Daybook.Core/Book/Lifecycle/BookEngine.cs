@@ -131,6 +131,7 @@ internal sealed class BookEngine
     {
         Ownership = Parts.Own(NewOwnership()),
         Readiness = _readiness,
+        IsSequenced = () => Level.Value >= BookLevels.V05,
         Stop = () => Storage.Value?.Stop ?? (Storage.Why is { } why && BookStop.AwaitsOperator(why) ? why : null),
         Closing = _closing,
         Models = Plan.Models,
@@ -168,7 +169,7 @@ internal sealed class BookEngine
         Plan.Account.AddCache("read-ahead", each * Plan.Map.Count, () => Router.Owners.Sum(owner => owner.Journal.Reader.IdleBytes));
         var feeds = new BookFeeds(Storage, _closing, Plan.Map, Router.FeedOf, Plan.Scheduler, Plan.Time)
         {
-            Memory = Plan.Account, CacheBytes = each,
+            Memory = Plan.Account, CacheBytes = each, Clock = Router.Clock,
         };
         Plan.Features.Owned.Add(owner => feeds.Limit(owner.Journal.Reader));
         return feeds;
@@ -203,7 +204,8 @@ internal sealed class BookEngine
     private DeployWatch NewDeploys(ReadModels models)
     {
         var ledgers = new AtomicSource(Plan.Options.Partitions) { Stored = Feeds };
-        ledgers.Connect(Client.Transactions with { Source = () => new JournalSteps(Local, Feeds) }, Local, Router.HeadOf);
+        ledgers.Connect(Client.Transactions with { Source = () => new JournalSteps(Local, Feeds, Client.Partitions) }, Local,
+            Router.HeadOf);
         return new DeployWatch(models, Progress, Storage, Feeds, ledgers, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
     }
 

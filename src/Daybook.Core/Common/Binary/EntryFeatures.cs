@@ -26,4 +26,7 @@ internal enum EntryFeatures : ushort
 
     /// <summary>Records of a deleted tenant were removed.</summary>
     Removed = 64,
+
+    /// <summary>The sequence numbers of the records follow the last one.</summary>
+    Sequenced = 128,
 }

@@ -30,6 +30,9 @@ internal sealed class BookFeeds(
 
     public BookClosing Closing => closing;
 
+    /// <summary>Is moved past what readers get, so that the commands which they cause come later.</summary>
+    public required SequenceClock Clock { get; init; }
+
     public required MemoryAccount Memory { get; init; }
 
     /// <summary>The <see cref="JournalReader.CacheBytes"/> of each journal.</summary>
@@ -79,12 +82,21 @@ internal sealed class BookFeeds(
             with { MayEndLater = true };
     }
 
+    /// <summary>The bound for a reader that cannot reach the owner, on a store that orders nothing. It assumes that an append which
+    /// was in flight shows within a second.</summary>
+    public async ValueTask<SequenceBound> AssumeBoundAsync(LedgerFeed feed, SequenceNumber seen, CancellationToken cancellationToken)
+    {
+        await scheduler.DelayAsync(s_patience, scheduler.RunningClock(time), cancellationToken).ConfigureAwait(false);
+        return new((await feed.RangeAsync(cancellationToken).ConfigureAwait(false)).End, seen);
+    }
+
     public async ValueTask<LedgerFeed> OpenLedgersAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         var opened = await storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
         var feed = await LedgerFeed.OpenAsync(partition, opened.Ledgers, opened.Coordinator, scheduler, time,
             cancellationToken).ConfigureAwait(false);
         Limit(feed.Reader);
+        feed.Reader.Clock = Clock;
         return feed;
     }
 

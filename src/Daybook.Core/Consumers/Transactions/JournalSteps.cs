@@ -15,6 +15,9 @@ internal interface IStepSource
     /// <summary>What a journal holds now, with every record that another partition has acted on.</summary>
     ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken);
 
+    /// <summary>Finds where a journal's records up to a number end. The caller has read that number in some journal.</summary>
+    ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken);
+
     /// <summary>Reads on; waits when there is nothing new.</summary>
     ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken);
 
@@ -27,7 +30,8 @@ internal interface IStepSource
 /// <summary>Asks the owners, which know of a record as soon as it is durable. A process that cannot reach them reads the ledgers.</summary>
 /// <param name="partitions">Asks the owners.</param>
 /// <param name="stored">Opens the ledgers, if there is no network; otherwise null.</param>
-internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? stored) : IStepSource
+/// <param name="owners">Is asked for the bounds that the ledgers cannot give, if it has a network.</param>
+internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? stored, IPartitionClient? owners = null) : IStepSource
 {
     private readonly LedgerFeed?[] _feeds = new LedgerFeed?[stored?.Partitions ?? 0];
 
@@ -45,7 +49,23 @@ internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? store
         if (stored?.IsOwned(partition) is not false)
             return await partitions.QueryAsync(new StepsRpc(partition, from, maxRecords) { Filter = filter }, cancellationToken)
                 .ConfigureAwait(false);
-        var feed = _feeds[partition.Value] ??= await stored.OpenLedgersAsync(partition, cancellationToken).ConfigureAwait(false);
+        var feed = await LedgersOfAsync(partition, cancellationToken).ConfigureAwait(false);
         return await feed.ReadStepsAsync(from, maxRecords, filter, cancellationToken).ConfigureAwait(false);
     }
+
+    public async ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken)
+    {
+        if (stored?.IsOwned(partition) is false)
+        {
+            var feed = await LedgersOfAsync(partition, cancellationToken).ConfigureAwait(false);
+            if (await feed.BoundAsync(seen, cancellationToken).ConfigureAwait(false) is { } bound)
+                return bound;
+            if (owners is not RoutedPartitions)
+                return await stored.AssumeBoundAsync(feed, seen, cancellationToken).ConfigureAwait(false);
+        }
+        return await (owners ?? partitions).QueryAsync(new BoundRpc(partition, seen), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<LedgerFeed> LedgersOfAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        _feeds[partition.Value] ??= await stored!.OpenLedgersAsync(partition, cancellationToken).ConfigureAwait(false);
 }

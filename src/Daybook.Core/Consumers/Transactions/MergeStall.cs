@@ -16,7 +16,8 @@ internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvid
     {
         get
         {
-            var waits = _waits.OrderBy(each => each.Value).ThenBy(each => each.Key.IsInDoubt);
+            var waits = _waits.OrderBy(each => each.Value).ThenBy(each => each.Key.Pending is not null)
+                .ThenBy(each => each.Key.IsInDoubt);
             if (waits.Select(each => Of(each.Key, each.Value)).FirstOrDefault() is { } longest)
                 return longest;
             return (from partition in Enumerable.Range(0, partitions).Select(i => new PartitionId(i))
@@ -36,7 +37,7 @@ internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvid
     }
 
     private MergeStall Of(MergeWait wait, DateTimeOffset since) => new(wait.Partition, since,
-        (wait.IsInDoubt
+        (wait.Pending is not null ? $"The next event is waiting for earlier ones from partition {wait.Partition}" : wait.IsInDoubt
             ? $"Transaction {wait.Transaction} is in doubt: no decision has come from partition {wait.Partition}"
             : $"Transaction {wait.Transaction} is waiting for its record in partition {wait.Partition}")
         + (fetcher.FailureOf(wait.Partition) is { } failure ? $", which cannot be read: {failure.Error.Message}" : "."));

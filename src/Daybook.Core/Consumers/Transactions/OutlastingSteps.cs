@@ -15,6 +15,9 @@ internal sealed class OutlastingSteps(IStepSource journals, BookClosing closing)
     public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
         AskAsync(partition, () => journals.MeasureAsync(partition, cancellationToken));
 
+    public ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken) =>
+        AskAsync(partition, () => journals.BoundAsync(partition, seen, cancellationToken));
+
     public ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
         AskAsync(partition, () => journals.ReadAsync(partition, from, maxRecords, cancellationToken));
 

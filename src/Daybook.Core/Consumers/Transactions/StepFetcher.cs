@@ -20,12 +20,17 @@ internal sealed class StepFetcher(
 
     private readonly int _maxRecords = Math.Clamp(RecordsAhead / partitions, 16, 512);
     private readonly Task<StepBatch>?[] _reading = new Task<StepBatch>?[partitions];
+    private readonly Task<SequenceBound>?[] _bounding = new Task<SequenceBound>?[partitions];
     private readonly ReadFailure?[] _failures = new ReadFailure?[partitions];
     private readonly Signal _read = new(scheduler);
     private readonly CancellationTokenSource _stop = closing.Link(CancellationToken.None);
 
     /// <inheritdoc cref="TransactionReaders.Ranges"/>
     public Func<RangeFilter?>? Ranges { get; init; }
+
+    /// <summary>Whether a batch or a bound has arrived.</summary>
+    public bool HasInput => Array.Exists(_reading, static read => read is { IsCompleted: true })
+        || Array.Exists(_bounding, static bound => bound is { IsCompleted: true });
 
     /// <summary>Why a partition cannot be read now; null if it can.</summary>
     public ReadFailure? FailureOf(PartitionId partition) => Volatile.Read(ref _failures[partition.Value]);
@@ -37,6 +42,8 @@ internal sealed class StepFetcher(
         closing.Check();
         for (var i = 0; i < partitions; i++)
         {
+            if (_bounding[i] is { IsCompleted: true } bound)
+                (merge.Lanes[i].Bound, _bounding[i]) = (await bound.ConfigureAwait(false), null);
             if (_reading[i] is not { IsCompleted: true } read)
                 continue;
             merge.Lanes[i].Add(await read.ConfigureAwait(false));
@@ -51,6 +58,8 @@ internal sealed class StepFetcher(
         for (var i = 0; i < partitions; i++)
         {
             var lane = merge.Lanes[i];
+            if (_bounding[i] is null && merge.Order.WantedOf(lane) is { } wanted)
+                _ = RaiseAsync(_bounding[i] = BoundAsync(lane.Partition, wanted, _stop.Token));
             if (_reading[i] is not null || !merge.Wants(lane))
                 continue;
             // Among the records that re-partitioning placed, any may be a part of a transaction that a census has counted.
@@ -61,7 +70,7 @@ internal sealed class StepFetcher(
 
     /// <summary>Waits until a read has ended.</summary>
     public ValueTask WaitAsync(CancellationToken cancellationToken) =>
-        _read.WaitForAsync(() => Array.Exists(_reading, static read => read is { IsCompleted: true }), cancellationToken);
+        _read.WaitForAsync(() => HasInput, cancellationToken);
 
     /// <summary>Counts the branches that a merge has not delivered, by reading ahead of it, and past its limit.</summary>
     public async ValueTask<BranchCensus> CountAsync(TransactionMerge merge, CancellationToken cancellationToken)
@@ -95,6 +104,9 @@ internal sealed class StepFetcher(
             }
         }
     }
+
+    private Task<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber wanted, CancellationToken cancellationToken) =>
+        RetryAsync(partition, () => source.BoundAsync(partition, wanted, cancellationToken), cancellationToken).AsTask();
 
     private async Task RaiseAsync(Task read)
     {

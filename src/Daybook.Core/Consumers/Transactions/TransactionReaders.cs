@@ -16,6 +16,8 @@ internal sealed record TransactionReaders(
     /// <summary>Returns the filter for the events that the reader selects; null for a reader of all events.</summary>
     public Func<RangeFilter?>? Ranges { get; init; }
 
+    public MergeRules Rules { get; init; } = MergeRules.ByCommand;
+
     /// <summary>Checks a position, and opens a reader there.</summary>
     /// <param name="from">The position; null for the first record that is kept.</param>
     /// <param name="isEndless">Whether to go on after what is committed now.</param>
@@ -37,7 +39,7 @@ internal sealed record TransactionReaders(
             extents = [.. extents.Select((extent, i) => extent with { End = later[i].End })];
         }
         var fetcher = new StepFetcher(source, extents.Length, Retries, Feeds.Closing, Scheduler, Time) { Ranges = Ranges };
-        var merge = new TransactionMerge(start, extents, isEndless) { LimitOf = source.LimitOf };
+        var merge = new TransactionMerge(start, extents, isEndless, Rules) { LimitOf = source.LimitOf };
         return new TransactionReader(merge, fetcher, Feeds.Closing, Time, Feeds.Memory.Holder("transaction-readers"))
         {
             BeganAfterTruncation = from is null && isTruncated,

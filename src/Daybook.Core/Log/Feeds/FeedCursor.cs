@@ -123,6 +123,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
             var first = Next;
             if ((_rest?.Entry ?? await _entries.ReadAsync(end, cancellationToken).ConfigureAwait(false)) is not { } entry)
                 break;
+            journal.Clock?.Observe(entry.LastNumber);
             _rest = null;
             _read.Records += entry.Frame.Next.Value - first.Value;
             return (entry, first);

@@ -84,6 +84,31 @@ internal sealed class LedgerFeed : IEventFeed
         return await FollowAsync(() => TryMeasureAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>A bound that needs no owner. A sole owner numbers its entries in the order in which an ordered store makes them
+    /// durable, so whoever has read a number can see all lower ones.</summary>
+    /// <returns>Null if the store keeps no such order, or the journal has no sole owner.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: the writer of that number has yet to take over.</exception>
+    public async ValueTask<SequenceBound?> BoundAsync(SequenceNumber seen, CancellationToken cancellationToken)
+    {
+        if (!_journal.Store.OrdersAcrossLedgers)
+            return null;
+        await RefreshAsync(cancellationToken).ConfigureAwait(false);
+        var ceiling = Manifest.Ceiling;
+        if (ceiling is { Holder: 0 })
+            return null;
+        if (ceiling is null || ceiling.Number < seen)
+            throw new DaybookException(ErrorCode.NotOwner, $"Partition {Partition} is being taken over; try again.");
+        return new((await FollowAsync(MeasureNowAsync, cancellationToken).ConfigureAwait(false)).End, seen);
+
+        // A reader that is open already may not have heard of the last entries.
+        async ValueTask<FeedRange?> MeasureNowAsync()
+        {
+            var manifest = _journal.Manifest;
+            var reader = await _journal.Store.OpenAsync(manifest.Recent[^1].Stored, cancellationToken).ConfigureAwait(false);
+            return await MeasureAsync(manifest, reader, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Reads the manifest again.</summary>
     public async ValueTask RefreshAsync(CancellationToken cancellationToken)
     {
@@ -138,8 +163,14 @@ internal sealed class LedgerFeed : IEventFeed
 
     private async ValueTask<FeedRange?> TryMeasureAsync(CancellationToken cancellationToken)
     {
-        var (manifest, end) = (_journal.Manifest, _journal.Manifest.Recent[^1].First);
+        var manifest = _journal.Manifest;
         var reader = await _journal.OpenAsync(manifest.Recent[^1].Id, cancellationToken).ConfigureAwait(false);
+        return await MeasureAsync(manifest, reader, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<FeedRange> MeasureAsync(JournalManifest manifest, ILedgerReader reader, CancellationToken cancellationToken)
+    {
+        var end = manifest.Recent[^1].First;
         if (reader.LastAddConfirmed is { Value: >= 0 } last)
             end = JournalReader.Verified(reader.Id, await reader.ReadAsync(last, cancellationToken).ConfigureAwait(false)).Frame.Next;
         Learn(end);

@@ -17,6 +17,12 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
     /// <summary>Its command's <see cref="RecordedCommand.Stamp"/>; the least value for a record without a command.</summary>
     public DateTimeOffset Time { get; init; }
 
+    /// <summary>Its stored number; the default value if it has none.</summary>
+    public SequenceNumber Number { get; init; }
+
+    /// <summary>Its place in the book's order.</summary>
+    public SequenceNumber Sequence => Number.IsStored ? Number : SequenceNumber.OfTime(Time);
+
     /// <summary>The events that it stores, with the copies that <see cref="TagCopies"/> keeps.</summary>
     public IReadOnlyList<RecordedEvent> Events { get; init; } = [];
 
@@ -38,20 +44,20 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
                 continue;
             var record = cursor.Read();
             record.ThrowIfUnknown(entry.Ledger);
-            var before = steps.Count;
+            var (before, number) = (steps.Count, entry.NumberAt(offset));
             if (record.Step is TransactionStep.Committed or TransactionStep.Aborted)
-                steps.Add(new JournalStep(new Position(partition, offset), record.Step, record.Transaction));
+                steps.Add(new JournalStep(new Position(partition, offset), record.Step, record.Transaction) { Number = number });
             else if (record.Step is TransactionStep.Prepared or TransactionStep.Decided || record.Groups.Left > 0)
-                steps.Add(Of(new Position(partition, offset), record, entry.Data[cursor.BodyStart..]));
+                steps.Add(Of(new Position(partition, offset), record, entry.Data[cursor.BodyStart..], number));
             bytes += steps.Count > before ? EventWeight.Of(steps[^1].Events) : 0;
         }
         return (bytes < room ? entry.Frame.Next : offset, bytes);
     }
 
-    private static JournalStep Of(Position position, in JournalRecord record, ReadOnlyMemory<byte> body)
+    private static JournalStep Of(Position position, in JournalRecord record, ReadOnlyMemory<byte> body, SequenceNumber number)
     {
         var (events, lacksEvents) = (Array.Empty<RecordedEvent>(), false);
-        foreach (var slice in RecordReader.Slices(body, record, [], position.Offset))
+        foreach (var slice in RecordReader.Slices(body, record, [], position.Offset, number: number))
         {
             lacksEvents |= slice.HasExpired;
             if (!slice.HasExpired)
@@ -61,6 +67,7 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
         {
             Participants = record.Participants.Count == 0 ? [] : record.Participants.ToArray(),
             Time = record.Command.Stamp,
+            Number = number,
             Events = Array.TrueForAll(events, TagCopies.IsFirstOfCategory) ? events : Array.FindAll(events, TagCopies.IsFirstOfCategory),
             LacksEvents = lacksEvents,
         };

@@ -32,6 +32,9 @@ internal sealed class Journal(
     /// <summary>The ledger being written.</summary>
     public LedgerId Ledger => writer.Id;
 
+    /// <summary>The greatest number that this writer has appended. A roll stores it, because the next ledger may stay empty.</summary>
+    public SequenceNumber LastNumber { get; set; }
+
     public bool OrdersAcrossLedgers => ledgers.OrdersAcrossLedgers;
 
     public int MaxEntryBytes => ledgers.MaxEntryBytes;
@@ -60,8 +63,10 @@ internal sealed class Journal(
         var successor = await ledgers.CreateAsync(origin.ToBytes(), cancellationToken).ConfigureAwait(false);
         try
         {
-            await ChangeAsync((r, _) => new(r with { Recent = [.. r.Recent, new JournalLedger(successor.Id, next)] }), cancellationToken)
-                .ConfigureAwait(false);
+            var link = new JournalLedger(successor.Id, next);
+            await ChangeAsync(
+                (r, _) => new(r with { Recent = [.. r.Recent, link], Ceiling = SequenceCeiling.Covering(r.Ceiling, LastNumber) }),
+                cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
         {

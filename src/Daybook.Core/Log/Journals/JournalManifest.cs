@@ -54,6 +54,10 @@ internal sealed record JournalManifest
     /// <summary>The first offset that is still kept.</summary>
     public JournalOffset Start { get; init; }
 
+    /// <summary>Is at least the numbers in all ledgers but the last; null before level 0.5.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SequenceCeiling? Ceiling { get; init; }
+
     /// <summary>The offset after the snapshots that stand for truncated events: without them there are streams without their states.
     /// 0 when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -40,6 +40,9 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     /// <summary>Counts the reads of its feed that bring no grant; null outside an open book.</summary>
     public MemoryHolder? Holder { get; set; }
 
+    /// <summary>Is moved past the entries that feeds read; null if it is past them anyway.</summary>
+    public SequenceClock? Clock { get; set; }
+
     /// <summary>What the idle cursors of its feed hold.</summary>
     public long IdleBytes { get; set; }
 

@@ -22,12 +22,16 @@ internal sealed class JournalTakeover(
     private JournalManifest? _found;
     private ILedgerWriter? _writer;
     private ILease? _lease;
+    private SequenceNumber? _lastNumber;
 
     /// <summary>Writes the manifest.</summary>
     public ManifestRecord Record { get; init; } = new(coordinator, journal.Key);
 
     /// <summary>The <see cref="JournalManifest.Swept"/> that the journal gets if it does not exist yet.</summary>
     public long? Swept { get; init; }
+
+    /// <summary>Gets the ceiling over all that earlier owners have written or promised, and returns that of the new owner.</summary>
+    public Func<SequenceCeiling?, SequenceCeiling?> Reserve { get; init; } = static found => found;
 
     /// <summary>Takes the journal over only if the lease is still valid once the manifest has been read.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/> when it is not; <see cref="ErrorCode.StaleEpoch"/> when another
@@ -111,6 +115,8 @@ internal sealed class JournalTakeover(
         try
         {
             var manifest = write.ExpectedVersion is null ? write.Manifest with { Swept = Swept } : write.Manifest;
+            if (_writer is not null)
+                manifest = manifest with { Ceiling = Reserve(await CeilingOfAsync(manifest, cancellationToken).ConfigureAwait(false)) };
             var (stored, version) = await Record.WriteAsync(manifest, write.ExpectedVersion, cancellationToken).ConfigureAwait(false);
             machine.Stored(stored);
             known = null;
@@ -136,10 +142,22 @@ internal sealed class JournalTakeover(
         if (closed.LastAddConfirmed == EntryId.None)
             return null;
         var (last, at) = (closed.LastAddConfirmed, (uint)closed.LastAddConfirmed.Value);
-        var frame = _reader.Replayed.Find(closed.Id, at, at) is [var replayed]
-            ? replayed.Frame
-            : EntryFrame.Open((await closed.ReadAsync(last, cancellationToken).ConfigureAwait(false)).Data.Span, closed.Id, last);
-        _reader.Keep(closed, frame.First); // the replay begins there
-        return frame;
+        var entry = _reader.Replayed.Find(closed.Id, at, at) is [var replayed]
+            ? replayed
+            : JournalReader.Verified(closed.Id, await closed.ReadAsync(last, cancellationToken).ConfigureAwait(false));
+        _reader.Keep(closed, entry.Frame.First); // the replay begins there
+        _lastNumber = entry.LastNumber;
+        return entry.Frame;
+    }
+
+    /// <summary>A manifest that was rebuilt from the ledgers has no ceiling, and its last ledger may be empty.</summary>
+    private async ValueTask<SequenceCeiling?> CeilingOfAsync(JournalManifest manifest, CancellationToken cancellationToken)
+    {
+        if (_lastNumber is null && journal.Level >= BookLevels.V05 && manifest is { Ceiling: null, Recent: [.., var before, _] })
+        {
+            var closed = await ledgers.OpenAsync(before.Stored, cancellationToken).ConfigureAwait(false);
+            await LastOfAsync(closed, cancellationToken).ConfigureAwait(false);
+        }
+        return SequenceCeiling.Covering(manifest.Ceiling, _lastNumber ?? default);
     }
 }

@@ -70,6 +70,15 @@ internal sealed class EntryBuilder : IDisposable
     /// <summary>Writes the frame in the format of a level.</summary>
     public void Seal(Epoch epoch, Version level) => Seal(epoch, EntryFormat.For(Encoder.Features, level));
 
+    /// <summary>Adds sequence numbers to a sealed entry, and seals it again. The book must have level 0.5.0.</summary>
+    /// <param name="epoch">The epoch that it was sealed with.</param>
+    /// <param name="runs">In rising order; the first begins with record 0.</param>
+    public void Number(Epoch epoch, params ReadOnlySpan<NumberRun> runs)
+    {
+        EntryNumbers.Write(Encoder, runs);
+        Seal(epoch, new EntryFormat(EntryFormat.Last, Encoder.Features | EntryFeatures.Sequenced));
+    }
+
     public void Dispose() => Encoder.Dispose();
 
     private void Seal(Epoch epoch, EntryFormat format) =>

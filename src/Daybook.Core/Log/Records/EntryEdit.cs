@@ -29,8 +29,9 @@ internal static class EntryEdit
         }
         if (!isChanged)
             return null;
+        written.WriteRaw(entry.Data.Span[cursor.End..]); // the sequence numbers
         var bytes = written.WrittenSpan.ToArray();
-        entry.Frame.Seal(bytes, new EntryFormat(EntryFormat.Last, entry.Features | written.Features));
+        entry.Frame.Seal(bytes, new EntryFormat(EntryFormat.Last, EntryFormat.Of(entry.Data.Span).Features | written.Features));
         return entry with { Data = bytes };
     }
 

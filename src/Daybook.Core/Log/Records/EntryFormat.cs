@@ -18,7 +18,7 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
     private const EntryFeatures Numbered = EntryFeatures.Sparse | Format8;
 
     /// <summary>The features that this release can read.</summary>
-    private const EntryFeatures Known = Numbered | EntryFeatures.Resized | EntryFeatures.Removed;
+    private const EntryFeatures Known = Numbered | EntryFeatures.Resized | EntryFeatures.Removed | EntryFeatures.Sequenced;
 
     private const EntryFeatures Format4 = EntryFeatures.Headers | EntryFeatures.Results;
     private const EntryFeatures Format6 = Format4 | EntryFeatures.SealedValues;
@@ -43,7 +43,7 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
         7 => Format6 | EntryFeatures.Sparse,
         8 => Format8,
         9 => Format8 | EntryFeatures.Sparse,
-        Last => Known & ~EntryFeatures.Sparse,
+        Last => Known & ~(EntryFeatures.Sparse | EntryFeatures.Sequenced),
         _ => EntryFeatures.None,
     });
 

@@ -13,7 +13,13 @@ internal readonly record struct JournalEntry(LedgerId Ledger, uint Entry, EntryF
     public RecordCursor Records => new(Data.Span);
 
     /// <summary>What its records may use.</summary>
-    public EntryFeatures Features => EntryFormat.Of(Data.Span).Features;
+    public EntryFeatures Features => EntryFormat.Of(Data.Span).Features & ~EntryFeatures.Sequenced;
+
+    /// <summary>The number of its last record; the default value if it has no numbers.</summary>
+    public SequenceNumber LastNumber => EntryNumbers.Of(Data.Span, int.MaxValue);
+
+    /// <summary>The number of one of its records; the default value if it has no numbers.</summary>
+    public SequenceNumber NumberAt(JournalOffset offset) => EntryNumbers.Of(Data.Span, (int)(offset.Value - Frame.First.Value));
 
     /// <summary>Whether it may have been written below level 0.3.0.</summary>
     public bool IsBelowLevel03 => Data.Span[1] < EntryFormat.Last;

@@ -11,7 +11,7 @@ internal ref struct RecordCursor(ReadOnlySpan<byte> entry)
     /// <summary>The length field and the kind.</summary>
     public const int HeadBytes = 5;
 
-    private readonly ReadOnlySpan<byte> _entry = entry;
+    private readonly ReadOnlySpan<byte> _entry = entry[..^EntryNumbers.LengthIn(entry)];
     private int _shift; // the original place of the next record, minus its actual one
 
     /// <summary>The place of the current record, as a <see cref="Location"/> has it. It is not an index into the entry.</summary>

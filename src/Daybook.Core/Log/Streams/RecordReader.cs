@@ -46,8 +46,8 @@ internal sealed class RecordReader(JournalReader journal)
         if (record.Step == TransactionStep.Prepared)
             (_prepared ??= new()).Add(entry);
         return record.Step == TransactionStep.Committed
-            ? PreparedSlicesAsync(record.PreparedAt, record.Previous(), offset, at.Ledger, cancellationToken)
-            : new(record.IsAccepted ? Slices(entry.Data[cursor.BodyStart..], record, [], offset) : []);
+            ? PreparedSlicesAsync(record.PreparedAt, record.Previous(), offset, entry, cancellationToken)
+            : new(record.IsAccepted ? Slices(entry.Data[cursor.BodyStart..], record, [], offset, number: entry.NumberAt(offset)) : []);
     }
 
     /// <summary>A snapshot's bytes, and the shape of the state that was written.</summary>
@@ -116,12 +116,13 @@ internal sealed class RecordReader(JournalReader journal)
     }
 
     private async ValueTask<StreamSlice[]> PreparedSlicesAsync(Location at, Location[] previous, JournalOffset offset,
-        LedgerId committedIn, CancellationToken cancellationToken) =>
-        PreparedSlices(await EntryAsync(at, cancellationToken).ConfigureAwait(false), at, previous, offset, at.Ledger != committedIn);
+        JournalEntry commit, CancellationToken cancellationToken) =>
+        PreparedSlices(await EntryAsync(at, cancellationToken).ConfigureAwait(false), at, previous, offset, at.Ledger != commit.Ledger,
+            commit.NumberAt(offset));
 
     /// <summary>The events of a prepared record, by stream, with the links and the offset of the record that commits them.</summary>
     public static StreamSlice[] PreparedSlices(
-        JournalEntry entry, Location at, Location[] previous, JournalOffset offset, bool isLate = false)
+        JournalEntry entry, Location at, Location[] previous, JournalOffset offset, bool isLate = false, SequenceNumber number = default)
     {
         var cursor = entry.RecordAt(at.Byte);
         var record = cursor.Read();
@@ -131,17 +132,21 @@ internal sealed class RecordReader(JournalReader journal)
         if (record.IsRemoved)
             return [];
         return previous.Length == 0 || previous.Length == record.Groups.Left
-            ? Slices(entry.Data[cursor.BodyStart..], record, previous, offset, isLate ? at.Ledger : null)
+            ? Slices(entry.Data[cursor.BodyStart..], record, previous, offset, isLate ? at.Ledger : null, number)
             : throw new DaybookException(ErrorCode.Corrupted,
                 $"The commit of transaction {record.Transaction} links {previous.Length} streams, but {record.Groups.Left} were prepared.");
     }
 
     /// <summary>The events that a record stores, by stream.</summary>
     public static StreamSlice[] Slices(
-        ReadOnlyMemory<byte> body, in JournalRecord record, Location[] previous, JournalOffset offset, LedgerId? preparedIn = null)
+        ReadOnlyMemory<byte> body, in JournalRecord record, Location[] previous, JournalOffset offset, LedgerId? preparedIn = null,
+        SequenceNumber number = default)
     {
         var groups = record.Groups;
-        var metadata = record.Command.Metadata(isBranch: record.Step != TransactionStep.None, new(record.Transaction, preparedIn));
+        var metadata = record.Command.Metadata(isBranch: record.Step != TransactionStep.None, new(record.Transaction, preparedIn)
+        {
+            Sequence = number.IsStored ? number : SequenceNumber.OfTime(record.Command.Stamp),
+        });
         var slices = new StreamSlice[groups.Left];
         for (var i = 0; i < slices.Length; i++)
         {

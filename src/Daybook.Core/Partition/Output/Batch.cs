@@ -12,6 +12,9 @@ internal sealed class Batch(long number, EntryBuilder entry)
 
     public EntryBuilder Entry { get; } = entry;
 
+    /// <summary>The size of the sealed entry, before the driver adds its sequence number.</summary>
+    public int SealedBytes { get; set; }
+
     /// <summary>Replies that become true with this entry.</summary>
     public List<Reply> Replies { get; } = [];
 

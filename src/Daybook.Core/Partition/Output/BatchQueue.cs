@@ -48,7 +48,7 @@ internal sealed class BatchQueue
         var batch = Open;
         batch.Entry.Seal(epoch, Level);
         _inFlight.Add(batch);
-        BytesInFlight += batch.Entry.Bytes.Length;
+        BytesInFlight += batch.SealedBytes = batch.Entry.Bytes.Length;
         LedgerBytes += batch.Entry.Bytes.Length;
         Open = NewBatch(batch.Number + 1, batch.Entry.Entry + 1, batch.Entry.Next);
         return batch;
@@ -59,7 +59,7 @@ internal sealed class BatchQueue
     {
         var batch = _inFlight[0];
         _inFlight.RemoveAt(0);
-        BytesInFlight -= batch.Entry.Bytes.Length;
+        BytesInFlight -= batch.SealedBytes;
         Durable = batch.Number;
         return batch;
     }

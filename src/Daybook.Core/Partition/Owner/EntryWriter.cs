@@ -4,10 +4,12 @@ namespace Daybook.Core.Partition;
 
 /// <summary>Appends an owner's entries to its journal, and reports which have become durable. Any failure ends the ownership.</summary>
 /// <param name="journal">The journal.</param>
+/// <param name="sequencer">Numbers and appends the entries.</param>
 /// <param name="feed">Is offered each entry.</param>
 /// <param name="commands">Is offered each entry too.</param>
 /// <param name="appends">The appends in flight.</param>
-internal sealed class EntryWriter(Journal journal, PartitionFeed feed, AppendedCommands commands, AppendsInFlight appends)
+internal sealed class EntryWriter(
+    Journal journal, JournalSequencer sequencer, PartitionFeed feed, AppendedCommands commands, AppendsInFlight appends)
 {
     /// <summary>How long the oldest append has been waiting for the ledger; zero when none is.</summary>
     public TimeSpan Waiting => appends.Waiting;
@@ -15,11 +17,9 @@ internal sealed class EntryWriter(Journal journal, PartitionFeed feed, AppendedC
     /// <returns>The error if the append failed at once; else null.</returns>
     public DaybookException? Append(Batch batch)
     {
+        var append = sequencer.AppendAsync(batch);
         feed.Offer(batch.Entry);
         commands.Offer(batch.Entry.Next, batch.Entry.Bytes.Span);
-        var append = batch.IsDeferred && journal.Deferring is { } deferring
-            ? deferring.AppendDeferredAsync(batch.Entry.Bytes)
-            : journal.AppendAsync(batch.Entry.Bytes);
         if (append.IsFaulted)
             return ErrorOf(append);
         appends.Add(append);

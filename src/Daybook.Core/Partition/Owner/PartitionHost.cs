@@ -257,11 +257,13 @@ internal sealed partial class PartitionHost(
     private async Task OwnAsync(OwnedBook book, ILease lease, PartitionStandby standby, SafeActivity? taking, CancellationToken stopping)
     {
         (var began, IsTakingOver) = (services.Time.GetTimestamp(), true);
+        await services.Sequencer.BeginAsync(book, stopping).ConfigureAwait(false);
         var takeover = new JournalTakeover(
             book.Storage.Ledgers, book.Storage.Coordinator, IdentityIn(book.Storage), services.Scheduler, standby.Follower.Reader,
             standby.Follower.Manifest)
         {
             Swept = book.Storage.Ledgers.ListsLocally ? null : services.Time.GetUtcNow().ToUnixTimeSeconds(),
+            Reserve = services.Sequencer.Reserve,
         };
         var journal = await takeover.RunAsync(lease, stopping).ConfigureAwait(false);
         await using var journalEnd = journal.ConfigureAwait(false);

@@ -72,7 +72,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             Partition = id, FlushHeads = heads.FlushAsync,
         };
         _drain = new TransactionDrain(services);
-        _entries = new EntryWriter(journal, Feed, index.Appended, new AppendsInFlight(services.Time, () => Post(_settled)));
+        Sequencer = new JournalSequencer(services.Sequencer, journal, Feed, services.Scheduler);
+        _entries = new EntryWriter(journal, Sequencer, Feed, index.Appended, new AppendsInFlight(services.Time, () => Post(_settled)));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));
         _deadlines = new CommandDeadlines(id, services, () => Post(new Tick()));
         _mailbox.Post(new OwnershipBegan());
@@ -95,6 +96,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public OwnerReads Reads { get; }
 
     public PartitionFeed Feed { get; }
+
+    public JournalSequencer Sequencer { get; }
 
     public SummaryWorker Summaries { get; }
 

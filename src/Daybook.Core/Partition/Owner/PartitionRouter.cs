@@ -15,6 +15,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly Action<PartitionOwner> _owned;
     private readonly ITransport _transport;
     private readonly Action<TransactionMessage> _deliver;
+    private int _era;
 
     /// <param name="services">What the partitions share.</param>
     /// <param name="owned">Receives every new owner.</param>
@@ -29,6 +30,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
     /// <summary>Ends the waits of clients when the book is closed.</summary>
     public BookClosing Closing { get; }
+
+    public SequenceClock Clock => _services.Sequencer.Clock;
 
     public JobSupervisor Jobs => _services.Jobs;
 
@@ -206,6 +209,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private void Announce(PartitionOwner owner)
     {
         Notify(owner.Id, () => new PeerUp(owner.Id, owner.Journal.Epoch));
+        var era = Clock.Now.Era;
+        foreach (var each in Interlocked.Exchange(ref _era, era) == era ? [owner] : Owners)
+            _services.Sequencer.RenewIfOutdated(each, Jobs);
         _owned(owner);
     }
 

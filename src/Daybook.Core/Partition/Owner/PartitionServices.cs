@@ -12,6 +12,7 @@ internal sealed record PartitionServices
 {
     private AsyncLock? _backfilling;
     private Candidacy? _candidacy;
+    private BookSequencer? _sequencer;
 
     public required IBookOwnership Ownership { get; init; }
 
@@ -21,6 +22,12 @@ internal sealed record PartitionServices
 
     /// <summary>Why the store has stopped the book, with the remedy; null while it has not.</summary>
     public Func<DaybookException?> Stop { get; init; } = () => null;
+
+    /// <inheritdoc cref="SequenceClock.HasLevel"/>
+    public Func<bool> IsSequenced { get; init; } = static () => false;
+
+    public BookSequencer Sequencer => _sequencer ?? LazyInitializer.EnsureInitialized(
+        ref _sequencer, () => new(new SequenceClock(Time, Ownership.IsWhole) { HasLevel = IsSequenced }, Map, Scheduler));
 
     public required BookClosing Closing { get; init; }
 

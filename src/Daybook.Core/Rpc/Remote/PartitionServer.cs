@@ -155,6 +155,7 @@ internal sealed class PartitionServer(
         RpcKind.Feed => FeedRpc.Read(ref decoder),
         RpcKind.Extent => ExtentRpc.Read(ref decoder),
         RpcKind.Steps => StepsRpc.Read(ref decoder),
+        RpcKind.Bound => BoundRpc.Read(ref decoder),
         RpcKind.Streams => StreamsRpc.Read(ref decoder),
         RpcKind.Subscription => SubscriptionRpc.Read(ref decoder),
         RpcKind.InDoubt => InDoubtQuery.Read(ref decoder),

@@ -27,9 +27,26 @@ internal enum LetterKind : byte
 /// <param name="Bytes">Its content.</param>
 internal readonly record struct Letter(LetterKind Kind, long Number, byte[] Bytes)
 {
+    private const int ClockBytes = sizeof(int) + sizeof(long);
+
     public static Letter Probe { get; } = new(LetterKind.Probe, 0, []);
 
     public static Letter Notice { get; } = new(LetterKind.Notice, 0, []);
+
+    /// <summary>Whether it has the sender's sequence number. It looks like the response to no request, which 0.4.0 ignores.</summary>
+    public bool IsClock => this is { Kind: LetterKind.Response, Number: 0, Bytes.Length: ClockBytes };
+
+    /// <summary>The content of a letter that <see cref="IsClock"/>.</summary>
+    public SequenceNumber ToClock() =>
+        new(BinaryPrimitives.ReadInt32LittleEndian(Bytes), BinaryPrimitives.ReadInt64LittleEndian(Bytes.AsSpan(sizeof(int))));
+
+    public static Letter Clock(SequenceNumber now)
+    {
+        var bytes = new byte[ClockBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(bytes, now.Era);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(sizeof(int)), now.Ticks);
+        return new Letter(LetterKind.Response, 0, bytes);
+    }
 
     public bool IsInquiry => this is { Kind: LetterKind.Request, Number: 0 };
 

@@ -19,6 +19,9 @@ internal readonly record struct LetterFrame(Claims Claims, Letter[] Letters)
     /// <summary>The oldest release that reads <see cref="Format"/>.</summary>
     public static Version Level => BookLevels.V03;
 
+    /// <summary>The sender's sequence number, which travels as a last letter; the default value for none.</summary>
+    public SequenceNumber Clock { get; init; }
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/> or <see cref="ErrorCode.Corrupted"/>.</exception>
     public static LetterFrame Read(ReadOnlySpan<byte> frame)
     {
@@ -35,7 +38,9 @@ internal readonly record struct LetterFrame(Claims Claims, Letter[] Letters)
             if (letters[i].Kind is < LetterKind.Request or > LetterKind.Notice)
                 throw Damaged($"it has a letter of kind {(byte)letters[i].Kind}");
         }
-        return decoder.AtEnd ? new LetterFrame(claims, letters) : throw Damaged("it is longer than its content");
+        if (!decoder.AtEnd)
+            throw Damaged("it is longer than its content");
+        return letters is [.., { IsClock: true } clock] ? new(claims, letters[..^1]) { Clock = clock.ToClock() } : new(claims, letters);
     }
 
     public static bool IsRefusal(ReadOnlySpan<byte> frame) => frame is [Refusal, ..];
@@ -51,8 +56,8 @@ internal readonly record struct LetterFrame(Claims Claims, Letter[] Letters)
         var encoder = EncoderPool.Take();
         encoder.WriteByte(Format);
         encoder.WriteBytes(Claims.Bits);
-        encoder.WriteVarint(Letters.Length);
-        foreach (var (kind, number, bytes) in Letters)
+        encoder.WriteVarint(Letters.Length + (Clock.IsStored ? 1 : 0));
+        foreach (var (kind, number, bytes) in Clock.IsStored ? Letters.Append(Letter.Clock(Clock)) : Letters)
         {
             encoder.WriteByte((byte)kind);
             encoder.WriteVarint(number);

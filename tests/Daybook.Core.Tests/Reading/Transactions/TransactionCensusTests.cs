@@ -63,6 +63,9 @@ public sealed class TransactionCensusTests
     /// <summary>The busy partition always has another record.</summary>
     private sealed class Steps(RandomJournals book, JournalExtent[] extents, PartitionId? busy) : IStepSource
     {
+        public ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken) =>
+            new(SequenceBound.None);
+
         public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
             new(extents[partition.Value]);
 

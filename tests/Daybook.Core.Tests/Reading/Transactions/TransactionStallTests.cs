@@ -47,6 +47,9 @@ public sealed class TransactionStallTests
 
         public PartitionId? Away { get; set; }
 
+        public ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken) =>
+            journals.BoundAsync(partition, seen, cancellationToken);
+
         public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
             _hasFailed && partition == Away ? throw Failure() : journals.MeasureAsync(partition, cancellationToken);
 

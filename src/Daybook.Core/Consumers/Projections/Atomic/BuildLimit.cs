@@ -24,6 +24,9 @@ internal sealed class BuildLimit(Func<IEventFeed, IEventFeed> bound, IEnumerable
         public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
             journals.MeasureAsync(partition, cancellationToken);
 
+        public ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken) =>
+            journals.BoundAsync(partition, seen, cancellationToken);
+
         public async ValueTask<StepBatch> ReadAsync(
             PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken)
         {

@@ -4,18 +4,22 @@ using Daybook.Core.Log;
 namespace Daybook.Core.Consumers;
 
 /// <summary>
-/// Merges records that owners wrote. A prepared record is held. A decision waits until all its participants' records are held, and is
+/// Merges the records that owners wrote by command, in the book's order.
+/// A prepared record is held. A decision waits until all its participants' records are held, and is
 /// delivered with them. A participant's commit waits until that has happened. Each wait is for a record that was written earlier, so none
 /// is circular. No more is held of a partition than its owner had prepared at the cursor.
 /// </summary>
-internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output)
+internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOrder order)
 {
     private readonly Dictionary<TransactionId, JournalStep>[] _held =
         Array.ConvertAll(lanes, _ => new Dictionary<TransactionId, JournalStep>());
     private readonly List<JournalStep> _parts = [];
     private readonly JournalOffset[] _countedFor = new JournalOffset[lanes.Length];
+    private readonly bool _isTruncated = Array.Exists(lanes, static lane => lane.Extent.Start.Value > 0);
     private BranchCensus? _census;
-    private int _turn;
+
+    /// <summary>Whether it has stopped at a blocked lane that <see cref="MayWaitInVain"/>, which later records must not pass.</summary>
+    public bool IsUnsure { get; private set; }
 
     /// <summary>Learns which records of a truncated book there are to wait for. A census answers for the records that were durable
     /// before it began; call this before the lanes are read on.</summary>
@@ -33,11 +37,18 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output)
     /// <summary>Takes records until no lane can go on, or the output has enough units.</summary>
     public void Advance(int maxUnits)
     {
-        for (var idle = 0; idle < lanes.Length && output.Units < maxUnits; idle++)
+        IsUnsure = false;
+        while (output.Units < maxUnits && Least() is { Head.Sequence: var place } lane && order.MayTake(place))
         {
-            var lane = lanes[_turn = (_turn + 1) % lanes.Length];
-            for (; output.Units < maxUnits && lane.Head is { } step && TryTake(lane, step); idle = 0)
+            IsUnsure = _isTruncated && PassesUnsure(place);
+            if (IsUnsure)
+                return;
+            while (TryTake(lane, lane.Head!))
+            {
                 lane.Move();
+                if (output.Units >= maxUnits || !place.IsStored || lane.Head?.Number != place)
+                    break;
+            }
         }
     }
 
@@ -46,12 +57,28 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output)
     {
         { Kind: TransactionStep.Decided } decision => AwaitedBy(lane, decision),
         { Kind: TransactionStep.Committed, Transaction: var id } when _held[lane.Partition.Value].ContainsKey(id)
-            && (IsUntruncated(id.Coordinator) || CensusFor(lane)?.IsDecided(id) != false) => lanes[id.Coordinator.Value],
+            && (IsUntruncated(id.Coordinator) || (!lane.Head.Number.IsStored && CensusFor(lane)?.IsDecided(id) != false))
+            => lanes[id.Coordinator.Value],
         _ => null,
     };
 
     /// <summary>The branch that a lane has held longest; null if it holds none.</summary>
     public JournalStep? OldestIn(MergeLane lane) => _held[lane.Partition.Value].Values.MinBy(step => step.Position.Offset.Value);
+
+    /// <summary>The lane with the least record that is not blocked.</summary>
+    private MergeLane? Least()
+    {
+        var least = (Lane: default(MergeLane), Place: SequenceNumber.MaxValue);
+        foreach (var lane in lanes)
+        {
+            if (lane.Head?.Sequence is { } place && place < least.Place && AwaitedBy(lane) is null)
+                least = (lane, place);
+        }
+        return least.Lane;
+    }
+
+    private bool PassesUnsure(SequenceNumber place) => Array.Exists(lanes, lane => lane.Head is { Number.IsStored: false } head
+        && head.Sequence < place && AwaitedBy(lane) is { Extent.Start.Value: > 0 } && MayWaitInVain(lane));
 
     private bool TryTake(MergeLane lane, JournalStep step)
     {
@@ -106,7 +133,8 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output)
                 (missing, certain) =
                     (missing is null || other.Head is null ? other : missing, IsUntruncated(participant) ? other : certain);
         }
-        return CensusFor(lane)?.BranchesOf(decision.Transaction) <= found ? certain : missing;
+        // All branches have lower numbers than their decision, so one that is missing at its turn was truncated.
+        return decision.Number.IsStored || CensusFor(lane)?.BranchesOf(decision.Transaction) <= found ? certain : missing;
     }
 
     /// <summary>A record that such a journal lacks is still to come, even if a census of its ledgers did not see it.</summary>

@@ -53,7 +53,7 @@ internal sealed class CopyMerge(
                 continue;
             if (lane.Head is null)
                 return null;
-            earliest = earliest?.Head!.Time <= lane.Head.Time ? earliest : lane;
+            earliest = earliest?.Head!.Sequence <= lane.Head.Sequence ? earliest : lane;
         }
         return earliest;
     }

@@ -32,12 +32,23 @@ internal sealed class MergeLane(PartitionId partition, JournalExtent extent, Tra
     /// <summary>The <see cref="EventWeight"/> of its batches.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The greatest stored number that was read.</summary>
+    public SequenceNumber Greatest { get; private set; }
+
+    /// <summary>The journal's latest promise.</summary>
+    public SequenceBound Bound { get; set; }
+
+    /// <summary>Whether records are known to exist that were not read yet.</summary>
+    public bool HasUnread => Read < extent.End || Read < Bound.End;
+
     /// <summary>Adds the batch that starts at <see cref="Read"/>.</summary>
     public void Add(StepBatch batch)
     {
         _batches.Enqueue(batch);
         Bytes += WeightOf(batch);
         Read = batch.Next;
+        if (batch.Steps is [.., var last])
+            Greatest = SequenceNumber.Max(Greatest, last.Number);
         if (Head is null)
             Move();
     }

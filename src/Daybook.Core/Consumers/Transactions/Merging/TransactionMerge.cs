@@ -12,6 +12,7 @@ internal sealed class TransactionMerge
     private readonly bool[] _isAwaited;
     private readonly MergeOutput _output;
     private readonly CommitMerge _commits;
+    private readonly RecordMerge? _records;
     private readonly bool _isEndless;
     private readonly bool _mayLackRecords;
     private CopyMerge? _copies;
@@ -19,13 +20,16 @@ internal sealed class TransactionMerge
     /// <param name="from">Where it starts.</param>
     /// <param name="extents">The journals at that time, by partition.</param>
     /// <param name="isEndless">Whether it goes on after their ends.</param>
-    public TransactionMerge(TransactionPosition from, IReadOnlyList<JournalExtent> extents, bool isEndless)
+    /// <param name="rules">The view; null for whole commands.</param>
+    public TransactionMerge(TransactionPosition from, IReadOnlyList<JournalExtent> extents, bool isEndless, MergeRules? rules = null)
     {
         (_output, _isEndless, _isAwaited) = (new MergeOutput(from), isEndless, new bool[extents.Count]);
         _lanes = [.. extents.Select((extent, i) => new MergeLane(new PartitionId(i), extent, from, _output))];
-        _commits = new CommitMerge(_lanes, _output);
+        Order = new MergeOrder(_lanes, rules ?? MergeRules.ByCommand, partition => LimitOf(partition));
+        _commits = new CommitMerge(_lanes, _output, Order);
+        _records = rules is { IsByRecord: true } ? new RecordMerge(_lanes, _output, Order) : null;
         _mayLackRecords = extents.Any(extent => extent.Start.Value > 0);
-        IsInCopies = Array.Exists(_lanes, lane => lane.Cursor < lane.Extent.CopiedEnd);
+        IsInCopies = _records is null && Array.Exists(_lanes, lane => lane.Cursor < lane.Extent.CopiedEnd);
     }
 
     /// <summary>The limit of the <see cref="CopyMerge"/>.</summary>
@@ -38,6 +42,8 @@ internal sealed class TransactionMerge
 
     public MergeOutput Output => _output;
 
+    public MergeOrder Order { get; }
+
     /// <summary>Whether records that re-partitioning placed are left.</summary>
     public bool IsInCopies { get; private set; }
 
@@ -49,8 +55,8 @@ internal sealed class TransactionMerge
     public bool NeedsCensus { get; private set; }
 
     /// <summary>Whether a lane's next batch should be read.</summary>
-    public bool Wants(MergeLane lane) => lane.HasRoom
-        && (_isEndless || lane.Read < lane.Extent.End || (lane.Head is null && _isAwaited[lane.Partition.Value]));
+    public bool Wants(MergeLane lane) => lane.HasRoom && !Order.IsParked(lane)
+        && (_isEndless || lane.HasUnread || (lane.Head is null && _isAwaited[lane.Partition.Value]));
 
     public void Add(BranchCensus census)
     {
@@ -65,22 +71,27 @@ internal sealed class TransactionMerge
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: journals wait for each other.</exception>
     public void Advance(int maxUnits)
     {
+        Order.Reset();
+        _records?.Advance(maxUnits);
         if (IsInCopies)
         {
             _copies?.Advance(maxUnits);
             (NeedsCensus, IsInCopies) = (_copies is null, _copies is not { IsDone: true });
         }
-        if (IsInCopies)
+        if (IsInCopies || _records is not null)
             return;
         _commits.Advance(maxUnits);
-        if (_output.Units < maxUnits)
+        NeedsCensus = _commits.IsUnsure;
+        if (_output.Units < maxUnits && !NeedsCensus && Order.Awaited is null)
             ExamineWaits();
     }
 
     /// <summary>The transactions that cannot be delivered until a partition has more to read.</summary>
     public IEnumerable<MergeWait> Waits()
     {
-        foreach (var lane in IsInCopies ? [] : _lanes)
+        if (Order.Awaited is { } quiet)
+            yield return new MergeWait(default, quiet.Partition, IsInDoubt: false) { Pending = (Order.Pending, quiet.Read) };
+        foreach (var lane in IsInCopies || _records is not null ? [] : _lanes)
         {
             if (_commits.AwaitedBy(lane) is { Head: null } awaited)
                 yield return new MergeWait(lane.Head!.Transaction, awaited.Partition, IsInDoubt: false);
@@ -117,4 +128,8 @@ internal sealed class TransactionMerge
 /// <param name="Transaction">The transaction.</param>
 /// <param name="Partition">The partition whose record is missing.</param>
 /// <param name="IsInDoubt">True if it is only known to be prepared. Otherwise it is committed, and holds up the records after it.</param>
-internal readonly record struct MergeWait(TransactionId Transaction, PartitionId Partition, bool IsInDoubt);
+internal readonly record struct MergeWait(TransactionId Transaction, PartitionId Partition, bool IsInDoubt)
+{
+    /// <summary>Instead of a transaction: the record that the partition may still precede, and how far it was read.</summary>
+    public (SequenceNumber Place, JournalOffset Read)? Pending { get; init; }
+}

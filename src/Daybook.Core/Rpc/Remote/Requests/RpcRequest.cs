@@ -28,6 +28,7 @@ internal enum RpcKind : byte
     Atomic = 28,
     IdSurvey = 29,
     RecordedCommand = 30,
+    Bound = 31,
     AsOf = 41,
     DatedRecords = 42,
 }

@@ -5,14 +5,16 @@ using Daybook.Projections;
 namespace Daybook.Core.Rpc;
 
 /// <summary>The copies of tagged events in a feed's response, each with its index among all events. They come last and only if there are
-/// any: earlier releases neither write nor read them. A further byte marks a batch with <see cref="CutCommits"/>.</summary>
+/// any: earlier releases neither write nor read them. A further byte marks a batch with <see cref="CutCommits"/>.
+/// The sequence numbers of all events follow it.</summary>
 internal static class SentCopies
 {
     public static void Write(RecordEncoder encoder, FeedBatch batch)
     {
-        if (batch is { WithCopies: null, HasCutCommit: false })
-            return;
         var all = batch.WithCopies ?? batch.Events;
+        var hasNumbers = all.Any(static recorded => recorded.Sequence != SequenceNumber.OfTime(recorded.Metadata.Time));
+        if (batch is { WithCopies: null, HasCutCommit: false } && !hasNumbers)
+            return;
         encoder.WriteVarint(all.Count - batch.Events.Count);
         foreach (var (index, copy) in all.Index().Where(each => each.Item.IsCopy))
         {
@@ -20,8 +22,10 @@ internal static class SentCopies
             encoder.WriteText(copy.Stream.Value);
             SentEvent.Write(encoder, copy);
         }
-        if (batch.HasCutCommit)
-            encoder.WriteByte(1);
+        if (batch.HasCutCommit || hasNumbers)
+            encoder.WriteByte(batch.HasCutCommit ? (byte)1 : (byte)0);
+        foreach (var recorded in hasNumbers ? all : [])
+            encoder.WriteSequence(recorded.Sequence);
     }
 
     /// <summary>Adds the copies that follow the events of a batch.</summary>
@@ -38,6 +42,9 @@ internal static class SentCopies
             all.Add(SentEvent.Read(ref decoder, partition, stream));
         }
         all.AddRange(batch.Events.Skip(taken));
-        return TagCopies.Batch(batch.First, batch.Next, all) with { HasCutCommit = !decoder.AtEnd && decoder.ReadByte() == 1 };
+        var hasCutCommit = !decoder.AtEnd && decoder.ReadByte() == 1;
+        for (var i = 0; i < all.Count && !decoder.AtEnd; i++)
+            all[i] = all[i] with { Metadata = all[i].Metadata with { Origin = new() { Sequence = decoder.ReadSequence() } } };
+        return TagCopies.Batch(batch.First, batch.Next, all) with { HasCutCommit = hasCutCommit };
     }
 }

@@ -53,6 +53,8 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int mo
                 Events = ReadEvents(ref decoder),
             };
         }
+        for (var i = 0; i < steps.Length && !decoder.AtEnd; i++)
+            steps[i] = steps[i] with { Number = decoder.ReadSequence() };
         return new StepBatch(next, steps);
     }
 
@@ -75,6 +77,8 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int mo
                 SentEvent.Write(encoder, recorded);
             }
         }
+        foreach (var step in response.Steps.Any(static step => step.Number.IsStored) ? response.Steps : [])
+            encoder.WriteSequence(step.Number);
     }
 
     private RecordedEvent[] ReadEvents(ref RecordDecoder decoder)

@@ -1,0 +1,46 @@
+namespace Daybook.Core.Consumers;
+
+/// <summary>Decides whether the least record that a merge has read is the next of the book: no other journal may still bring an earlier
+/// one (invariant O1).</summary>
+/// <param name="lanes">The journals.</param>
+/// <param name="rules">The view.</param>
+/// <param name="limitOf">How far a journal may be read. The others do not wait for one that has reached it.</param>
+internal sealed class MergeOrder(MergeLane[] lanes, MergeRules rules, Func<PartitionId, JournalOffset> limitOf)
+{
+    private SequenceNumber _wanted;
+
+    /// <summary>The lane that keeps the least record from being taken; null if none does.</summary>
+    public MergeLane? Awaited { get; private set; }
+
+    /// <summary>The place of that record.</summary>
+    public SequenceNumber Pending { get; private set; }
+
+    public void Reset() => Awaited = null;
+
+    public bool MayTake(SequenceNumber least)
+    {
+        foreach (var lane in lanes)
+        {
+            if (lane.Head is not null || !(lane.HasUnread || lane.Bound.Through < Needed(least)) || IsLeftOut(lane))
+                continue;
+            (Awaited, Pending) = (lane, least);
+            _wanted = Needed(lanes.Max(static each => each.Greatest));
+            return false;
+        }
+        return true;
+    }
+
+    /// <summary>The bound to request of a journal now; null for none. One round of requests covers all that was read.</summary>
+    public SequenceNumber? WantedOf(MergeLane lane) =>
+        Awaited is not null && !lane.HasUnread && lane.Bound.Through < (lane.Head is null ? Needed(Pending) : _wanted)
+        && (lane.Head is null || (lane.HasRoom && lane.Greatest < _wanted)) && !IsLeftOut(lane)
+            ? _wanted
+            : null;
+
+    public bool IsParked(MergeLane lane) => rules.Parked.Count > 0 && rules.Parked.Contains(lane.Partition);
+
+    /// <summary>Below level 0.5.0, owners give no bounds.</summary>
+    private SequenceNumber Needed(SequenceNumber place) => place.IsStored ? place : rules.IsSequenced ? SequenceNumber.First : default;
+
+    private bool IsLeftOut(MergeLane lane) => lane.Read >= limitOf(lane.Partition) || IsParked(lane);
+}

@@ -1,0 +1,16 @@
+namespace Daybook.Core.Consumers;
+
+/// <summary>Which view of the book's order a merge gives.</summary>
+internal sealed record MergeRules
+{
+    public static MergeRules ByCommand { get; } = new();
+
+    /// <summary>Whether a participant's events come at the record that resolves them, so that offsets rise in each partition.</summary>
+    public bool IsByRecord { get; init; }
+
+    /// <summary>Whether the book is known to have sequence numbers. Records without one then wait for bounds too.</summary>
+    public bool IsSequenced { get; init; }
+
+    /// <summary>The journals that a merge by record neither reads nor waits for.</summary>
+    public IReadOnlyCollection<PartitionId> Parked { get; init; } = [];
+}

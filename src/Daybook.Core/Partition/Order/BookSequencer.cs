@@ -1,0 +1,71 @@
+using Daybook.Coordination;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Jobs;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>Keeps the clock of a process above what earlier owners have written or promised, and chooses its ceilings.</summary>
+internal sealed class BookSequencer(SequenceClock clock, PartitionMap map, Scheduler scheduler)
+{
+    /// <summary>With several owners, a ceiling is written this rarely, and a successor starts at most this far ahead.</summary>
+    private static readonly TimeSpan s_reserved = TimeSpan.FromSeconds(1);
+
+    private readonly AsyncLock _beginning = new(scheduler);
+    private volatile ILease? _book;
+
+    public SequenceClock Clock => clock;
+
+    /// <summary>Held from numbering an entry until the store has accepted it, where both must have the same order.</summary>
+    public Lock Appending { get; } = new();
+
+    /// <summary>The ceiling that an owner stores now; null while entries get no numbers.</summary>
+    public SequenceCeiling? NextCeiling => clock.Now is not { IsStored: true } now ? null
+        : clock.IsSole ? new(now.Era, long.MaxValue, _book?.Epoch.Value ?? 0) : new(now.Era, now.Ticks + s_reserved.Ticks);
+
+    /// <summary>Gives a sole owner an era above those of all journals, once for each lease of the book (invariant O3).</summary>
+    public async ValueTask BeginAsync(OwnedBook book, CancellationToken cancellationToken)
+    {
+        if (book.Lease is null)
+            return;
+        using var turn = await _beginning.EnterAsync(cancellationToken).ConfigureAwait(false);
+        if (book.Lease != _book && clock.Now is { IsStored: true } now)
+        {
+            var era = now.Era;
+            foreach (var some in map.All.Chunk(16))
+                era = (await Task.WhenAll(some.Select(EraOfAsync)).ConfigureAwait(false)).Append(era).Max();
+            clock.MovePast(SequenceNumber.EndOf(era));
+        }
+        _book = book.Lease;
+
+        async Task<int> EraOfAsync(PartitionId partition)
+        {
+            var manifest = book.Storage.Follow(partition);
+            try
+            {
+                await manifest.RefreshAsync(cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat)
+            {
+                // That partition's takeover reports it, and must not keep the others from serving.
+            }
+            return manifest.Now.Ceiling?.Era ?? 0;
+        }
+    }
+
+    /// <inheritdoc cref="JournalTakeover.Reserve"/>
+    public SequenceCeiling? Reserve(SequenceCeiling? found)
+    {
+        if (found is not null && !(clock.IsSole && found == NextCeiling))
+            clock.MovePast(found.Number);
+        return clock.IsSole ? NextCeiling : SequenceCeiling.Covering(found, clock.Now);
+    }
+
+    /// <summary>Stores a sole owner's era if it began after the takeover. Readers of the ledgers cannot ask for that.</summary>
+    public void RenewIfOutdated(PartitionOwner owner, JobSupervisor jobs)
+    {
+        if (clock.IsSole && !owner.Sequencer.IsReserved(clock.Now))
+            jobs.StartOnce(new("sequence-era") { Partition = owner.Id }, (_, _) => owner.Sequencer.ReserveAsync(clock.Now), owner.Ended);
+    }
+}
