@@ -30,6 +30,8 @@ public sealed record RecordedEvent(
     /// <summary>Whether this is the event as it stands in another stream than its own.</summary>
     internal bool IsCopy => Tags is [var own, ..] && own != Stream.Value;
 
+    internal EventRank Rank { get; init; }
+
     /// <summary>The place of its record in the book's order.</summary>
     internal SequenceNumber Sequence =>
         Metadata.Origin.Sequence == default ? SequenceNumber.OfTime(Metadata.Time) : Metadata.Origin.Sequence;

@@ -37,6 +37,18 @@ public sealed class MessageCodecTests
 
     public static TheoryData<string> Kinds => [.. Messages().Select(message => message.GetType().Name)];
 
+    [Fact]
+    public void Ranks_follow_the_proposals()
+    {
+        var message = Messages().OfType<PrepareMessage>().Single();
+        message.Proposals[1] = message.Proposals[1] with { Ranks = [0, 300] };
+
+        var bytes = BytesOf(message);
+
+        Assert.EndsWith("7D000100AC02", Convert.ToHexString(bytes), StringComparison.Ordinal);
+        Assert.Equal([null, [0, 300]], ((PrepareMessage)_codec.Read(bytes)).Proposals.Select(proposal => proposal.Ranks));
+    }
+
     [Theory]
     [MemberData(nameof(Kinds))]
     public void Message_that_was_read_has_the_bytes_of_the_one_that_was_written(string kind)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Daybook.Core.Log;
 
 namespace Daybook.Core.Consumers;
@@ -20,7 +21,7 @@ internal sealed class MergedRun(TransactionPosition before, PositionChange[] cha
 
 /// <summary>The events of one command, from all partitions. The engine's own events are among them.</summary>
 /// <param name="Position">The record that committed the command.</param>
-/// <param name="Events">The events. Those of a participant have the position of its prepared record.</param>
+/// <param name="Events">The events, as they were emitted. Those of a participant have the position of its prepared record.</param>
 /// <param name="WithCopies">The events, and between them the copies that readers of a category need; null if there is no copy.</param>
 /// <param name="LacksEvents">Whether the command may have had further events, which expired or were truncated.</param>
 internal sealed record MergedUnit(
@@ -38,6 +39,7 @@ internal sealed record MergedUnit(
         var all = new List<RecordedEvent>(count);
         foreach (var part in parts)
             all.AddRange(part.Events);
+        EventRanks.Sort(CollectionsMarshal.AsSpan(all));
         foreach (var recorded in all)
             hasCopies |= recorded.IsCopy;
         return new MergedUnit(parts[0].Position, hasCopies ? all.FindAll(static e => !e.IsCopy) : all, hasCopies ? all : null, lacksParts);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Daybook.Core.Common;
 using Daybook.Projections;
 
@@ -146,8 +147,10 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
             var (at, offset) = (new Location(entry.Ledger, entry.Entry, places[i]), entry.Frame.First.Plus(i));
             try
             {
+                var before = events.Count;
                 foreach (var slice in await _records.SlicesAsync(entry, at, offset, cancellationToken).ConfigureAwait(false))
                     Add(copies ? Copy(slice) : slice, events);
+                EventRanks.Sort(CollectionsMarshal.AsSpan(events)[before..]);
             }
             catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
             {

@@ -63,6 +63,7 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
             if (!slice.HasExpired)
                 events = events is [] ? slice.Events(position.Partition) : [.. events, .. slice.Events(position.Partition)];
         }
+        EventRanks.Sort(events);
         return new JournalStep(position, record.Step, record.Transaction)
         {
             Participants = record.Participants.Count == 0 ? [] : record.Participants.ToArray(),

@@ -89,4 +89,7 @@ internal ref struct EventGroups(int count, RecordDecoder decoder)
         Left--;
         return EventGroup.Read(ref _decoder);
     }
+
+    /// <summary>Reads the <see cref="EventRanks"/> after the last group; null if there are none.</summary>
+    public int[]? RanksOf(int events) => events == 0 || _decoder.AtEnd ? null : EventRanks.Read(ref _decoder, events);
 }

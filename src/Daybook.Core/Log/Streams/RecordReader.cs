@@ -147,14 +147,18 @@ internal sealed class RecordReader(JournalReader journal)
         {
             Sequence = number.IsStored ? number : SequenceNumber.OfTime(record.Command.Stamp),
         });
-        var slices = new StreamSlice[groups.Left];
+        var (slices, count) = (new StreamSlice[groups.Left], 0);
         for (var i = 0; i < slices.Length; i++)
         {
             var group = groups.Next();
             var events = group.HasExpired ? default : body.Slice(group.EventsStart, group.Events.Length);
             slices[i] = new StreamSlice(RecordDecoder.StreamOf(group.Stream), group.FirstVersion, group.Count,
-                previous is [] ? group.Previous : previous[i], offset, metadata, events);
+                previous is [] ? group.Previous : previous[i], offset, metadata, events) { FirstIndex = count };
+            count += group.Count;
         }
+        var ranks = groups.RanksOf(count);
+        for (var i = 0; ranks is not null && i < slices.Length; i++)
+            slices[i] = slices[i] with { Ranks = ranks };
         return slices;
     }
 }

@@ -20,6 +20,12 @@ internal sealed record StreamSlice(
     /// <summary>Whether the events have expired: there is nothing in <see cref="Encoded"/>.</summary>
     public bool HasExpired => Encoded.IsEmpty;
 
+    /// <summary>The index of its first event among those of the record.</summary>
+    public int FirstIndex { get; init; }
+
+    /// <summary>The <see cref="EventRanks"/> of the record; null if it has none.</summary>
+    public int[]? Ranks { get; init; }
+
     /// <summary>The record before this one.</summary>
     public StreamMark Before => new(Previous, FirstVersion - 1);
 
@@ -50,7 +56,10 @@ internal sealed record StreamSlice(
             var stored = StoredEvent.Read(ref decoder);
             events[i] = new RecordedEvent(
                 Stream, new StreamVersion(FirstVersion + i), new Position(partition, Offset),
-                TypeNames.Of(stored.Type), Encoded.Slice(stored.BodyStart, stored.BodyLength), Metadata);
+                TypeNames.Of(stored.Type), Encoded.Slice(stored.BodyStart, stored.BodyLength), Metadata)
+            {
+                Rank = new(Ranks?[FirstIndex + i] ?? FirstIndex + i, IsStored: Ranks is not null),
+            };
             if (!stored.Attributes.IsEmpty)
                 events[i] = events[i] with { Tags = stored.Attributes.Tags() is { Count: > 0 } tags ? tags : null,
                     ContentType = stored.Attributes.ContentType() };

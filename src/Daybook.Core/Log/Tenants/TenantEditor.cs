@@ -55,6 +55,7 @@ internal sealed class TenantEditor(TenantScope scope, Func<EventData, EventData?
             RecordBodies.WritePrepared(edited, record.Transaction, record.Command, record.Groups.Left - own);
         else
             EventsRecord.Write(edited, record.Command, record.ResultVersion, record.Groups.Left - own);
+        var (ranks, kept, index) = (EventRanks.Of(record.Groups), new List<int>(), 0);
         for (var groups = record.Groups; groups.Left > 0;)
         {
             var group = groups.Next();
@@ -62,9 +63,13 @@ internal sealed class TenantEditor(TenantScope scope, Func<EventData, EventData?
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"Transaction {record.Transaction} has changed both ordinary keys and keys with the prefix of tenant " +
                     $"'{scope.Tenant}', which AllowReservedKeys allowed. It cannot be split.");
-            if (!Has(group.Stream))
-                isChanged |= Copy(group, edited);
+            index += group.Count;
+            if (Has(group.Stream))
+                continue;
+            isChanged |= Copy(group, edited);
+            kept.AddRange(ranks?[(index - group.Count)..index] ?? []);
         }
+        EventRanks.Write(edited, [.. kept]);
         if (!isChanged)
             edited.Rewind(start);
         return isChanged;

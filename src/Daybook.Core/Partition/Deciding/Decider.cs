@@ -19,6 +19,9 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
 
     public CommandCounts Counts => new(_recorded, _crossing);
 
+    /// <inheritdoc cref="EventRouting.Routed"/>
+    public IReadOnlyList<RoutedEvent> Routed => _plan.Routed;
+
     /// <summary>Notes that the command just recorded has crossed partitions.</summary>
     public void CountCrossing() => _crossing++;
 

@@ -30,6 +30,9 @@ internal sealed class DecisionPlan
     /// <summary>Whether the last decision may have changed one of the states that it was given; see <see cref="SpentStates"/>.</summary>
     public bool HasFoldedInPlace { get; private set; }
 
+    /// <inheritdoc cref="EventRouting.Routed"/>
+    public IReadOnlyList<RoutedEvent> Routed => _routing.Routed;
+
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
     {

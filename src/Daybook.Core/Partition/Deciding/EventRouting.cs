@@ -12,6 +12,7 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
     private readonly List<Target> _owners = [];
     private readonly List<RoutedEvent> _routed = [];
     private readonly KeySelection _keys = new();
+    private int _emitted;
 
     /// <summary>The events of the last decision whose aggregates are locked.</summary>
     public IReadOnlyList<RoutedEvent> Routed => _routed;
@@ -21,6 +22,7 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
     {
         _owners.Clear();
         _routed.Clear();
+        _emitted = 0;
     }
 
     /// <summary>Hands each event to its aggregates.</summary>
@@ -47,6 +49,7 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
                 AddToOwners(@event, targets);
             else
                 Add(emittedFor >= 0 ? emittedFor : throw Unaddressed(emission.Event, named.Length), @event);
+            _emitted++;
         }
         _routed.Sort();
         return _routed;
@@ -63,7 +66,7 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
         }
     }
 
-    private void Add(int target, object @event) => _routed.Add(new RoutedEvent(target, _routed.Count, @event));
+    private void Add(int target, object @event) => _routed.Add(new RoutedEvent(target, _emitted, @event));
 
     /// <summary>An ambiguous key does no harm if the event's tags name every aggregate that it can mean.</summary>
     private void RequireOwners(in Emission emission, List<int> selected, ReadOnlySpan<Target> named)

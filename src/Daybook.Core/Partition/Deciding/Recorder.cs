@@ -221,6 +221,7 @@ internal sealed class Recorder(PartitionContext context)
     {
         while (writes.TryNext(out var head, out var write))
             WriteGroup(encoder, head, write, request);
+        EventRanks.Write(encoder, writes.Ranks);
     }
 
     /// <summary>Calls the serializer, which is user code: it may throw anything, or not return.</summary>

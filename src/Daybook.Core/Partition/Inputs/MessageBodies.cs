@@ -62,6 +62,11 @@ internal sealed class MessageBodies(CurrentModel models)
             proposal.Header(message.TimeTicks).Write(encoder);
             WriteWrites(encoder, proposal.Writes, limit);
         }
+        foreach (var proposal in Array.Exists(message.Proposals, static each => each.Ranks is not null) ? message.Proposals : [])
+        {
+            encoder.WriteByte(proposal.Ranks is null ? (byte)0 : (byte)1);
+            EventRanks.Write(encoder, proposal.Ranks);
+        }
     }
 
     public PrepareMessage ReadPrepare(TransactionId id, ref RecordDecoder decoder)
@@ -72,6 +77,11 @@ internal sealed class MessageBodies(CurrentModel models)
         {
             var (member, header) = (decoder.ReadTransaction(), CommandHeader.Read(ref decoder));
             (proposals[i], timeTicks) = (new Proposal(member, header.CommandId, header.Options, ReadWrites(ref decoder)), header.TimeTicks);
+        }
+        foreach (ref var proposal in decoder.AtEnd ? [] : proposals.AsSpan())
+        {
+            if (decoder.ReadByte() == 1)
+                proposal = proposal with { Ranks = EventRanks.Read(ref decoder, proposal.Writes.Sum(static write => write.Events.Count)) };
         }
         return new PrepareMessage(id, to, epoch, timeTicks, proposals);
     }

@@ -116,6 +116,9 @@ internal sealed class PrepareMessage(TransactionId transaction, PartitionId to, 
 /// <param name="Writes">The events, by stream name. Only the batch's last write to a stream has a state.</param>
 internal readonly record struct Proposal(TransactionId Id, CommandId Command, CommandOptions Options, StreamWrite[] Writes)
 {
+    /// <summary>The <see cref="EventRanks"/> of the writes; null for none.</summary>
+    public int[]? Ranks { get; init; }
+
     /// <summary>The command's metadata. The coordinator's record alone has its fingerprint and its result.</summary>
     public CommandHeader Header(long timeTicks) => new(Command, timeTicks, Options, Fingerprint: 0);
 }

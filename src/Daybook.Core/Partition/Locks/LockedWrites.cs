@@ -15,6 +15,9 @@ internal ref struct LockedWrites(ReadOnlySpan<StreamHead> heads, ReadOnlySpan<St
 
     public readonly int Count => _writes.Length;
 
+    /// <summary>The <see cref="EventRanks"/> to record; null for none.</summary>
+    public int[]? Ranks { get; init; }
+
     /// <summary>Whether each write begins where its stream ends.</summary>
     public readonly bool MatchCurrentVersions()
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using Daybook.Coordination;
 using Daybook.Core.Log;
 
 namespace Daybook.Core.Partition;
@@ -14,6 +15,7 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
     private static readonly ConcurrentDictionary<PartitionId, PartitionId[]> s_alone = new();
 
     private readonly TentativeStates _states = new();
+    private readonly EmittedOrder _emitted = new();
     private readonly List<(int Place, int Write)> _order = [];
     private readonly List<PartitionId> _participants = [];
     private readonly List<(PartitionId To, Proposal Proposal)> _proposals = [];
@@ -86,6 +88,7 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
         for (var i = 0; i < writes.Count; i++)
             _order.Add((_states.PlaceOf(writes[i].Stream), i));
         _order.Sort();
+        CompareOrder(batch, member);
         _participants.Clear();
         for (var rest = CollectionsMarshal.AsSpan(_order); !rest.IsEmpty;)
         {
@@ -97,6 +100,20 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
         }
         member.Participants = _participants is [var only] ? s_alone.GetOrAdd(only, static partition => [partition]) : [.. _participants];
         return MemberStatus.Accepted;
+    }
+
+    /// <summary>Without ranks, readers get the coordinator's events first, and then those of each participant.</summary>
+    private void CompareOrder(TransactionBatch batch, BatchMember member)
+    {
+        _emitted.Begin(member.Verdict.Writes, context.Batches.Level < BookLevels.V05 ? [] : decider.Routed, member.Request.All);
+        foreach (var isOwn in (ReadOnlySpan<bool>)[true, false])
+        {
+            foreach (var (place, write) in _order)
+            {
+                if (isOwn == (batch.Parts[_states.PartAt(place)].Partition == context.Id))
+                    _emitted.Add(write);
+            }
+        }
     }
 
     private int EventsShownOf(StreamWrite write) =>
@@ -112,9 +129,12 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
             _states.Advance(order[i].Place, writes, i, isSent);
         }
         if (!isSent)
+        {
+            member.OwnRanks = _emitted.RanksOf(order);
             return;
+        }
         _participants.Add(partition);
-        _proposals.Add((partition, new Proposal(member.Id, member.Request.Id, options, writes)));
+        _proposals.Add((partition, new Proposal(member.Id, member.Request.Id, options, writes) { Ranks = _emitted.RanksOf(order) }));
     }
 
     private Proposal[] ProposalsTo(PartitionId partition)

@@ -73,6 +73,9 @@ internal sealed class BatchMember
     /// <summary>Its writes to the coordinator's streams, by name.</summary>
     public StreamWrite[] OwnWrites { get; private set; } = [];
 
+    /// <summary>The <see cref="EventRanks"/> of those writes; null for none.</summary>
+    public int[]? OwnRanks { get; set; }
+
     /// <summary>The other partitions that get events.</summary>
     public PartitionId[] Participants { get; set; } = [];
 
@@ -86,7 +89,7 @@ internal sealed class BatchMember
     public void Begin(TransactionId id)
     {
         (Id, Targets, Status, Verdict, Error) = (id, Wanted, MemberStatus.Undecided, default, null);
-        (OwnWrites, Participants, ResultVersion, EventCount) = ([], [], 0, 0);
+        (OwnWrites, OwnRanks, Participants, ResultVersion, EventCount) = ([], null, [], 0, 0);
     }
 
     /// <summary>Sizes <see cref="OwnWrites"/> for the caller to fill.</summary>

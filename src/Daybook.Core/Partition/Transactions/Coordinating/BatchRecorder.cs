@@ -58,7 +58,7 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
             }
             if (context.History.AnswerFromWindow(member.Request))
                 return false;
-            Record(member, batch.Locked(member.OwnWrites), batch.DecidedAt);
+            Record(member, batch.Locked(member.OwnWrites) with { Ranks = member.OwnRanks }, batch.DecidedAt);
             if (batch.Parts.Length > 1 && Crosses(member))
                 decider.CountCrossing();
             return true;

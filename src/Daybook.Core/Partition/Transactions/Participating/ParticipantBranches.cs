@@ -44,7 +44,7 @@ internal sealed class ParticipantBranches(PartitionContext context, BranchLocks 
         foreach (ref readonly var proposal in message.Proposals.AsSpan())
         {
             var writes = branch.Locked(proposal.Writes);
-            var at = recorder.Prepared(proposal.Id, proposal.Header(message.TimeTicks), writes);
+            var at = recorder.Prepared(proposal.Id, proposal.Header(message.TimeTicks), writes with { Ranks = proposal.Ranks });
             context.State.Prepared.Add(proposal.Id, new PreparedTransaction(proposal.Id, at, proposal.Writes)
             {
                 IsFollower = !writes.MatchCurrentVersions(), Time = message.TimeTicks,

@@ -6,13 +6,14 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>The copies of tagged events in a feed's response, each with its index among all events. They come last and only if there are
 /// any: earlier releases neither write nor read them. A further byte marks a batch with <see cref="CutCommits"/>.
-/// The sequence numbers of all events follow it.</summary>
+/// The sequence numbers of all events follow it, and then their ranks.</summary>
 internal static class SentCopies
 {
     public static void Write(RecordEncoder encoder, FeedBatch batch)
     {
         var all = batch.WithCopies ?? batch.Events;
-        var hasNumbers = all.Any(static recorded => recorded.Sequence != SequenceNumber.OfTime(recorded.Metadata.Time));
+        var hasRanks = all.Any(static recorded => recorded.Rank.IsStored);
+        var hasNumbers = hasRanks || all.Any(static recorded => recorded.Sequence != SequenceNumber.OfTime(recorded.Metadata.Time));
         if (batch is { WithCopies: null, HasCutCommit: false } && !hasNumbers)
             return;
         encoder.WriteVarint(all.Count - batch.Events.Count);
@@ -26,6 +27,8 @@ internal static class SentCopies
             encoder.WriteByte(batch.HasCutCommit ? (byte)1 : (byte)0);
         foreach (var recorded in hasNumbers ? all : [])
             encoder.WriteSequence(recorded.Sequence);
+        foreach (var recorded in hasRanks ? all : [])
+            encoder.WriteRank(recorded);
     }
 
     /// <summary>Adds the copies that follow the events of a batch.</summary>
@@ -45,6 +48,8 @@ internal static class SentCopies
         var hasCutCommit = !decoder.AtEnd && decoder.ReadByte() == 1;
         for (var i = 0; i < all.Count && !decoder.AtEnd; i++)
             all[i] = all[i] with { Metadata = all[i].Metadata with { Origin = new() { Sequence = decoder.ReadSequence() } } };
+        for (var i = 0; i < all.Count && !decoder.AtEnd; i++)
+            all[i] = decoder.ReadRank(all[i]);
         return TagCopies.Batch(batch.First, batch.Next, all) with { HasCutCommit = hasCutCommit };
     }
 }

@@ -55,6 +55,11 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int mo
         }
         for (var i = 0; i < steps.Length && !decoder.AtEnd; i++)
             steps[i] = steps[i] with { Number = decoder.ReadSequence() };
+        for (var i = 0; i < steps.Length && !decoder.AtEnd; i++)
+        {
+            foreach (ref var recorded in ((RecordedEvent[])steps[i].Events).AsSpan())
+                recorded = decoder.ReadRank(recorded);
+        }
         return new StepBatch(next, steps);
     }
 
@@ -77,8 +82,11 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int mo
                 SentEvent.Write(encoder, recorded);
             }
         }
-        foreach (var step in response.Steps.Any(static step => step.Number.IsStored) ? response.Steps : [])
+        var hasRanks = response.Steps.Any(static step => step.Events is [{ Rank.IsStored: true }, ..]);
+        foreach (var step in hasRanks || response.Steps.Any(static step => step.Number.IsStored) ? response.Steps : [])
             encoder.WriteSequence(step.Number);
+        foreach (var recorded in hasRanks ? response.Steps.SelectMany(static step => step.Events) : [])
+            encoder.WriteRank(recorded);
     }
 
     private RecordedEvent[] ReadEvents(ref RecordDecoder decoder)
