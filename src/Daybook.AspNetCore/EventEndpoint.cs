@@ -1,10 +1,5 @@
-using System.Net.ServerSentEvents;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Daybook.Scheduling;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace Daybook.AspNetCore;
 
@@ -28,8 +23,13 @@ internal sealed class EventEndpoint(EventFilter? filter)
         var streams = ServedBook.Of(context).Streams;
         var last = context.Request.Headers[LastEventId].ToString() is { Length: > 0 } id ? id : after;
         var from = string.IsNullOrEmpty(last) ? null : BookPosition.Parse(last);
+        var stream = new EventStream(context, streams, from, filter);
+        context.Response.RegisterForDispose(stream);
+        if (!stream.TryAdmit())
+            throw new DaybookException(ErrorCode.Overloaded,
+                "The server has no memory for another event stream. Retry later, or raise its option MemoryBudget.");
         await CheckAsync(context, from, context.RequestAborted).ConfigureAwait(false);
-        return new Following(streams, from, filter);
+        return stream;
     }
 
     /// <summary>A position from which nobody can read is a problem, and not the end of a stream that has begun.</summary>
@@ -46,64 +46,6 @@ internal sealed class EventEndpoint(EventFilter? filter)
         catch (DaybookException e) when (e.Code == ErrorCode.OtherBook)
         {
             throw new HttpProblemException(StatusCodes.Status410Gone, "Gone", e.Message);
-        }
-    }
-
-    private sealed class Following(IEventStore streams, BookPosition? from, EventFilter? filter) : IResult
-    {
-        public async Task ExecuteAsync(HttpContext httpContext)
-        {
-            var stopping = httpContext.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-            using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, httpContext.RequestAborted);
-            httpContext.Response.Headers["X-Accel-Buffering"] = "no"; // nginx would hold events back until its buffer is full
-            try
-            {
-                await TypedResults.ServerSentEvents(EventsAsync(httpContext, ended.Token)).ExecuteAsync(httpContext).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException) when (ended.IsCancellationRequested)
-            {
-                // The client is gone, or the server stops and would wait for it.
-            }
-        }
-
-        private async IAsyncEnumerable<SseItem<string>> EventsAsync(HttpContext context,
-            [EnumeratorCancellation] CancellationToken cancellationToken)
-        {
-            await context.Response.Body.FlushAsync(cancellationToken).ConfigureAwait(false); // the client learns now that it is connected
-            var json = GatewayJson.ForResponses(context.RequestServices);
-            using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var events = streams.SubscribeAsync(from, filter, reading.Token).GetAsyncEnumerator(reading.Token);
-            await using var disposing = events.ConfigureAwait(false);
-            while (await BeatUntilAsync(events.MoveNextAsync().AsTask(), context, reading).ConfigureAwait(false))
-            {
-                var recorded = events.Current.Recorded;
-                var sent = new StreamedEvent(
-                    recorded.Stream.Value, recorded.Version.Value, recorded.Metadata.Time, GatewayJson.OfStored(recorded.Data));
-                yield return new(JsonSerializer.Serialize(sent, json), recorded.Type) { EventId = events.Current.Checkpoint.ToString() };
-            }
-        }
-
-        /// <summary>Sends comments until the next event is there. The previous event is written completely by now.</summary>
-        private static async Task<bool> BeatUntilAsync(Task<bool> next, HttpContext context, CancellationTokenSource reading)
-        {
-            try
-            {
-                while (!next.IsCompleted)
-                {
-                    var interval = ServedBook.OptionsOf(context)?.EventHeartbeat ?? DaybookHttpOptions.DefaultHeartbeat;
-                    await ((Task)next).WaitAsync(interval, context.RequestServices.GetRequiredService<TimeProvider>())
-                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                    if (!next.IsCompleted)
-                        await context.Response.WriteAsync(":\n\n", reading.Token).ConfigureAwait(false);
-                }
-            }
-            catch
-            {
-                await Scheduler.ThreadPool.CancelAsync(reading).ConfigureAwait(false); // it cannot be disposed while it waits
-                await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                throw;
-            }
-            return await next.ConfigureAwait(false);
         }
     }
 }

@@ -6,6 +6,9 @@ internal interface IGroupedWriter : IProjectionWriter
     /// <summary>Null unless it holds the documents or rows of a batch.</summary>
     DocumentWeight? Weight => null;
 
+    /// <summary>About how many events one write may have, so that it does not keep other consumers from the sink.</summary>
+    int MaxEvents => int.MaxValue;
+
     /// <summary>Whether an event is known to change nothing in the read model. It calls the projection's code, which may throw.</summary>
     bool Ignores(ProjectedEvent projected);
 

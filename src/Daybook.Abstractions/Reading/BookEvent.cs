@@ -12,6 +12,9 @@ public readonly record struct BookEvent
     /// <summary>The event as stored, with stream, version and metadata.</summary>
     public RecordedEvent Recorded { get; }
 
+    /// <summary>The position before its batch.</summary>
+    internal BookPosition Before => _before;
+
     /// <summary>The place after it in its partition.</summary>
     internal ReadPlace After { get; }
 

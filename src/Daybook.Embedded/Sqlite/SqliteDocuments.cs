@@ -6,7 +6,7 @@ using Daybook.Projections.Queries;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>The documents of one version of a projection: planned, loaded, folded in memory and written, by one caller at a time.
-/// Only planning and folding run the projection's code.</summary>
+/// Unless a batch is wide, only planning and folding run the projection's code.</summary>
 internal sealed class SqliteDocuments<TDocument>
     where TDocument : class
 {
@@ -65,19 +65,19 @@ internal sealed class SqliteDocuments<TDocument>
     internal void Load(SqliteSession session)
     {
         _stored.Clear();
+        if (_fold.IsWide)
+            return;
         _stored.EnsureCapacity(_fold.Slots.Count);
         var select = session[_select];
         foreach (var slot in _fold.Slots)
-        {
-            if (select.Bind(1, slot.Key).Step())
-                _stored.Add(slot.Key, (select.Utf8(0).ToArray(), select.Int64(1)));
-            select.Reset();
-        }
+            Load(select, slot.Key);
     }
 
     /// <summary>Applies the planned events to the loaded documents.</summary>
     internal void Fold()
     {
+        if (_fold.IsWide)
+            return;
         foreach (var slot in _fold.Slots)
         {
             if (_stored.TryGetValue(slot.Key, out var stored))
@@ -94,7 +94,7 @@ internal sealed class SqliteDocuments<TDocument>
     {
         var (documents, sum) = (0L, 0L);
         var indexes = LiveIndexes(session);
-        foreach (var (key, json) in _folded)
+        foreach (var (key, json) in _fold.IsWide ? FoldOneByOne(session) : _folded)
         {
             var existed = _stored.TryGetValue(key, out var stored);
             if (existed)
@@ -168,6 +168,31 @@ internal sealed class SqliteDocuments<TDocument>
 
     internal DaybookException Lost(string key) =>
         SqliteErrors.Corrupted(_options.Path, $"is damaged: table {_table} lacks the document '{key}', which is in its index");
+
+    private void Load(SqliteStatement select, string key)
+    {
+        if (select.Bind(1, key).Step())
+            _stored.Add(key, (select.Utf8(0).ToArray(), select.Int64(1)));
+        select.Reset();
+    }
+
+    /// <summary>Holds one document at a time, so the projection's code must run inside the transaction.</summary>
+    private IEnumerable<(string Key, byte[]? Json)> FoldOneByOne(SqliteSession session)
+    {
+        var sizes = new List<int>(_fold.Slots.Count);
+        foreach (var slot in _fold.Slots.OrderBy(s => s.Key, StringComparer.Ordinal))
+        {
+            _stored.Clear();
+            Load(session[_select], slot.Key);
+            slot.Load(_stored.TryGetValue(slot.Key, out var stored) ? Parse(stored.Json, stored.Checksum, slot.Key) : null);
+            _fold.ApplyTo(slot);
+            var json = slot.Document is null ? null : Json(slot).ToArray();
+            slot.Load(null);
+            sizes.Add((json ?? stored.Json)?.Length ?? 0);
+            yield return (slot.Key, json);
+        }
+        Weight.Note(sizes.Count, sizes);
+    }
 
     private SqliteIndex[] LiveIndexes(SqliteSession session) =>
         Indexes.Length > 0 && SqliteIndexCatalog.Live(session, _table) is var live

@@ -8,8 +8,17 @@ namespace Daybook.Embedded.Sqlite;
 internal sealed class SqliteRelationalWriter(SqliteDatabase database, ProjectionId projection, IRelationalProjection code)
     : SqliteWriter(database, projection, ProjectionAttribute.IsAtomic(code.GetType()))
 {
+    /// <summary>Bounds a write whose events turn out to be slower than the last ones.</summary>
+    private const int LargestWrite = 1024;
+
+    /// <summary>The code runs inside the file's only transaction, so writes are sized to take about this long.</summary>
+    private static readonly TimeSpan s_slice = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Only one batch queues for the file's writer, so other consumers wait for one batch, not for one per partition.</summary>
     private readonly AsyncLock _turn = new(database.Jobs.Scheduler);
+    private volatile int _maxEvents = 32;
+
+    public override int MaxEvents => _maxEvents;
 
     public override ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken = default) =>
@@ -75,7 +84,10 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
             return;
         try
         {
+            var began = TimeProvider.System.GetTimestamp();
             await code.ApplyAsync(session.Connection, batch, cancellationToken).ConfigureAwait(false);
+            var fitting = batch.Events.Count * (s_slice / TimeProvider.System.GetElapsedTime(began));
+            _maxEvents = (int)Math.Clamp(fitting, 4, Math.Clamp(2 * batch.Events.Count, _maxEvents, LargestWrite));
         }
         catch (Exception error) when (IsOfTheCode(error))
         {

@@ -33,6 +33,8 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
 
     public virtual DocumentWeight? Weight => null;
 
+    public virtual int MaxEvents => int.MaxValue;
+
     public virtual bool Ignores(ProjectedEvent projected) => false;
 
     public ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)

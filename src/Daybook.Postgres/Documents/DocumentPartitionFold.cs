@@ -12,6 +12,8 @@ namespace Daybook.Postgres.Documents;
 internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument> target, DocumentFold<TDocument> fold) : IPartitionFold
     where TDocument : class
 {
+    private const int PartBytes = 2 << 20;
+
     private readonly string _load = $"select key, document from {target.Table} where key = any($1)";
     private readonly string _delete = $"delete from {target.Table} where key = any($1)";
     private readonly string _upsert =
@@ -22,18 +24,21 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
     private ArrayBufferWriter<byte>? _buffer;
     private int _events;
     private int _largestLoaded;
+    private int _largestWritten;
+
+    public bool IsWide => fold.IsWide;
 
     public void Plan(ProjectionBatch batch, JournalOffset from)
     {
         _loading.Clear();
-        (_events, _largestLoaded) = (batch.Events.Count, 0);
+        (_events, _largestLoaded, _largestWritten) = (batch.Events.Count, 0, 0);
         var slots = fold.Plan(batch, from);
         _loading.EnsureCapacity(slots.Count);
         foreach (var slot in slots)
             _loading.Add(slot.Key, slot);
     }
 
-    public NpgsqlBatchCommand? Load() => _loading.Count == 0 ? null : Keyed(_load, [.. _loading.Keys]);
+    public NpgsqlBatchCommand? Load() => _loading.Count == 0 || IsWide ? null : Keyed(_load, [.. _loading.Keys]);
 
     public async ValueTask LoadedAsync(NpgsqlDataReader rows, CancellationToken cancellationToken)
     {
@@ -48,40 +53,79 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
 
     public ValueTask FoldAsync(NpgsqlTransaction transaction, CancellationToken cancellationToken)
     {
+        if (IsWide)
+            return FoldInPartsAsync(transaction.Connection!, cancellationToken);
         fold.Apply();
         return ValueTask.CompletedTask;
     }
 
-    public IEnumerable<NpgsqlBatchCommand> Writes()
+    public IEnumerable<NpgsqlBatchCommand> Writes() =>
+        (IsWide ? [] : WritesOf(Ordered(), _events)).Concat(fold.DeletedPrefixes.SelectMany(target.DeletesOf));
+
+    private async ValueTask FoldInPartsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        var (keys, documents, gone) = (new List<string>(fold.Slots.Count), new List<byte[]>(fold.Slots.Count), new List<string>());
-        foreach (var slot in Ordered())
+        var slots = Ordered();
+        for (var (done, size) = (0, 16); done < slots.Length;)
+        {
+            var part = slots[done..Math.Min(slots.Length, done + size)];
+            await using (var load = new NpgsqlBatch(connection) { BatchCommands = { Keyed(_load, [.. part.Select(slot => slot.Key)]) } })
+            await using (var rows = await load.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false))
+                await LoadedAsync(rows, cancellationToken).ConfigureAwait(false);
+            Array.ForEach(part, fold.ApplyTo);
+            await WritePartAsync(connection, part, cancellationToken).ConfigureAwait(false);
+            Array.ForEach(part, static slot => slot.Load(null));
+            (done, size) = (done + size, Math.Clamp(PartBytes / (1 + Math.Max(_largestLoaded, _largestWritten)), 1, 512));
+        }
+    }
+
+    private async ValueTask WritePartAsync(NpgsqlConnection connection, DocumentSlot<TDocument>[] part, CancellationToken token)
+    {
+        await using var writes = new NpgsqlBatch(connection);
+        foreach (var write in WritesOf(part, part.Length))
+            writes.BatchCommands.Add(write);
+        try
+        {
+            if (writes.BatchCommands.Count > 0)
+                await writes.ExecuteNonQueryAsync(token).ConfigureAwait(false);
+        }
+        catch (PostgresException refused) when (PostgresErrors.IsBadValue(refused))
+        {
+            await connection.ExecuteAsync("rollback", token).ConfigureAwait(false);
+            if (await BlameAsync(connection, refused, token).ConfigureAwait(false) is { } poison)
+                throw poison;
+            throw;
+        }
+    }
+
+    private IEnumerable<NpgsqlBatchCommand> WritesOf(DocumentSlot<TDocument>[] slots, int applied)
+    {
+        var (keys, documents, gone) = (new List<string>(slots.Length), new List<byte[]>(slots.Length), new List<string>());
+        foreach (var slot in slots)
         {
             if (slot.Document is not null)
             {
                 keys.Add(slot.Key);
                 documents.Add(Json(slot));
+                _largestWritten = Math.Max(_largestWritten, documents[^1].Length);
             }
             else if (slot.Existed)
             {
                 gone.Add(slot.Key);
             }
         }
-        target.Weight.Note(_events, documents.Select(static json => json.Length).Concat(Enumerable.Repeat(_largestLoaded, gone.Count)));
+        target.Weight.Note(applied, documents.Select(static json => json.Length).Concat(Enumerable.Repeat(_largestLoaded, gone.Count)));
         if (keys.Count > 0)
         {
             yield return Upsert(keys, documents);
         }
         if (gone.Count > 0)
             yield return Keyed(_delete, gone);
-        if (target.Events is { } events && Changed() is { Count: > 0 } changed)
+        if (target.Events is { } events && Array.FindAll(slots, s => s.ChangedBy is not null) is [_, ..] changed)
         {
             var command = Keyed(events, [.. changed.Select(s => s.Key)]);
             command.Parameters.Add(ShadowEvents.Values(changed.Select(s => s.ChangedBy!)));
             yield return command;
         }
-        foreach (var delete in fold.DeletedPrefixes.SelectMany(target.DeletesOf))
-            yield return delete;
     }
 
     /// <summary>The server does not name the row that it refused, so each document is written alone, and rolled back.</summary>
@@ -112,8 +156,6 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
         _loading.TrimExcess();
         _buffer = null;
     }
-
-    private List<DocumentSlot<TDocument>> Changed() => [.. Ordered().Where(s => s.ChangedBy is not null)];
 
     // Transactions that lock rows in one order cannot deadlock.
     private DocumentSlot<TDocument>[] Ordered()

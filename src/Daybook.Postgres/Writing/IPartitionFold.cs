@@ -16,6 +16,9 @@ internal interface IPartitionFold
     /// <exception cref="PoisonEventException">The projection cannot apply an event.</exception>
     void Plan(ProjectionBatch batch, JournalOffset from);
 
+    /// <summary>Whether the planned batch is loaded and written in parts, which takes a transaction of its own.</summary>
+    bool IsWide => false;
+
     /// <summary>A command that loads what the batch changes; null when there is nothing to load.</summary>
     NpgsqlBatchCommand? Load() => null;
 

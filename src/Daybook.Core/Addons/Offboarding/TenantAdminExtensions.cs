@@ -85,7 +85,9 @@ public static class TenantAdminExtensions
                 throw new DaybookException(ErrorCode.Unavailable,
                     $"Tenant '{tenant}' is stuck at the step '{status.Step}'. The book continues once the cause is fixed: {error}");
             if (status.Step is null)
-                return;
+                break;
         }
+        if (order == TenantOrder.Delete && ITenantHost.Behind(admin.Book) is IBookHost host)
+            (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Models.NoteRemoval();
     }
 }

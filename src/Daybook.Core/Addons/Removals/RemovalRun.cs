@@ -121,6 +121,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     private async ValueTask EditDerivedAsync(PartitionOwner owner, CancellationToken cancellationToken)
     {
         await EditLedgersAsync(owner, cancellationToken).ConfigureAwait(false);
+        context.Host.Services.Models.NoteRemoval();
         await EditHeadsAsync(owner, cancellationToken).ConfigureAwait(false);
         if (!_isLastRound)
         {
@@ -132,6 +133,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
         await removal.EndAsync(cancellationToken).ConfigureAwait(false);
         foreach (var place in Places)
             await place.EditAsync(owner, removal, Job, cancellationToken).ConfigureAwait(false);
+        context.Host.Services.Models.NoteRemoval(); // for the copies in dead letters
         await owner.Journal.DeleteReplacedAsync(cancellationToken).ConfigureAwait(false); // fails if there is a later owner
         await SaveAsync(Progress with { Step = RemovalStep.Purge }, cancellationToken).ConfigureAwait(false);
     }

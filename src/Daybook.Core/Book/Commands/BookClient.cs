@@ -68,7 +68,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         string? observedAs, JobSupervisor? jobs = null, ReplySetup? waits = null)
     {
         var retries = new Retries(options.RequestTimeout, scheduler, time);
-        var reader = new BookReader(feeds, models, retries, scheduler);
+        var reader = new BookReader(feeds, models, retries, scheduler, time);
         var transactions = new TransactionReaders(
             feeds, () => new JournalSteps(partitions, partitions is LocalPartitionClient ? feeds as BookFeeds : null), retries, scheduler,
             time);

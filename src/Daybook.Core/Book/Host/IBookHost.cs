@@ -44,6 +44,9 @@ internal interface IBookHost : ITenantHost
     /// <param name="find">Returns the tenant's book whenever the scope is needed; null for no tenant.</param>
     IDisposable EnterTenant(Func<TenantBook?> find) => Ambient.Enter(() => find()?.Scope ?? default);
 
+    /// <inheritdoc cref="Core.Log.ReaderMemory.TryAdmit"/>
+    IDisposable? TryAdmitReader() => Local!.Engine.Feeds.Readers.TryAdmit(Local.Engine.Feeds.Partitions);
+
     /// <summary>The same outside any scope.</summary>
     IDisposable LeaveTenant() => Ambient.Enter(default(TenantScope));
 

@@ -25,6 +25,8 @@ public sealed partial class DocumentFold<TDocument>(
     private readonly List<DocumentSlot<TDocument>> _touches = [];
     private readonly bool _separatesTenants = id.Name != TimerLedger.Table; // one queue holds the timers of all tenants
     private readonly List<string> _deleted = [];
+    private ILookup<DocumentSlot<TDocument>, int>? _eventsBySlot;
+    private int _mostKeys;
     private int _planned;
     private int _lastSlots;
 
@@ -34,6 +36,11 @@ public sealed partial class DocumentFold<TDocument>(
     /// <summary>The key prefixes of the tenants that the planned events delete. Remove their documents after writing the slots.</summary>
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<string> DeletedPrefixes => _deleted;
+
+    /// <summary>Whether the planned events change many documents each, which may not fit into memory together. If so, load a few slots at
+    /// a time, call <see cref="ApplyTo"/>, write them, and load null to release them.</summary>
+    [Experimental("DAYBOOK900")]
+    public bool IsWide => _slots.Count > KeptCapacity && (_mostKeys > KeptCapacity || _slots.Count > 4 * _events.Count);
 
     /// <summary>Asks the projection which documents a batch changes.</summary>
     /// <param name="batch">The batch.</param>
@@ -45,6 +52,7 @@ public sealed partial class DocumentFold<TDocument>(
         ArgumentNullException.ThrowIfNull(batch?.Events, nameof(batch));
         _events.Clear();
         _touches.Clear();
+        (_eventsBySlot, _mostKeys) = (null, 0);
         _events.EnsureCapacity(batch.Events.Count);
         _touches.EnsureCapacity(batch.Events.Count);
         _slots.EnsureCapacity(Math.Min(_lastSlots, batch.Events.Count));
@@ -66,24 +74,23 @@ public sealed partial class DocumentFold<TDocument>(
     /// <exception cref="PoisonEventException">The projection threw, or returned a document that cannot be stored.</exception>
     public void Apply()
     {
-        var touch = 0;
-        foreach (var (recorded, local, prefixLength, end) in _events)
+        for (var (index, touch) = (0, 0); index < _events.Count; index++)
         {
-            try
-            {
-                for (; touch < end; touch++)
-                {
-                    var slot = _touches[touch];
-                    var document = projection.Apply(slot.Key[prefixLength..], slot.Document, local);
-                    slot.Document = document is null ? null : form.Restore(document);
-                    slot.ChangedBy = recorded;
-                }
-            }
-            catch (Exception error)
-            {
-                throw PoisonEventException.UnlessOutage(id.Name, recorded, error);
-            }
+            for (; touch < _events[index].End; touch++)
+                ApplyEvent(index, _touches[touch]);
         }
+    }
+
+    /// <summary>Applies the planned events of one slot in order, instead of <see cref="Apply"/>.</summary>
+    /// <inheritdoc cref="Apply" path="/exception"/>
+    [Experimental("DAYBOOK900")]
+    public void ApplyTo(DocumentSlot<TDocument> slot)
+    {
+        ArgumentNullException.ThrowIfNull(slot);
+        _eventsBySlot ??= _events.SelectMany((each, index) => Enumerable.Repeat(index, each.End - (index > 0 ? _events[index - 1].End : 0)))
+            .Zip(_touches).ToLookup(touch => touch.Second, touch => touch.First);
+        foreach (var index in _eventsBySlot[slot])
+            ApplyEvent(index, slot);
     }
 
     /// <summary>Creates an exception that attributes a projection's failure to an event.</summary>
@@ -95,6 +102,7 @@ public sealed partial class DocumentFold<TDocument>(
         _lastSlots = _slots.Count > 0 ? _slots.Count : _lastSlots;
         _slots.Clear();
         _deleted.Clear();
+        _eventsBySlot = null;
         _events.Clear();
         _touches.Clear();
         _slots.TrimExcess(KeptCapacity);
@@ -121,6 +129,20 @@ public sealed partial class DocumentFold<TDocument>(
     private static string? StoredKey(string? key, TenantScope scope, ReservedKeys reserved) =>
         string.IsNullOrEmpty(key) ? key : scope.IsNone && reserved.Contains(key) ? $"@{key}" : scope.Prefix + key;
 
+    private void ApplyEvent(int index, DocumentSlot<TDocument> slot)
+    {
+        var (recorded, local, prefixLength, _) = _events[index];
+        try
+        {
+            var document = projection.Apply(slot.Key[prefixLength..], slot.Document, local);
+            (slot.Document, slot.ChangedBy) = (document is null ? null : form.Restore(document), recorded);
+        }
+        catch (Exception error)
+        {
+            throw PoisonEventException.UnlessOutage(id.Name, recorded, error);
+        }
+    }
+
     private void PlanEvent(ProjectedEvent projected, List<DocumentSlot<TDocument>> added)
     {
         try
@@ -138,6 +160,7 @@ public sealed partial class DocumentFold<TDocument>(
                     _touches.Add(slot);
                 slot.PlannedFor = _planned;
             }
+            _mostKeys = Math.Max(_mostKeys, count);
             _events.Add((projected.Recorded, local, scope.Prefix.Length, _touches.Count));
         }
         catch (Exception error)

@@ -38,6 +38,8 @@ internal sealed class BookFeeds(
     /// <summary>The <see cref="JournalReader.CacheBytes"/> of each journal.</summary>
     public required long CacheBytes { get; init; }
 
+    public ReaderMemory Readers => field ??= new(Memory);
+
     public async ValueTask<Guid> BookAsync(CancellationToken cancellationToken) =>
         (await closing.EndsAsync((opening, token) => opening.OpenedAsync(token), storage, cancellationToken).ConfigureAwait(false)).Id;
 
@@ -59,13 +61,14 @@ internal sealed class BookFeeds(
             // The current owner knows the end without reading the last entry, which may be larger than all that a filter selects.
             if (filter is not null && owned(asked) is { IsStopped: false } owner && owner.Epoch == feed.Epoch && owner.Head >= wanted)
                 return Filtered(feed, feed.Start, owner.Head, filter);
+            using var buffer = await Readers.TakeBufferAsync(token).ConfigureAwait(false);
             var (range, start) = (await feed.RangeAsync(token).ConfigureAwait(false), time.GetTimestamp());
             for (; EndOf(asked, range) < wanted && time.GetElapsedTime(start) < s_patience; range = await feed.RangeAsync(token)
                 .ConfigureAwait(false))
                 await scheduler.DelayAsync(s_pause, time, token).ConfigureAwait(false);
             return filter is null
                 ? new MeasuredFeed(asked, range.Start, EndOf(asked, range),
-                    (from, limit, reading) => feed.ReadAsync(from, limit, withCopies: false, filter: null, reading))
+                    (from, limit, reading) => feed.ReadAsync(from, limit, Readers, filter: null, reading))
                 : Filtered(feed, range.Start, EndOf(asked, range), filter);
         },
         partition, cancellationToken);
@@ -119,14 +122,15 @@ internal sealed class BookFeeds(
             {
                 try
                 {
-                    return await owner.ReadPastCutCommitsAsync(from, most, now, token).ConfigureAwait(false);
+                    using var buffer = await Readers.TakeBufferAsync(token).ConfigureAwait(false);
+                    return await owner.ReadPastCutCommitsAsync(from, Readers.Fit(most), now, token).ConfigureAwait(false);
                 }
                 catch (DaybookException e) when (e.Code is ErrorCode.NotOwner or ErrorCode.NoSuchLedger)
                 {
                     // It was replaced, and may not know that yet.
                 }
             }
-            return await feed.ReadAsync(from, most, withCopies: false, now, token).ConfigureAwait(false);
+            return await feed.ReadAsync(from, most, Readers, now, token).ConfigureAwait(false);
         }
     }
 

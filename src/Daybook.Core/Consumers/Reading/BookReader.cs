@@ -7,12 +7,14 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Consumers;
 
 /// <summary>Reads the events of all streams, merged over the partitions.</summary>
-internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries retries, Scheduler scheduler)
+internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries retries, Scheduler scheduler, TimeProvider time)
 {
     /// <summary>About the most records that all partitions together read ahead.</summary>
     private const int RecordsAhead = 65_536;
 
     public CurrentModel Models => models;
+
+    public ReadSession NewSession() => new(models, feeds, time);
 
     /// <summary>Checks a filter.</summary>
     public EventSelection SelectionOf(EventFilter? filter) => new(filter, feeds.Map, models);
@@ -39,28 +41,44 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await FilterNames.CheckAsync(this, filter, mayFail: true, cancellationToken).ConfigureAwait(false);
-        await foreach (var batch in ReadBatchesAsync(from, filter, isEndless, cancellationToken).ConfigureAwait(false))
+        for (var (session, isStale) = (NewSession(), true); isStale;)
         {
-            foreach (var found in batch.Events)
-                yield return found;
+            isStale = false;
+            await foreach (var batch in ReadBatchesAsync(from, filter, isEndless, session, cancellationToken).ConfigureAwait(false))
+            {
+                BookEvent? last = null;
+                foreach (var found in batch.Events)
+                {
+                    isStale = !session.MayDeliver(found.Recorded.Position.Partition);
+                    if (isStale)
+                    {
+                        from = last?.Checkpoint ?? found.Before;
+                        break;
+                    }
+                    yield return (last = found).Value;
+                }
+                if (isStale)
+                    break;
+            }
         }
     }
 
     /// <summary>The same in batches, each of one partition; those without a wanted event are among them.</summary>
-    /// <inheritdoc cref="ReadAsync"/>
-    public async IAsyncEnumerable<EventBatch> ReadBatchesAsync(
-        BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<EventBatch> ReadBatchesAsync(BookPosition? from, EventFilter? filter, bool isEndless,
+        ReadSession session, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        session.Begin();
         cancellationToken.ThrowIfCancellationRequested();
         var selection = SelectionOf(filter);
         var (position, opened) = await BeginAsync(from, selection, cancellationToken).ConfigureAwait(false);
-        var fromCut = opened.Where(feed => feed.Start.Value > 0 && position.Places[feed.Partition.Value].Next == feed.Start)
-            .Select(feed => feed.Partition).ToHashSet();
+        var (ends, fromCut) = session.First ??= (opened.ToDictionary(feed => feed.Partition, feed => feed.End),
+            [.. opened.Where(feed => feed.Start.Value > 0 && position.Places[feed.Partition.Value].Next == feed.Start)
+                .Select(feed => feed.Partition)]);
         var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler, feeds.Memory);
         await using var disposing = merged.ConfigureAwait(false);
         foreach (var feed in opened)
-            merged.Add(feed, position.Places[feed.Partition.Value].Next, isEndless ? new JournalOffset(long.MaxValue) : feed.End);
-        while (await merged.NextAsync(cancellationToken).ConfigureAwait(false) is { } next)
+            merged.Add(feed, position.Places[feed.Partition.Value].Next, isEndless ? new(long.MaxValue) : ends[feed.Partition]);
+        while (await session.WaitAsync(merged.NextAsync(cancellationToken)).ConfigureAwait(false) is { } next)
         {
             if (!fromCut.Contains(next.Partition))
                 CutCommits.RequireNone(next.Batch, next.Partition);

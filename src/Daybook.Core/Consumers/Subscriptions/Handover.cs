@@ -150,8 +150,14 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
             var next = IsInSession ? _ready.FindIndex(run => !run.Held.IsPaused) : -1;
             if (next < 0)
                 return false;
-            (_inHand, _since) = (_ready[next], time.GetTimestamp());
+            var run = _ready[next];
             _ready.RemoveAt(next);
+            if (!run.Session.MayDeliver(run.Held.Partition))
+            {
+                run.TrySetResult(null);
+                return TryTake();
+            }
+            (_inHand, _since) = (run, time.GetTimestamp());
             (_delivery, IsSuspect) = (_inHand.Deliver(), _inHand.IsSuspect());
             return true;
         }

@@ -125,13 +125,17 @@ internal sealed class HeldPartition : IAsyncDisposable
         if (_isSuspect)
             Suspects ??= new SuspectEvents(await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false), _context.Time);
         progress.Idle();
-        await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(Partition, Place), _filter, isEndless: true,
-            token).ConfigureAwait(false))
+        for (var session = _context.Reader.NewSession(); ;)
         {
-            progress.Begin("waiting for the subscriber's loop to accept an event");
-            await HandleAsync([.. batch.Events], isReplay: false).ConfigureAwait(false);
-            Pass(batch.After);
-            progress.Idle(hasSucceeded: true);
+            await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(Partition, Place), _filter, isEndless: true, session,
+                token).ConfigureAwait(false))
+            {
+                progress.Begin("waiting for the subscriber's loop to accept an event");
+                if (!await HandleAsync([.. batch.Events], session, isReplay: false).ConfigureAwait(false))
+                    break;
+                Pass(batch.After);
+                progress.Idle(hasSucceeded: true);
+            }
         }
     }
 
@@ -153,8 +157,12 @@ internal sealed class HeldPartition : IAsyncDisposable
         Func<SubscriptionState, SubscriptionState> settle = state => state.AfterReplay(parked, _context.Time.GetUtcNow());
         try
         {
-            var found = await ParkedSearch.FindAsync(_context, _start, parked, mayHaveLetter, Lost).ConfigureAwait(false);
-            await HandleAsync([found], isReplay: true).ConfigureAwait(false);
+            for (var (session, isDone) = (_context.Reader.NewSession(), false); !isDone;)
+            {
+                session.Begin();
+                var found = await ParkedSearch.FindAsync(_context, _start, parked, mayHaveLetter, Lost).ConfigureAwait(false);
+                isDone = await HandleAsync([found], session, isReplay: true).ConfigureAwait(false);
+            }
         }
         catch (Exception e) when (e is DaybookException { IsTransient: false } or InvalidOperationException)
         {
@@ -168,7 +176,8 @@ internal sealed class HeldPartition : IAsyncDisposable
     }
 
     /// <summary>Offers events until each is acknowledged or parked.</summary>
-    private async Task HandleAsync(IReadOnlyList<BookEvent> events, bool isReplay)
+    /// <returns>False if the rest must be read again.</returns>
+    private async Task<bool> HandleAsync(IReadOnlyList<BookEvent> events, ReadSession session, bool isReplay)
     {
         var (failed, pause) = events.Count > 0 ? Attempts.Of(events[0].Recorded) : default;
         var first = 0;
@@ -179,10 +188,10 @@ internal sealed class HeldPartition : IAsyncDisposable
             await PauseAsync(pause).ConfigureAwait(false);
         for (var (next, attempt) = (first, failed + 1); next < events.Count;)
         {
-            var run = new Run(this, events, next, attempt, isReplay, _context.Scheduler);
+            var run = new Run(this, events, next, attempt, isReplay, _context.Scheduler) { Session = session };
             _context.Handover.Offer(run);
             if (await run.Task.WaitAsync(_context.Closing).ConfigureAwait(false) is not { } refused)
-                return;
+                return run.Next == events.Count;
             attempt = refused.Attempt;
             if (await FailAsync(refused, isReplay).ConfigureAwait(false))
             {
@@ -192,6 +201,7 @@ internal sealed class HeldPartition : IAsyncDisposable
             await PauseAsync(FailedAttempts.Backoff.After(attempt)).ConfigureAwait(false);
             (next, attempt) = (run.Next, attempt + 1);
         }
+        return true;
     }
 
     /// <summary>Counts a failed attempt.</summary>

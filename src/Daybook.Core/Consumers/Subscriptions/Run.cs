@@ -4,7 +4,7 @@ namespace Daybook.Core.Consumers;
 
 /// <summary>
 /// Events of one partition on their way to the loop, in order. It ends with the first one that is refused, which is its result;
-/// null when all were acknowledged.
+/// null when all were acknowledged, or the rest must be read again.
 /// </summary>
 /// <param name="held">Their partition.</param>
 /// <param name="events">The events.</param>
@@ -19,6 +19,8 @@ internal sealed class Run(HeldPartition held, IReadOnlyList<BookEvent> events, i
     private DeliveredEvent? _given;
 
     public HeldPartition Held => held;
+
+    public required ReadSession Session { get; init; }
 
     /// <summary>The event that is not done.</summary>
     public int Next { get; private set; } = first;

@@ -27,25 +27,45 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
         token.ThrowIfCancellationRequested();
         var (readers, models) = await _store.TransactionsAsync(token).ConfigureAwait(false);
         var selection = new EventSelection(_request.Filter, readers.Feeds.Map, models);
-        await FilterNames.CheckAsync(new(readers.Feeds, models, readers.Retries, readers.Scheduler), _request.Filter, mayFail: true, token)
-            .ConfigureAwait(false);
+        var events = new BookReader(readers.Feeds, models, readers.Retries, readers.Scheduler, readers.Time);
+        await FilterNames.CheckAsync(events, _request.Filter, mayFail: true, token).ConfigureAwait(false);
         Func<RecordedEvent, object> decode = recorded => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
         var filtered = readers with { Ranges = selection.Ranges };
+        var session = events.NewSession();
+        session.Expires = _request.IsEndless; // each new start moves the end, so a slow reader might never reach it
+        session.Begin();
         var reader = _reader = await filtered.OpenAsync(_request.From, _request.IsEndless, token).ConfigureAwait(false);
         try
         {
-            while (await reader.ReadAsync(UnitsOfRun, token).ConfigureAwait(false) is { } run)
+            for (var before = reader.Position;
+                await session.WaitAsync(reader.ReadAsync(UnitsOfRun, token)).ConfigureAwait(false) is { } run;
+                before = reader.Position)
             {
                 List<RecordedEvent>[] selected = [.. run.Units.Select(unit => Select(unit, selection))];
-                await models.Now.Codec.Transform.PrepareAsync(selected.SelectMany(events => events), token).ConfigureAwait(false);
-                foreach (var (index, events) in selected.Index().Where(each => each.Item.Count > 0))
-                    yield return new BookTransaction(run, index, events.ConvertAll(recorded => new TransactionEvent(recorded, decode)));
+                await models.Now.Codec.Transform.PrepareAsync(selected.SelectMany(each => each), token).ConfigureAwait(false);
+                foreach (var (index, unit) in selected.Index().Where(each => each.Item.Count > 0))
+                {
+                    if (!unit.TrueForAll(recorded => session.MayDeliver(recorded.Position.Partition)))
+                    {
+                        await ReadAgainAsync(index == 0 ? before : run.PositionAfter(index - 1)).ConfigureAwait(false);
+                        break;
+                    }
+                    yield return new BookTransaction(run, index, unit.ConvertAll(recorded => new TransactionEvent(recorded, decode)));
+                }
             }
         }
         finally
         {
             _reader = null;
             await reader.DisposeAsync().ConfigureAwait(false);
+        }
+
+        async ValueTask ReadAgainAsync(TransactionPosition from)
+        {
+            var stale = reader;
+            session.Begin();
+            reader = _reader = await filtered.OpenAsync(from, _request.IsEndless, token).ConfigureAwait(false);
+            await stale.DisposeAsync().ConfigureAwait(false);
         }
     }
 

@@ -91,6 +91,14 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     /// <inheritdoc cref="JournalCursor.WaitAsync"/>
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) => _entries.WaitAsync(cancellationToken);
 
+    /// <summary>Keeps only its place.</summary>
+    public ValueTask DropBuffersAsync()
+    {
+        var rest = _rest;
+        (_rest, _records, Bytes) = (null, new(journal), 0);
+        return rest is var (entry, next, _) ? _entries.SkipAsync(next, entry.Ledger, new(entry.Entry)) : _entries.DisposeAsync();
+    }
+
     public ValueTask DisposeAsync() => _entries.DisposeAsync();
 
     private ValueTask<bool> TrySkipAsync(RangeFilter filter, JournalOffset end, CancellationToken cancellationToken) =>
@@ -101,7 +109,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     {
         _read = new Progress(Math.Max(records, 1), Math.Max(bytes, 1), journal.Manifest);
         // Stored bytes are about a quarter of a batch. What is read beyond that must fit into the cache of idle cursors.
-        _entries.RunBytes = Math.Max(LeastRunBytes, Math.Max(bytes, journal.CacheBytes) / 4);
+        _entries.RunBytes = bytes < ReadLimit.LeastBytes ? bytes : Math.Max(LeastRunBytes, Math.Max(bytes, journal.CacheBytes) / 4);
     }
 
     private async ValueTask EndAsync(JournalOffset end)

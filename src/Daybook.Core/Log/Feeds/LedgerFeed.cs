@@ -70,6 +70,11 @@ internal sealed class LedgerFeed : IEventFeed
                 from, cursor => cursor.ReadAsync(s_noEnd, limit, withCopies, filter, cancellationToken), cancellationToken),
             cancellationToken);
 
+    /// <summary>The same within the memory of the application's readers.</summary>
+    public ValueTask<FeedBatch> ReadAsync(
+        JournalOffset from, ReadLimit limit, ReaderMemory memory, RangeFilter? filter, CancellationToken token) =>
+        FollowAsync(() => TryReadAsync(from, cursor => memory.ReadAsync(cursor, limit, filter, token), token), token);
+
     /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
     public ValueTask<StepBatch> ReadStepsAsync(
         JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>

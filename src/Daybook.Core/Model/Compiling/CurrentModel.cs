@@ -6,6 +6,7 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     private readonly Lock _gate = new();
     private volatile BookModel _now = first;
     private volatile BookNaming? _naming;
+    private int _removals;
 
     public UnknownNames UnknownNames => LazyInitializer.EnsureInitialized(ref field, () => new(Objects));
 
@@ -23,6 +24,9 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
 
     /// <summary>The tenants that are suspended or deleted.</summary>
     public ClosedTenants Tenants { get; } = new();
+
+    /// <summary>Changes when this process learns that stored events were redacted or deleted.</summary>
+    public int Removals => Volatile.Read(ref _removals);
 
     public BookModel Now
     {
@@ -52,6 +56,8 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
 
     /// <summary>Whether it is replaced while the book runs. Then a command that failed on the earlier one is sent again.</summary>
     public bool MayChange { get; set; }
+
+    public void NoteRemoval() => Interlocked.Increment(ref _removals);
 
     /// <summary>Does something with the present model, whose behaviours and preparations stay usable meanwhile. What fails has no effect;
     /// if the model was replaced before, that may be the reason, and it is done again with the next one.</summary>

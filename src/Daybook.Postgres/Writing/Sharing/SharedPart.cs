@@ -30,7 +30,7 @@ internal sealed class SharedPart(SharingBuild build, SharedBatch[] batches)
             events.AddRange(each.Batch.Events);
         _fold = build.Target.NewFold();
         _fold.Plan(batches[0].Batch with { Events = events }, from: default);
-        Load = _fold.Load();
+        Load = _fold.IsWide ? throw new InvalidOperationException("The batch must be written alone.") : _fold.Load();
         return ValueTask.CompletedTask;
     }
 
