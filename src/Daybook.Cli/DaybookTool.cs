@@ -124,6 +124,7 @@ internal static class DaybookTool
             PluginCommands.Create(variable),
             ProjectionCommands.Create(variable, time),
             ReactionCommands.Create(variable),
+            SubscriptionCommands.Create(variable),
             DeadLetterCommands.Create(variable),
             JobsCommand.Create(variable),
             RedactCommand.Create(variable),

@@ -63,6 +63,7 @@ internal sealed class DaybookProgressCheck(IBookHost host, ProgressWatch watch) 
     /// <summary>Nothing is stuck, so missing copies and findings only degrade the check.</summary>
     private async Task<HealthCheckResult> CheckDataAsync(Book book, CancellationToken cancellationToken)
     {
+        await ProgressWatch.LookAtSubscriptionsAsync(book, cancellationToken).ConfigureAwait(false);
         var copies = await watch.CheckCopiesAsync(book, cancellationToken).ConfigureAwait(false);
         if (FindingsOf(book) is not { Count: > 0 } found)
             return new(copies.IsWell ? HealthStatus.Healthy : HealthStatus.Degraded, copies.Description, data: copies.Bookies);

@@ -40,7 +40,7 @@ internal static class ProjectionHealth
             yield return status.State == ProjectionState.Retrying ? $"is retrying: {error}" : $"reports: {error}";
         if (status.Skipped > 0)
             yield return $"is missing {status.Skipped} skipped {(status.Skipped == 1 ? "event" : "events")}" +
-                (IsReaction(status.Projection) ? "" : " until it is rebuilt");
+                (status.Projection.IsReaction ? "" : " until it is rebuilt");
         if (status.DeadLetters > 0)
             yield return $"has {status.DeadLetters} dead letters to replay or drop";
     }
@@ -48,10 +48,7 @@ internal static class ProjectionHealth
     private static HashSet<PartitionId> OwnedPartitions(Book book) =>
         [.. book.Partitions.Where(partition => partition.IsOwned).Select(partition => partition.Partition)];
 
-    private static bool IsReaction(ProjectionId id) => id.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
-
-    private static string NameOf(ProjectionId id) =>
-        IsReaction(id) ? $"reaction {id.Name[ProjectionId.ReactionPrefix.Length..]}" : $"projection {id.Name}";
+    private static string NameOf(ProjectionId id) => $"{(id.IsReaction ? "reaction" : "projection")} {id.PlainName}";
 
     private static string NameOf(ProjectionStatus status) =>
         $"{NameOf(status.Projection)}{(status.IsCurrent ? "" : $" (build {status.Build}, not shown)")} on partition {status.Partition}";

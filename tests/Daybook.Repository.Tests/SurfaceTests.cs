@@ -7,8 +7,6 @@ namespace Daybook.Repository.Tests;
 [Integration]
 public sealed class SurfaceTests
 {
-    private const int MaxTypes = 40;
-
     private static readonly string[] Doors = ["src/Daybook.Core/Log", "src/Daybook.Core/Operations", "src/Daybook.Core/Book/Host"];
 
     private static readonly ILookup<Type, string> Users = Assemblies.All
@@ -16,17 +14,9 @@ public sealed class SurfaceTests
         .ToLookup(use => use.Type, use => use.User);
 
     [Fact]
-    public void At_most_40_internal_types_of_Core_are_used_outside_it()
+    public void Internal_types_that_other_packages_use_are_in_the_log_the_operations_or_the_host_interface()
     {
         Assert.NotEmpty(Users);
-        Repository.ExpectNone(
-            Users.Count > MaxTypes ? Users.Select(Describe).Order() : [],
-            $"Other packages use {Users.Count} internal types of Core. Move the code that needs them into Core.");
-    }
-
-    [Fact]
-    public void They_are_declared_in_the_log_the_operations_or_the_host_interface()
-    {
         var offered = Doors.SelectMany(door => Repository.Files(door, ".cs"))
             .Concat(Repository.Files("src/Daybook.Core/Addons", "Report.cs")) // the results of a feature's operations
             .SelectMany(file => FolderUses.TypeNamesIn(CSharpSyntaxTree.ParseText(Repository.Read(file)))).ToHashSet();

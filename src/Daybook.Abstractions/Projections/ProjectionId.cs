@@ -55,6 +55,12 @@ public readonly record struct ProjectionId(string Name, int Version)
     /// <summary>The display name for messages and logs, such as <c>Projection balances v1</c> or <c>Reaction 'payments'</c>.</summary>
     public string Label => LabelOf(Name, $"Projection {this}");
 
+    /// <summary>Whether it names a reaction or an outlet.</summary>
+    internal bool IsReaction => Name.StartsWith(ReactionPrefix, StringComparison.Ordinal);
+
+    /// <summary>The name without <see cref="ReactionPrefix"/>.</summary>
+    internal string PlainName => IsReaction ? Name[ReactionPrefix.Length..] : Name;
+
     /// <summary>The label of a reaction; otherwise that of the projection.</summary>
     internal static string LabelOf(string name, string projection) =>
         name?.StartsWith(ReactionPrefix, StringComparison.Ordinal) is true ? $"Reaction '{name[ReactionPrefix.Length..]}'" : projection;

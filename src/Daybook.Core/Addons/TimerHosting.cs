@@ -1,6 +1,7 @@
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Upgrade;
+using Daybook.Projections;
 
 namespace Daybook.Core.Features;
 
@@ -23,6 +24,7 @@ internal sealed class TimerHosting : BookFeature
             var recovery = new TimerRecovery(
                 models, () => book.ReadModels.Opened().Sink, (table, token) => engine.Upgrade.TimersStartingAsync(book, table, token));
             parts.Owned.Add(recovery.Attach);
+            parts.Services.Add<ICutRecovery>(recovery);
             return;
         }
         var unsent = new UnsentTimers(engine.Storage, engine.Services, engine.Plan.Account, engine.Plan.Logger);

@@ -87,6 +87,21 @@ public sealed class BookAdmin
     }
 
     /// <summary>
+    /// Deletes a named subscription that is no longer used, with its position and its parked events. If the name is used again later, it
+    /// starts as a new subscription. After a subscriber has crashed, the call takes ten seconds.
+    /// </summary>
+    /// <param name="name">The name, as <c>daybook subscriptions list</c> shows it.</param>
+    /// <param name="cancellationToken">Cancels the call. It is safe to call again.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a subscriber is running, or this process is a client
+    /// of silos. <see cref="ErrorCode.UnknownType"/>: the book has no such subscription.</exception>
+    public async ValueTask RetireSubscriptionAsync(string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
+        await StoredSubscription.RetireAsync(hosted.Storage, name, hosted.Scheduler, hosted.Time, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
     /// Reads every aggregate that has a <see cref="UniqueAttribute"/> property, protects the values that are not protected yet, and reports
     /// duplicates and invalid values. The book stays in use, and it is safe to call again.
     /// </summary>

@@ -106,6 +106,9 @@ internal abstract partial class BookOperations : IAsyncDisposable
     public async Task<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) =>
         (await QueryAsync<SideEffectsReport>(cancellationToken).ConfigureAwait(false)).AreOff;
 
+    public virtual async Task<IReadOnlyList<SubscriptionRow>> SubscriptionsAsync(CancellationToken cancellationToken) =>
+        (await QueryAsync<PartsReport>(cancellationToken).ConfigureAwait(false)).Subscriptions;
+
     /// <summary>The plugins that serve in the node.</summary>
     public async Task<IReadOnlyList<PluginRow>> PluginsAsync(CancellationToken cancellationToken) =>
         (await QueryAsync<PartsReport>(cancellationToken).ConfigureAwait(false)).Plugins;

@@ -31,6 +31,7 @@ internal static class AdminCases
         new("BackUpAsync (first)", BackUpAsync),
         new("BackUpAsync", BackUpAsync) { Prepare = book => BookContent.AcceptAsync(book.Book, new Order("coffee", 1)) },
         OnCopy("RetireReactionAsync", async book => await book.Admin.RetireReactionAsync("removed")),
+        OnCopy("RetireSubscriptionAsync", async book => await book.Admin.RetireSubscriptionAsync("unused")),
         OnCopy("RedactAsync", async book => await book.Admin.RedactAsync(s_redaction)),
         OnCopy("DeleteTenantAsync", async book => await book.Admin.DeleteTenantAsync("north")),
         new("TruncateAsync", async book => await book.Admin.TruncateAsync(default, book.Book.Partitions[0].Head!.Value))

@@ -14,6 +14,7 @@ internal static class BookContent
     {
         await book.StartAsync(builder => builder.AddReaction<Removed>());
         await AddSoughtAsync(book);
+        await book.Book.Streams.SubscribeAsync("unused").FirstAsync();
         await Parallel.ForAsync(0, size * Streams, new ParallelOptions { MaxDegreeOfParallelism = 100 }, async (i, _) =>
         {
             var tenant = i / StreamsOfTenant;

@@ -33,6 +33,7 @@ internal static class ToolCases
         .. Both("dead-letters list", 1), Running("dead-letters replay picky", 1), Running("dead-letters drop picky --all"),
         .. Both("side-effects status"), Closed("side-effects on"),
         Running("jobs"), Running("reactions list"), Closed("reactions retire removed"),
+        Running("subscriptions list"), Closed("subscriptions retire unused"),
         Running("projections status"), Running("projections accept levels"),
         Parked("projections retry levels {partition}"), Parked("projections unpark levels"), Parked("projections skip levels {position}"),
         Running("plugins list"), Closed("plugins record show"), Closed("plugins record remove --yes"),

@@ -17,7 +17,7 @@ internal sealed partial class OperatorReaders(MarkedBook book)
         ["status"] = "", ["streams list"] = "", ["streams read"] = "{stream}", ["events find"] = "", ["events tail"] = "",
         ["aggregates show"] = "{stream}", ["aggregates diff"] = "{stream} 1 2", ["aggregates as-of"] = "{time} {stream}",
         ["outcome"] = "{id}", ["rejections"] = "{stream}", ["timeline"] = "{correlation}", ["transactions list"] = "", ["export"] = "",
-        ["projections status"] = "", ["dead-letters list"] = "", ["tenants list"] = "", ["jobs"] = "",
+        ["projections status"] = "", ["dead-letters list"] = "", ["tenants list"] = "", ["jobs"] = "", ["subscriptions list"] = "",
     };
 
     /// <summary>Commands that write, or read something else than the data in a book. A group stands for its other commands.</summary>
@@ -26,7 +26,7 @@ internal sealed partial class OperatorReaders(MarkedBook book)
         "leases", "ledgers", "doctor", "repair", "bench", "import", "plugins", "projections", "reactions", "redact", "backup", "restore",
         "verify", "backups", "copy", "side-effects", "promote", "repartition", "upgrade", "keys", "schema", "failover", "completion",
         "complete", "transactions resolve", "dead-letters replay", "dead-letters drop", "tenants suspend", "tenants resume",
-        "tenants delete", "transactions show", "delete",
+        "tenants delete", "transactions show", "delete", "subscriptions retire",
     ];
 
     private readonly Dictionary<string, string?> _errors = [];

@@ -13,6 +13,7 @@ internal sealed class PublicReaders(MarkedBook book)
     private static readonly HashSet<string> s_notReading =
     [
         "SendAsync", "AppendAsync", "TruncateAsync", "DisposeAsync", "ForgetAsync", "ReplayAsync", "DropAsync", "Retry", "Skip",
+        "RetireSubscriptionAsync",
         "AcceptIncompleteAsync", "WaitForAsync", "FinalizeUpgradeAsync", "TurnOnSideEffectsAsync", "RetireReactionAsync", "RedactAsync",
         "BackfillUniqueValuesAsync", "SuspendTenantAsync", "ResumeTenantAsync", "DeleteTenantAsync", "EnterTenant", "LeaveTenant",
         "RetireOutboxAsync", "AdoptOutboxRowsAsync",

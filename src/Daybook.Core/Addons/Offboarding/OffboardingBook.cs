@@ -36,6 +36,9 @@ internal interface ITenantConsumers
     /// <summary>Waits until reactions and outlets have handled a record and all before it, unless side effects are off.</summary>
     ValueTask SettleReactionsAsync(Position last, CancellationToken cancellationToken);
 
+    /// <summary>Whether those that have not handled a record are only busy, and neither hang nor keep failing.</summary>
+    bool AreReactionsWorking(Position last);
+
     /// <summary>Waits until projections have durably applied a record, and then sweeps their sinks.</summary>
     ValueTask SweepReadModelsAsync(Position last, TenantScope deleted, CancellationToken cancellationToken);
 

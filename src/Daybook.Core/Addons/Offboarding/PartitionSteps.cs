@@ -47,14 +47,14 @@ internal sealed class PartitionSteps(OffboardingBook book)
         await book.Records.RefreshAsync(book.Closed, cancellationToken).ConfigureAwait(false);
         var mark = (owner.Journal.Epoch.Value << 32) ^ book.Closed.Admitted(scope.Tenant!);
         await IsBusyAsync(owner, scope, cancellationToken).ConfigureAwait(false); // fails unless this is still the owner
-        if (step is TenantStep.Drain or TenantStep.Settle)
-            await WithinAsync(owner, "a command or timer of the tenant", DrainAsync, cancellationToken).ConfigureAwait(false);
+        if (step is TenantStep.Drain or TenantStep.Settle && !await WithinAsync(DrainAsync, cancellationToken).ConfigureAwait(false))
+            throw Late(owner, "a command or timer of the tenant");
         if (owner.Feed.Head.Value == 0)
             return mark;
         var last = new Position(owner.Id, owner.Feed.Head.Plus(-1));
-        if (step == TenantStep.Settle)
-            await WithinAsync(owner, "a reaction or outlet", token => book.Consumers.SettleReactionsAsync(last, token), cancellationToken)
-                .ConfigureAwait(false);
+        if (step == TenantStep.Settle // a mark that differs from the last makes the caller ask again
+            && !await WithinAsync(token => book.Consumers.SettleReactionsAsync(last, token), cancellationToken).ConfigureAwait(false))
+            return book.Consumers.AreReactionsWorking(last) ? ~book.Pauses.GetTimestamp() : throw Late(owner, "a reaction or outlet");
         if (step == TenantStep.Sweep && book.Closed.IsDeleted(scope.Tenant))
             await book.Consumers.SweepReadModelsAsync(last, scope, cancellationToken).ConfigureAwait(false);
         return mark;
@@ -93,20 +93,22 @@ internal sealed class PartitionSteps(OffboardingBook book)
         return request.AnswerAsync(cancellationToken);
     }
 
-    private async ValueTask WithinAsync(
-        PartitionOwner owner, string awaited, Func<CancellationToken, ValueTask> wait, CancellationToken cancellationToken)
+    private async ValueTask<bool> WithinAsync(Func<CancellationToken, ValueTask> wait, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(s_patience, book.Pauses);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
         {
             await wait(either.Token).ConfigureAwait(false);
+            return true;
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new DaybookException(ErrorCode.StoreFailed,
-                $"Partition {owner.Id} has waited {s_patience.TotalSeconds} s for {awaited}. 'daybook projections status' shows which " +
-                "consumers lag or fail.");
+            return false;
         }
     }
+
+    private static DaybookException Late(PartitionOwner owner, string awaited) => new(ErrorCode.StoreFailed,
+        $"Partition {owner.Id} has waited {s_patience.TotalSeconds} s for {awaited}. 'daybook projections status' shows which " +
+        "consumers lag or fail.");
 }

@@ -1,7 +1,7 @@
+using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
-using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Reactions;
 
@@ -15,30 +15,23 @@ internal sealed class TenantConsumers(BookProjections projections, IReactingBook
 
     public async ValueTask SettleReactionsAsync(Position last, CancellationToken cancellationToken)
     {
-        foreach (var set in projections.Progress.Switch.IsOff ? [] : projections.Sets)
-        {
-            var host = await set.OpenedAsync(last.Partition, cancellationToken).ConfigureAwait(false);
-            foreach (var reaction in host.Registered.Where(id => IsReaction(id) && id != TimerWriter.Identity && id != FailedTimers.Id))
-                await host.WaitForAsync(reaction.Name, last, cancellationToken).ConfigureAwait(false);
-        }
+        if (projections.Progress.Switch.IsOff)
+            return;
+        foreach (var (name, _) in await projections.Registry.RunningAsync(ConsumerTraits.HoldsSuspension, last.Partition, cancellationToken)
+            .ConfigureAwait(false))
+            await projections.WaitForAsync(name, last, cancellationToken).ConfigureAwait(false);
     }
+
+    public bool AreReactionsWorking(Position last) => projections.Error is null && !projections.Status.Any(status =>
+        status.Projection.IsReaction && status.Partition == last.Partition && status.Checkpoint <= last.Offset
+        && (status.IsOverdue || status.FailedAttempts > 5));
 
     public async ValueTask SweepReadModelsAsync(Position last, TenantScope deleted, CancellationToken cancellationToken)
     {
         Unpark(last.Partition);
-        foreach (var set in projections.Sets)
-        {
-            var host = await set.OpenedAsync(last.Partition, cancellationToken).ConfigureAwait(false);
-            foreach (var (name, _) in host.Registered.Where(id => !IsReaction(id)))
-            {
-                if (host.Atomic.Contains(name))
-                    await projections.SendAsync(AtomicOrder.Settle, name, last, cancellationToken).ConfigureAwait(false);
-                else
-                    await host.SettleAsync(name, last, cancellationToken).ConfigureAwait(false);
-            }
-            if (set.Models.Opened().Sink is ITenantSink sink)
-                await sink.SweepAsync(deleted.Prefix, cancellationToken).ConfigureAwait(false);
-        }
+        await projections.Registry.SettleAsync(ConsumerTraits.HoldsDeletion, last, cancellationToken).ConfigureAwait(false);
+        foreach (var sink in projections.Sets.Select(set => set.Models.Opened().Sink).OfType<ITenantSink>())
+            await sink.SweepAsync(deleted.Prefix, cancellationToken).ConfigureAwait(false);
     }
 
     public void Unpark(PartitionId partition)
@@ -79,6 +72,4 @@ internal sealed class TenantConsumers(BookProjections projections, IReactingBook
         if (await book.RecordAsync(partition, notice, id, cancellationToken).ConfigureAwait(false) is not Outcome.Accepted and var outcome)
             throw new DaybookException(ErrorCode.Unavailable, $"Partition {partition} could not record the deletion: {outcome}.");
     }
-
-    private static bool IsReaction(ProjectionId id) => id.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
 }

@@ -71,7 +71,7 @@ internal sealed partial class ExpiryJob(BookEngine engine, PartitionOwner owner,
         foreach (var (done, index) in due.Index())
         {
             var expiry = new LedgerExpiry(
-                owner, engine.Services, rules, new SharedEvents(rules, engine.Client.Partitions), engine.Projections.SettleAsync, rest);
+                owner, engine.Services, rules, new SharedEvents(rules, engine.Client.Partitions), engine.Consumers, rest);
             await ExpireAsync(expiry, ledgers, index, cancellationToken).ConfigureAwait(false);
             kept ??= expiry.Kept;
             if (_failed.Count == 0 && _job is { IsRunning: true })

@@ -11,7 +11,7 @@ namespace Daybook.Core.Features;
 /// </summary>
 internal sealed class LedgerExpiry(
     PartitionOwner owner, PartitionServices services, RetentionRules rules, SharedEvents shared,
-    Func<PartitionId, JournalOffset, CancellationToken, ValueTask> settle,
+    ConsumerRegistry consumers,
     Func<CancellationToken, ValueTask> pace)
 {
     private const int StreamsAtOnce = 256;
@@ -61,7 +61,7 @@ internal sealed class LedgerExpiry(
         if (groups.Streams == 0)
             return;
         var visible = await late.EndAsync(owner.Journal.Reader, end, owner.Feed.Head, cancellationToken).ConfigureAwait(false);
-        await settle(owner.Id, visible, cancellationToken).ConfigureAwait(false);
+        await consumers.ReleaseAsync(owner.Id, visible, rules, cancellationToken).ConfigureAwait(false);
         await new LedgerRewrite(owner.Journal, groups, pace).RunAsync(link, end, cancellationToken).ConfigureAwait(false);
         Streams = groups.Streams;
     }

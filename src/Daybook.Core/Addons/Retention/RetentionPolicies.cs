@@ -8,6 +8,7 @@ namespace Daybook;
 public sealed class RetentionPolicies : IPeriodicSettings
 {
     private readonly Dictionary<Type, Retention> _policies = [];
+    private bool _waitsForSubscriptions;
 
     internal RetentionPolicies()
     {
@@ -25,6 +26,16 @@ public sealed class RetentionPolicies : IPeriodicSettings
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The events of '{typeof(TState)}' cannot be kept both {other} and {keep}; choose one.");
         _policies[typeof(TState)] = keep;
+        return this;
+    }
+
+    /// <summary>
+    /// Keeps expired events until every named subscription has read them, or is retired with
+    /// <see cref="BookAdmin.RetireSubscriptionAsync"/>. By default they are deleted, and the log and the health check report the loss.
+    /// </summary>
+    public RetentionPolicies WaitForSubscriptions()
+    {
+        _waitsForSubscriptions = true;
         return this;
     }
 
@@ -55,6 +66,6 @@ public sealed class RetentionPolicies : IPeriodicSettings
                 "on a constructor, so its state is not stored separately from them. Remove the policy or the mark.");
         var limited = expiring.Where(policy => !model.Aggregate(policy.Key).HoldsPersonalData)
             .ToDictionary(policy => model.Aggregate(policy.Key).Category, policy => policy.Value);
-        return limited.Count > 0 ? new RetentionRules(limited, Every) : null;
+        return limited.Count > 0 ? new RetentionRules(limited, Every) { WaitsForSubscriptions = _waitsForSubscriptions } : null;
     }
 }

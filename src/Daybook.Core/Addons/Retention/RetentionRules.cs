@@ -14,6 +14,8 @@ internal sealed class RetentionRules(IReadOnlyDictionary<string, Retention> poli
 
     public TimeSpan Every => every;
 
+    public bool WaitsForSubscriptions { get; init; }
+
     /// <summary>How long a ledger is left alone at least after it was examined: an hour, except in simulations.</summary>
     public TimeSpan Pause => 60 * every;
 
@@ -29,6 +31,8 @@ internal sealed class RetentionRules(IReadOnlyDictionary<string, Retention> poli
         var lines = _policies.Select(policy => $"{policy.Key} {policy.Value}").Concat(states).Order(StringComparer.Ordinal);
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines))), 0, 8);
     }
+
+    public bool Expires(string stream) => Of(stream) is not null;
 
     /// <summary>The policy of a stream; null when its events are kept for ever.</summary>
     public Retention? Of(ReadOnlySpan<char> stream)

@@ -45,5 +45,11 @@ internal interface IPartitionJob
     ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken);
 }
 
-/// <summary>Marks a service that deletes old events in the background.</summary>
-internal interface IExpiresEvents;
+/// <summary>A service that deletes old events in the background.</summary>
+internal interface IExpiresEvents
+{
+    bool WaitsForSubscriptions { get; }
+
+    /// <summary>Whether events expire in the category with which a stream's name begins.</summary>
+    bool Expires(string stream);
+}

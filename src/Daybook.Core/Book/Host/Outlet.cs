@@ -1,3 +1,4 @@
+using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Jobs;
@@ -87,7 +88,7 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
     private sealed class Publishing(Outlet outlet, ProjectionId id, ReactionStart start, ICheckpoints checkpoints, Scheduler scheduler)
         : SideEffect(id, start, checkpoints, scheduler)
     {
-        public override string JobName => "outlet";
+        public override ConsumerKind Kind => ConsumerKind.Outlet;
 
         public override EventAudience Audience => outlet._published with { GetsEngineEvents = true, GetsForeignEvents = true };
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Consumers;
 using Daybook.Core.Rpc;
 using Daybook.Jobs;
 using Daybook.Projections;
@@ -14,13 +15,10 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
 {
     private static readonly TimeSpan s_stalled = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_inDoubt = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan s_growing = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
     private readonly CopyWatch _copies = new(time, logger ?? NullLogger.Instance);
-    private Dictionary<(ProjectionId, int Build, PartitionId), (long Lag, long Since)> _before = [];
-    private Dictionary<(ProjectionId, int Build, PartitionId), (long Lag, long Since)> _growing = [];
-    private long _lookedAt;
+    private Dictionary<(ProjectionId, int Build, PartitionId), LagTrend> _before = [], _trends = [];
 
     /// <summary>The description of a failed check.</summary>
     public static string Summary(int stuck) =>
@@ -38,7 +36,7 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
         var owned = partitions.Where(partition => partition.IsOwned).Select(partition => partition.Partition).ToHashSet();
         lock (_lock)
         {
-            BeginLook();
+            (_before, _trends) = (_trends, []); // forgets those that have halted or moved
             foreach (var status in projections.Where(status => owned.Contains(status.Partition) && !status.IsOff))
             {
                 if (WhyStuck(status) is { } why)
@@ -106,9 +104,14 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
     /// being built next to another release. The book still works, but an operator should look.</summary>
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe()
         .Concat(StuckJobs(book, critical: false))
+        .Concat(book.Engine.Consumers.Subscriptions.Findings)
         .Concat(book.Deploys.Behind.Select(each => KeyValuePair.Create($"projection {each.Projection}", (object)each.Lag.Reason)))
         .Concat(book.Deploys.Refilling.Select(each => KeyValuePair.Create($"read model {each}", (object)"is restoring what its sink lost")))
         .ToDictionary();
+
+    /// <inheritdoc cref="SubscriptionWatch.LookAsync"/>
+    public static Task LookAtSubscriptionsAsync(Book book, CancellationToken cancellationToken) =>
+        book.Engine.Consumers.Subscriptions.LookAsync(cancellationToken);
 
     /// <inheritdoc cref="DeployWatch.WhyNotReadyAsync"/>
     public static Task<string?> WhyReadsWaitAsync(Book book, CancellationToken cancellationToken) =>
@@ -151,27 +154,13 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
         _ => null,
     };
 
-    /// <summary>Lags are compared with the previous look only, and only if that is recent. What happened in a gap is unknown.</summary>
-    private void BeginLook()
-    {
-        var now = time.GetTimestamp();
-        _before = time.GetElapsedTime(_lookedAt, now) <= s_growing ? _growing : [];
-        _growing = [];
-        _lookedAt = now;
-    }
-
     private string? WhyStuck(ProjectionStatus status)
     {
         if (IsHalted(status))
             return $"{status.State}: {status.Error}";
         if (status.IsIncomplete)
             return $"Incomplete: {status.Error}";
-        var (key, now) = ((status.Projection, status.Build, status.Partition), _lookedAt);
-        if (!_before.TryGetValue(key, out var before) || status.Lag <= before.Lag)
-            before.Since = now;
-        _growing[key] = (status.Lag, before.Since);
-        var growing = time.GetElapsedTime(before.Since, now);
-        return growing > s_growing ? $"is {status.Lag} records behind, and has fallen further behind for {growing.TotalSeconds:F0} s"
-            : null;
+        var key = (status.Projection, status.Build, status.Partition);
+        return (_trends[key] = _before.GetValueOrDefault(key) ?? new(time)).Look(status.Checkpoint, status.Head);
     }
 }

@@ -32,8 +32,12 @@ internal sealed class BookEngine
         _agreement = new BookAgreement(plan.Agree, Storage);
         Level = new CurrentLevel(Storage, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);
-        Progress = Parts.Own(
-            new BookProgress(Storage, plan.Jobs, plan.Logger) { Import = Upgrade.ReactionStartingAsync, Level = Level });
+        Progress = Parts.Own(new BookProgress(Storage, plan.Jobs, plan.Logger)
+        {
+            Import = Upgrade.ReactionStartingAsync,
+            Level = Level,
+            Recovery = plan.Features.Services.Find<ICutRecovery>,
+        });
         var readModels = Parts.Own(new ReadModels(
             plan.ReadModels with { Site = Site with { Vacancies = new(scheduler) }, Jobs = plan.Jobs, Memory = plan.Account },
             _readiness, _closing, time, plan.Logging));
@@ -48,6 +52,7 @@ internal sealed class BookEngine
         Router = Parts.Own(new PartitionRouter(Services,
             (Action<PartitionOwner>)TellFeatures + Projections.Attach + Upgrade.Owned + Leaks.Owned));
         Parts.Own(plan.Features);
+        Projections.Registry = new ConsumerRegistry(this);
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
@@ -88,6 +93,8 @@ internal sealed class BookEngine
     public BookProgress Progress { get; }
 
     public BookProjections Projections { get; }
+
+    public ConsumerRegistry Consumers => Projections.Registry;
 
     public PartitionServices Services { get; }
 
@@ -209,7 +216,7 @@ internal sealed class BookEngine
         return new DeployWatch(models, Progress, Storage, Feeds, ledgers, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
     }
 
-    private JournalTruncation NewTruncation() => new(Router, Services, Projections.SettleAsync)
+    private JournalTruncation NewTruncation() => new(Router, Services, (id, next, token) => Consumers.ReleaseAsync(id, next, null, token))
     {
         RequireStates = token => CategoryCheck.RequireAllAsync(Storage.Value!, Plan.Models.Now, Client.Partitions, token),
         CheckRawStream = Plan.Seams.CheckTruncation,

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Daybook.Core.Features;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -33,6 +33,9 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Set before the book starts.</summary>
     public LocalDeadLetters DeadLetters { get; set; } = null!;
 
+    /// <inheritdoc cref="DeadLetters"/>
+    public ConsumerRegistry Registry { get; set; } = null!;
+
     /// <summary>Reaches the process that runs the atomic projections. Set before the book starts.</summary>
     public IPartitionClient Owners { get; set; } = null!;
 
@@ -65,8 +68,9 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     public async ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
     {
         RequestCheck.Position(position, partitions);
-        await closing.EndsAsync(
-            async token =>
+        await closing.EndsAsync(ProgressRecords.SubscriptionOf(projection) is { } name
+            ? token => Registry.WaitForSubscriptionAsync(name, position, token)
+            : async token =>
             {
                 var host = await SetOf(projection).OpenedAsync(position.Partition, token).ConfigureAwait(false);
                 if (host.Atomic.Contains(projection))
@@ -185,28 +189,10 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     public Task AllOpenedAsync(PartitionId partition, CancellationToken cancellationToken) =>
         Task.WhenAll(_sets.Select(set => set.OpenedAsync(partition, cancellationToken).AsTask()));
 
-    /// <summary>Waits until every projection has applied everything before an offset, and keeps it through a power loss.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a reaction that does not run here has not.</exception>
-    public ValueTask SettleAsync(PartitionId partition, JournalOffset next, CancellationToken cancellationToken) => closing.EndsAsync(
-        async token =>
-        {
-            List<ProjectionId> running = [FailedTimers.Id]; // its events never expire, and the TimerCarrier checks a cut for them
-            var last = new Position(partition, next.Plus(-1));
-            foreach (var set in _sets)
-            {
-                var host = await set.OpenedAsync(partition, token).ConfigureAwait(false);
-                foreach (var (name, _) in host.Registered)
-                {
-                    if (host.Atomic.Contains(name))
-                        await SendAsync(AtomicOrder.Settle, name, last, token).ConfigureAwait(false);
-                    else
-                        await host.SettleAsync(name, last, token).ConfigureAwait(false);
-                }
-                running.AddRange(host.Registered);
-            }
-            await progress.ExpectPassedAsync(partition, next, running, token).ConfigureAwait(false);
-        },
-        cancellationToken);
+    /// <inheritdoc cref="ProjectionHost.SettleAsync"/>
+    public ValueTask SettleAsync(string projection, Position last, CancellationToken cancellationToken) => IsAtomic(projection)
+        ? SendAsync(AtomicOrder.Settle, projection, last, cancellationToken)
+        : SetOf(projection).Models.Opened().Host.SettleAsync(projection, last, cancellationToken);
 
     /// <summary>Runs further projections from now on.</summary>
     /// <param name="set">The projections.</param>

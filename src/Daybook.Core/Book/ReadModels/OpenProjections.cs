@@ -1,3 +1,4 @@
+using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Projections;
@@ -24,6 +25,9 @@ internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, 
 
     /// <inheritdoc cref="DocumentIndexes{TDocument}.Unproved"/>
     public IReadOnlyList<string> NotIndexed { get; init; } = [];
+
+    public ConsumerKind Kind =>
+        Writer is not SideEffect effect ? ConsumerKind.Projection : Audience.GetsNamedOnly ? ConsumerKind.Timers : effect.Kind;
 
     /// <summary>Whether it fills a read model of the application.</summary>
     public bool IsReadModel => Writer is not SideEffect && !Audience.GetsNamedOnly;

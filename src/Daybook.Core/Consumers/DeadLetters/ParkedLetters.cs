@@ -11,9 +11,11 @@ namespace Daybook.Reactions;
 /// </summary>
 internal sealed class ParkedLetters(LetterContext context, LetterIndex index) : IParkedLetters
 {
-    public async ValueTask<List<ParkedRecord>> ListAsync(string subscription, CancellationToken cancellationToken)
+    public async ValueTask<List<ParkedRecord>> ListAsync(string subscription, CancellationToken token) =>
+        await ListAsync(await context.OpenStoreAsync(token).ConfigureAwait(false), subscription, token).ConfigureAwait(false);
+
+    public static async ValueTask<List<ParkedRecord>> ListAsync(LetterStore store, string subscription, CancellationToken cancellationToken)
     {
-        var store = await context.OpenStoreAsync(cancellationToken).ConfigureAwait(false);
         var name = LetterKey.OfSubscription(subscription);
         return (await store.ReadWaitingAsync(key => key.Reaction == name, cancellationToken).ConfigureAwait(false)).ConvertAll(
             letter => new ParkedRecord(letter.Partition, letter.Offset, letter.Stream, letter.Version, letter.Error, letter.FailedAt));

@@ -56,8 +56,8 @@ internal sealed class PartitionBatches : BatchSource
         await ReleaseAsync().ConfigureAwait(false);
         _applied = await _writer.StartAsync(_feed.Partition, _feed.Epoch, stop).ConfigureAwait(false);
         var lostFrom = _bounds is null ? null : await _bounds.CheckAsync(_writer, _applied, stop).ConfigureAwait(false);
-        if (lostFrom is null && _feed is PartitionFeed { Recover: { } recover })
-            _applied = await recover(_writer, _applied, stop).ConfigureAwait(false);
+        if (lostFrom is null && Setup.Context.Book?.Recovery() is { } recovery)
+            _applied = await recovery.RefillAsync(_feed, _writer, _applied, stop).ConfigureAwait(false);
         Next = _applied;
         var head = lostFrom ?? _feed.Head;
         if (_applied > head)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Core.Consumers;
 using Daybook.Projections;
 using Daybook.Scheduling;
 
@@ -23,7 +24,7 @@ internal sealed class RegisteredReaction : SideEffect, IRedelivering
         _caller = new ReactionCaller(Name, reaction, time, scheduler, () => Logger);
     }
 
-    public override string JobName => "reaction";
+    public override ConsumerKind Kind => ConsumerKind.Reaction;
 
     /// <summary>Few, because a batch stays in memory, decoded, until its last event is delivered.</summary>
     public override int BatchRecords => 128;

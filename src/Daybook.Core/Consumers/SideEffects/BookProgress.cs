@@ -31,6 +31,9 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSuper
     /// <summary>The level of the book, which limits what a sink may write.</summary>
     public required CurrentLevel Level { get; init; }
 
+    /// <summary>Finds the feature that gets its consumers past a truncation, if there is one.</summary>
+    public required Func<ICutRecovery?> Recovery { get; init; }
+
     /// <summary>Whether they may run at all.</summary>
     public SideEffectSwitch Switch { get; } = new(storage, jobs, logger);
 
@@ -83,23 +86,6 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSuper
     /// <summary>Writes all progress so far.</summary>
     public Task FlushAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(Recorders(null).Select(recorder => recorder.FlushAsync(cancellationToken)));
-
-    /// <summary>Checks that no reaction that runs elsewhere, or nowhere, still needs the records of a partition before an offset.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one does.</exception>
-    public async ValueTask ExpectPassedAsync(
-        PartitionId partition, JournalOffset next, IReadOnlyList<ProjectionId> running, CancellationToken cancellationToken)
-    {
-        var all = await Storage.Progress.ListAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var (reaction, _) in all.Where(each => each.Partition == partition && running.All(id => id.Name != each.Reaction)))
-        {
-            if (await Storage.Progress.ReadAsync(reaction, partition, cancellationToken).ConfigureAwait(false) is { IsRetired: false } state
-                && (state.IsTentative ? default : state.Next) is var handled && handled < next) // the sink may have an earlier start
-                throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"{new ProjectionId(reaction, 1).Label} has not handled the events of partition {partition} from offset {handled} " +
-                    "on, and this program does not run it, so no events were deleted. Register it again, or retire it permanently with " +
-                    "Admin.RetireReactionAsync or 'daybook reactions retire'.");
-        }
-    }
 
     /// <inheritdoc cref="ProgressSchedule.Add"/>
     public void Schedule(ProgressRecorder recorder)

@@ -94,7 +94,7 @@ internal sealed class EffectBatches : BatchSource
         if (!_hasBegun)
         {
             await stored.CheckAsync(checkpoint, stop).ConfigureAwait(false);
-            checkpoint = (_run.Feed as PartitionFeed)?.PassCut?.Invoke(_run.Effect.Id, checkpoint) ?? checkpoint;
+            checkpoint = _run.Context.Book?.Recovery()?.Pass(_run.Feed, _run.Effect.Id, checkpoint) ?? checkpoint;
             _run.Progress.Begin(checkpoint, await stored.SkippedAsync(stop).ConfigureAwait(false));
             _hasBegun = true;
         }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Core.Consumers;
 using Daybook.Projections;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -22,8 +23,10 @@ internal abstract partial class SideEffect(ProjectionId id, ReactionStart start,
 
     public ICheckpoints? Checkpoints => checkpoints;
 
+    public abstract ConsumerKind Kind { get; }
+
     /// <summary>The name of its runners' jobs.</summary>
-    public abstract string JobName { get; }
+    public virtual string JobName => Kind.Name;
 
     /// <summary>How many records it reads at a time.</summary>
     public virtual int BatchRecords => 1024;

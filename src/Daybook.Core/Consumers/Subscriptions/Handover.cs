@@ -7,8 +7,7 @@ namespace Daybook.Core.Consumers;
 /// (invariant F4).</summary>
 internal sealed class Handover(Scheduler scheduler, TimeProvider time)
 {
-    /// <summary>A subscriber that was silent for this long has lost its partitions.</summary>
-    public static readonly TimeSpan Session = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan Session = StoredSubscription.Session;
 
     private readonly Lock _lock = new();
     private readonly List<Run> _ready = [];

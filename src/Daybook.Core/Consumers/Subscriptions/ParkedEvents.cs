@@ -17,6 +17,11 @@ internal sealed class ParkedEvents(SubscriptionRecord record, IPartitionClient p
         if (state is not { HasLetters: true })
             return state?.Parked ?? [];
         var letters = await partitions.QueryAsync(new ParkedLettersQuery(default, record.Name), cancellationToken).ConfigureAwait(false);
+        return Merge(state, letters);
+    }
+
+    public static IReadOnlyList<ParkedRecord> Merge(SubscriptionState state, IEnumerable<ParkedRecord> letters)
+    {
         var noted = state.Parked.Concat(state.Replayed ?? []).Select(note => (note.Stream, note.Version)).ToHashSet();
         return [.. letters.Where(letter => !noted.Contains((letter.Stream, letter.Version))).Concat(state.Parked)
             .OrderBy(parked => (parked.At, parked.Partition, parked.Offset, parked.Version))];

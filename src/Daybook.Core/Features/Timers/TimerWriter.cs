@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Core.Consumers;
 using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Reactions;
@@ -18,6 +19,8 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
     private readonly Scheduler _scheduler = scheduler;
 
     public static ProjectionId Identity { get; } = ProjectionId.OfReaction("timers");
+
+    public override ConsumerKind Kind => ConsumerKind.Timers;
 
     public override string JobName => "timer-events";
 

@@ -21,6 +21,10 @@ internal sealed class ProgressRecords(ICoordinator coordinator)
 
     public static bool IsSubscription(string consumer) => consumer.StartsWith(SubscriptionPrefix, StringComparison.Ordinal);
 
+    /// <summary>The reverse of <see cref="OfSubscription"/>; null for any other consumer.</summary>
+    public static string? SubscriptionOf(string? consumer) =>
+        consumer is not null && IsSubscription(consumer) ? consumer[SubscriptionPrefix.Length..] : null;
+
     public static string KeyOf(string consumer, PartitionId partition) => IsSubscription(consumer)
         ? $"{BookKeys.SubscriptionProgress}/{consumer[SubscriptionPrefix.Length..]}.{partition}"
         : $"{BookKeys.Reactions}/{consumer[ProjectionId.ReactionPrefix.Length..]}.{partition}";

@@ -56,7 +56,7 @@ internal static class Overview
     {
         var first = builds[0];
         return new ProjectionReport(
-            NameOf(first.Projection), IsReaction(first.Projection) ? "reaction" : "projection", first.Projection.Version, first.Build,
+            first.Projection.PlainName, first.Projection.IsReaction ? "reaction" : "projection", first.Projection.Version, first.Build,
             first.IsCurrent,
             builds.MaxBy(status => Urgency(status.State))!.State.ToString(), builds.Count, builds.Sum(status => status.Lag),
             look.PerSecond(_ => Math.Max(0,
@@ -68,7 +68,7 @@ internal static class Overview
     {
         var at = status.ParkedAt ?? status.RetryingAt;
         return new HaltReport(
-            status.Projection.Name, NameOf(status.Projection), status.Build, status.State.ToString(), status.Partition.Value,
+            status.Projection.Name, status.Projection.PlainName, status.Build, status.State.ToString(), status.Partition.Value,
             at?.Position.Offset.Value, at?.Stream.Value, at?.Version.Value, at?.Type, status.Error, status.FailedAttempts)
     {
         IsIncomplete = status.IsIncomplete,
@@ -85,10 +85,6 @@ internal static class Overview
     private static bool IsHalted(BookLook look, ProjectionStatus status) =>
         (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue || status.IsIncomplete)
         && look.Troubles.ContainsKey($"{status.Projection.Name} on partition {status.Partition}");
-
-    private static bool IsReaction(ProjectionId id) => id.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
-
-    private static string NameOf(ProjectionId id) => IsReaction(id) ? id.Name[ProjectionId.ReactionPrefix.Length..] : id.Name;
 
     private static int Urgency(ProjectionState state) => state switch
     {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
+using Daybook.Reactions;
 
 namespace Daybook.Core.Operations;
 
@@ -19,27 +20,23 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
     /// <summary>A client of silos cannot list them, and shows none.</summary>
     private static async Task<List<SubscriptionRow>> SubscriptionsAsync(RunningBook book, CancellationToken cancellationToken)
     {
-        var rows = new List<SubscriptionRow>();
-        if (book.Local is not { Storage.Value: { } stored, Client.Partitions: var partitions })
-            return rows;
-        var heads = (await book.Watch.LookAsync(cancellationToken).ConfigureAwait(false)).Report.Partitions;
-        foreach (var name in await stored.ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false))
-        {
-            var record = new SubscriptionRecord(partitions, name);
-            if (await record.ReadAsync(cancellationToken).ConfigureAwait(false) is not { } state)
-                continue;
-            var parked = await new ParkedEvents(record, partitions).ListAsync(state, cancellationToken).ConfigureAwait(false);
-            rows.Add(new SubscriptionRow(
-                name, state.Members.Count, LagOf(state, heads), parked.Count, parked is [.., var last] ? last.Reason : null));
-        }
-        return rows;
+        if (book.Stored is not { } stored)
+            return [];
+        var partitions = (await book.Watch.LookAsync(cancellationToken).ConfigureAwait(false)).Report.Partitions;
+        return await SubscriptionsAsync(stored, [.. partitions.Select(each => each.Head?.Value)], cancellationToken).ConfigureAwait(false);
     }
 
-    private static long LagOf(SubscriptionState state, IReadOnlyList<PartitionStatus> heads)
+    public static async Task<List<SubscriptionRow>> SubscriptionsAsync(StoredBook book, long?[] heads, CancellationToken token)
     {
-        var position = BookPosition.Parse(state.Position);
-        return heads.Where(partition => (state.GroupPartition ?? partition.Partition.Value) == partition.Partition.Value)
-            .Sum(partition => Math.Max(0, (partition.Head?.Value ?? 0) - position.Places[partition.Partition.Value].Next.Value));
+        var rows = new List<SubscriptionRow>();
+        foreach (var each in await StoredSubscription.ListAsync(book, token).ConfigureAwait(false))
+        {
+            var parked = ParkedEvents.Merge(each.State,
+                each.State.HasLetters ? await ParkedLetters.ListAsync(new(book.Coordinator), each.Name, token).ConfigureAwait(false) : []);
+            var lag = heads.Index().Sum(head => Math.Max(0, head.Item - each.NextIn(new(head.Index))?.Value ?? 0));
+            rows.Add(new(each.Name, each.State.Members.Count, lag, parked.Count, parked is [.., var last] ? last.Reason : null));
+        }
+        return rows;
     }
 }
 

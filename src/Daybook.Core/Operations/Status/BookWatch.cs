@@ -71,8 +71,12 @@ internal sealed class BookWatch(RunningBook book)
         _survey ??= new BookSurvey((await book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Partitions, book.Time);
         var report = await _survey.LookAsync(cancellationToken).ConfigureAwait(false);
         var troubles = _progress.Look(report.Partitions, report.Projections);
-        if (book.Local is { } own)
-            troubles = troubles.Concat(ProgressWatch.Look(own)).Concat(ProgressWatch.StuckJobs(own, critical: false)).ToDictionary();
+        if (book.Local is { Engine.Consumers.Subscriptions: var subscriptions } own)
+        {
+            await subscriptions.LookAsync(cancellationToken).ConfigureAwait(false);
+            troubles = troubles.Concat(ProgressWatch.Look(own)).Concat(ProgressWatch.StuckJobs(own, critical: false))
+                .Concat(subscriptions.Findings).ToDictionary();
+        }
         var now = book.Time.GetUtcNow();
         return new BookLook(now, report, troubles, _last is { } last && now - last.At < s_old ? last with { Before = null } : null)
         {

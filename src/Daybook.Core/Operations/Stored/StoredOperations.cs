@@ -33,6 +33,12 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
         return Array.ConvertAll(rows, row => row with { Placement = map.Rule.ToString() });
     }
 
+    public override async Task<IReadOnlyList<SubscriptionRow>> SubscriptionsAsync(CancellationToken cancellationToken)
+    {
+        var ends = (await PartitionsAsync(withJournals: true, cancellationToken).ConfigureAwait(false)).Select(each => each.Next);
+        return await PartsReport.SubscriptionsAsync(book, [.. ends], cancellationToken).ConfigureAwait(false);
+    }
+
     public override Task FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
         new LevelRaise(book, Scheduler.ThreadPool, TimeProvider.System).RunAsync(cancellationToken).AsTask();
 

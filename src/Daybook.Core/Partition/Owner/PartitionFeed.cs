@@ -60,14 +60,6 @@ internal sealed class PartitionFeed(
     /// <summary>Whether re-partitioning made the journal from one with deleted events.</summary>
     public bool BeganWithoutEvents => reader.Manifest.BeganWithoutEvents;
 
-    /// <summary>Gets a writer that has just started, and its checkpoint. If it can make up for truncated events, it advances the writer
-    /// past them. It returns the checkpoint to continue from. Set by a feature before any projection reads.</summary>
-    public Func<IProjectionWriter, JournalOffset, CancellationToken, ValueTask<JournalOffset>>? Recover { get; set; }
-
-    /// <summary>The same for a side effect: returns the offset to continue from, which is after truncated events that it does not
-    /// need.</summary>
-    public Func<ProjectionId, JournalOffset, JournalOffset>? PassCut { get; set; }
-
     /// <summary>
     /// Takes an entry that is being appended, so that readers at the end need not read it back. Call it for each sealed entry, in order.
     /// Its bytes are copied before it returns, and only when somebody reads there;
@@ -86,7 +78,7 @@ internal sealed class PartitionFeed(
     public void Stop(DaybookException why)
     {
         _stopped = new DaybookException(ErrorCode.NotOwner, $"Partition {partition} has lost its owner here: {why.Message}", why);
-        (Fenced, Recover, PassCut) = (null, null, null); // projections keep a stopped feed, which must not keep states and plugins
+        Fenced = null; // projections keep a stopped feed, which must not keep states and plugins
         _changed.Raise();
     }
 

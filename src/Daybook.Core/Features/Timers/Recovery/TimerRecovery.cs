@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
@@ -10,17 +11,27 @@ namespace Daybook.Core.Features;
 /// <param name="sink">The open sink.</param>
 /// <param name="upgrade">Imports the timers that the journal lacks, if any.</param>
 internal sealed class TimerRecovery(
-    CurrentModel models, Func<IProjectionSink> sink, Func<TimerTableStart, CancellationToken, ValueTask> upgrade)
+    CurrentModel models, Func<IProjectionSink> sink, Func<TimerTableStart, CancellationToken, ValueTask> upgrade) : ICutRecovery
 {
+    private readonly ConcurrentDictionary<IEventFeed, PartitionOwner> _owners = new();
+
     public void Attach(PartitionOwner owner)
     {
-        owner.Feed.Recover = (writer, checkpoint, token) => IsCut() && writer.Projection.Name == TimerTable.Name
+        _owners[owner.Feed] = owner;
+        owner.Ended.Register(() => _owners.TryRemove(owner.Feed, out _));
+    }
+
+    public ValueTask<JournalOffset> RefillAsync(
+        IEventFeed feed, IProjectionWriter writer, JournalOffset checkpoint, CancellationToken token) =>
+        writer.Projection.Name == TimerTable.Name && OwnerIfCut(feed) is { } owner
             ? RefillAsync(owner, writer, checkpoint, token)
             : new(checkpoint);
-        owner.Feed.PassCut = (effect, checkpoint) => IsCut() && effect.Name == FailedTimers.Id.Name ? Pass(owner, checkpoint) : checkpoint;
 
-        bool IsCut() => owner.Journal.Manifest.Start.Value > 0;
-    }
+    public JournalOffset Pass(IEventFeed feed, ProjectionId effect, JournalOffset checkpoint) =>
+        effect.Name == FailedTimers.Id.Name && OwnerIfCut(feed) is { } owner ? Pass(owner, checkpoint) : checkpoint;
+
+    private PartitionOwner? OwnerIfCut(IEventFeed feed) =>
+        _owners.GetValueOrDefault(feed) is { Journal.Manifest.Start.Value: > 0 } owner ? owner : null;
 
     /// <summary>A journal is not truncated while a failure before <see cref="CarriedTimers.Next"/> is unhandled.</summary>
     private static JournalOffset Pass(PartitionOwner owner, JournalOffset checkpoint)

@@ -1,0 +1,89 @@
+using Daybook.Core.Consumers;
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+using Daybook.Projections;
+using Daybook.Scheduling;
+
+namespace Daybook;
+
+/// <summary>All consumers of a book: those that run in this process, and those that only have progress in the book. Whatever deletes
+/// events, or waits for consumers, asks here.</summary>
+internal sealed class ConsumerRegistry(BookEngine engine)
+{
+    private static readonly Backoff s_looks = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(1));
+
+    public SubscriptionWatch Subscriptions { get; } = new(engine.Storage, engine.Router, engine.Plan.Time, engine.Plan.Logger);
+
+    /// <summary>The consumers with a trait that run on an owned partition, once their sinks are open.</summary>
+    public async ValueTask<List<ProjectionId>> RunningAsync(ConsumerTraits trait, PartitionId partition, CancellationToken token)
+    {
+        var found = new List<ProjectionId>();
+        foreach (var set in engine.Projections.Sets)
+        {
+            await set.OpenedAsync(partition, token).ConfigureAwait(false);
+            found.AddRange(set.Models.Opened().Projections.Where(each => each.Kind.Has(trait)).Select(each => each.Writer.Projection));
+        }
+        return found;
+    }
+
+    /// <summary>Waits until they have handled a record and all before it, and keep that through a power loss.</summary>
+    public async ValueTask<List<ProjectionId>> SettleAsync(ConsumerTraits trait, Position last, CancellationToken cancellationToken)
+    {
+        var running = await RunningAsync(trait, last.Partition, cancellationToken).ConfigureAwait(false);
+        foreach (var (name, _) in running)
+            await engine.Projections.SettleAsync(name, last, cancellationToken).ConfigureAwait(false);
+        return running;
+    }
+
+    /// <summary>Waits until events before an offset may be deleted, and reports the subscriptions that lose some.</summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="next">The offset.</param>
+    /// <param name="expiry">Which events are deleted; null for all.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one that does not run here needs them.</exception>
+    public ValueTask ReleaseAsync(PartitionId partition, JournalOffset next, IExpiresEvents? expiry, CancellationToken cancellationToken) =>
+        engine.Router.Closing.EndsAsync(async token =>
+        {
+            var running = await SettleAsync(ConsumerTraits.IsRegistered, new(partition, next.Plus(-1)), token).ConfigureAwait(false);
+            running.Add(FailedTimers.Id); // its events never expire, and the TimerCarrier checks a cut for them
+            await RequireReactionsAsync(partition, next, running, token).ConfigureAwait(false);
+            foreach (var each in await StoredSubscription.ListAsync(engine.Storage.Value!, token).ConfigureAwait(false))
+            {
+                if (!(each.NextIn(partition) < next) || (each.StreamPrefix is { } prefix && expiry?.Expires(prefix) == false))
+                    continue;
+                if (expiry is { WaitsForSubscriptions: true })
+                    throw new DaybookException(ErrorCode.InvalidArgument,
+                        $"Subscription '{each.Name}' has not read partition {partition} from offset {each.NextIn(partition)} on, so no " +
+                        "events were deleted. Run it, or retire it with Admin.RetireSubscriptionAsync or 'daybook subscriptions retire'.");
+                Subscriptions.NoteLoss(each, partition, next);
+            }
+        }, cancellationToken);
+
+    /// <summary>Waits until the record of a subscription has passed a position.</summary>
+    public async ValueTask WaitForSubscriptionAsync(string name, Position position, CancellationToken cancellationToken)
+    {
+        for (var (record, looks) = (new SubscriptionRecord(engine.Local, name), 1); ; looks++)
+        {
+            var state = await record.ReadAsync(cancellationToken).ConfigureAwait(false) ?? throw new DaybookException(
+                ErrorCode.UnknownType, $"The book has no subscription '{name}'. It is created when its first subscriber starts.");
+            if (!(new StoredSubscription(name, state).NextIn(position.Partition) <= position.Offset))
+                return;
+            await engine.Plan.Scheduler.DelayAsync(s_looks.After(looks), engine.Plan.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RequireReactionsAsync(PartitionId partition, JournalOffset next, List<ProjectionId> running, CancellationToken token)
+    {
+        var records = engine.Storage.Value!.Progress;
+        var all = await records.ListAsync(token).ConfigureAwait(false);
+        foreach (var (reaction, _) in all.Where(each => each.Partition == partition && running.All(id => id.Name != each.Reaction)))
+        {
+            if (await records.ReadAsync(reaction, partition, token).ConfigureAwait(false) is { IsRetired: false } state
+                && (state.IsTentative ? default : state.Next) is var handled && handled < next) // the sink may have an earlier start
+                throw new DaybookException(ErrorCode.InvalidArgument,
+                    $"{new ProjectionId(reaction, 1).Label} has not handled the events of partition {partition} from offset {handled} " +
+                    "on, and this program does not run it, so no events were deleted. Register it again, or retire it permanently with " +
+                    "Admin.RetireReactionAsync or 'daybook reactions retire'.");
+        }
+    }
+}
