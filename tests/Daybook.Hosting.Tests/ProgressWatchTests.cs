@@ -44,6 +44,18 @@ public sealed class ProgressWatchTests
         Assert.Empty(_watch.Look([s_owned], [Behind(6)]));
     }
 
+    [Theory, InlineData(5, true), InlineData(50, false), InlineData(80, false)]
+    public void Backlog_with_bursts_is_found_only_if_it_grows(int handledPerLook, bool isFound)
+    {
+        var found = new List<bool>();
+        for (var look = 0; look < 60; look++, _time.Advance(TimeSpan.FromSeconds(10)))
+        {
+            var status = Behind(0) with { Checkpoint = new(look * handledPerLook), Head = new(5000 + (look / 3 * 150)) };
+            found.Add(_watch.Look([s_owned], [status]).Count > 0);
+        }
+        Assert.All(found[7..], each => Assert.Equal(isFound, each));
+    }
+
     [Fact]
     public void Timers_that_stay_late_fail_the_progress_check()
     {
