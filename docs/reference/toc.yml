@@ -71,8 +71,20 @@
   href: stored-types.md
 - name: Testing
   href: testing.md
-- name: Read models
+- name: Consumers
+  href: consumers.md
+- name: Projections
   href: projections.md
+- name: Waiting for read models
+  href: waiting.md
+- name: Deploys and rebuilds
+  href: rebuilds.md
+- name: Queries
+  href: queries.md
+- name: Sinks
+  href: sinks.md
+- name: Readers and subscriptions
+  href: reading.md
 - name: Reactions
   href: reactions.md
 - name: Personal data

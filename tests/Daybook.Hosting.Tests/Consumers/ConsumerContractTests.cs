@@ -59,7 +59,8 @@ public sealed class ConsumerContractTests
 
         await bed.Book.Expiry!.WorkAsync(rests: false, default);
 
-        Assert.Equal(holds, await bed.Book.Streams.ReadAllAsync().AnyAsync(next => next.Deserialize() is Written { Text: "old" }));
+        Assert.Equal(holds || bed.Subject.Kind == ConsumerKind.Timers, // events that set a timer do not expire
+            await bed.Book.Streams.ReadAllAsync().AnyAsync(next => next.Deserialize() is Written { Text: "old" }));
         Assert.Equal(holds || bed.Subject.Kind == ConsumerKind.Subscription,
             bed.Log.Lines.Any(line => line.Contains(" deleted", StringComparison.Ordinal)));
         bed.Witness.Release();
