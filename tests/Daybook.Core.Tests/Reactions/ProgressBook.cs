@@ -96,7 +96,7 @@ internal sealed class ProgressBook
     public Task WaitAsync(double seconds) => _scheduler.DelayAsync(TimeSpan.FromSeconds(seconds), _scheduler.Time);
 
     /// <summary>Does what truncation and retention do before they delete all events so far.</summary>
-    public Task SettleAsync() => Book.Running.SettleAsync(default, Book.Partitions[0].Head!.Value, default).AsTask();
+    public Task SettleAsync() => Book.Engine.Consumers.ReleaseAsync(default, Book.Partitions[0].Head!.Value, null, default).AsTask();
 
     [Reaction("charge")]
     private sealed class Charge(ProgressBook book) : IReaction
