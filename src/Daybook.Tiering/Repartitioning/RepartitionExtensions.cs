@@ -41,7 +41,7 @@ public static class RepartitionExtensions
         await using var closing = leaving.ConfigureAwait(false);
         var ledgers = new MeteredLedgers(leaving.Storage.Ledgers, leaving.NewMeter("The repartitioning"));
         await RepartitionAsync(ledgers, leaving.Storage.Coordinator, leaving.DefaultKeys, target, partitions, StopAsync,
-            progress, cancellationToken).ConfigureAwait(false);
+            progress, cancellationToken, leaving).ConfigureAwait(false);
 
         async Task<IReadOnlyList<ReactionProgress>> StopAsync()
         {
@@ -59,9 +59,11 @@ public static class RepartitionExtensions
     /// <param name="stop">Ends the ownership of the partitions that this process has, and returns the sink's checkpoints.</param>
     /// <param name="progress">As above.</param>
     /// <param name="cancellationToken">As above.</param>
+    /// <param name="running">The book, if this process has it open.</param>
     internal static async ValueTask RepartitionAsync(
         ILedgerStore ledgers, ICoordinator records, ISubjectKeyStore? keys, DaybookBuilder target, int partitions,
-        Func<Task<IReadOnlyList<ReactionProgress>>> stop, IProgress<RepartitionProgress>? progress, CancellationToken cancellationToken)
+        Func<Task<IReadOnlyList<ReactionProgress>>> stop, IProgress<RepartitionProgress>? progress, CancellationToken cancellationToken,
+        HostedStorage? running = null)
     {
         target.Configure(options => options.Partitions = partitions);
         target.Setup.Options.Validate();
@@ -70,6 +72,7 @@ public static class RepartitionExtensions
         {
             Finish = await KeyTransfer.PrepareAsync(keys, target, cancellationToken).ConfigureAwait(false),
         };
+        running?.Connect(repartition);
         await repartition.RunAsync(new StoredBook(ledgers, records), target.Setup.OpenStoresAsync, cancellationToken)
             .ConfigureAwait(false);
     }

@@ -34,7 +34,7 @@ public sealed class RepartitionMemoryTests
 
         await merge.PlaceTimersAsync(default);
         var afterTimers = target.State.Streams.Count;
-        await merge.CatchUpAsync([end], _ => { }, default);
+        await merge.CatchUpAsync([end], SequenceNumber.MaxValue, _ => { }, default);
         await merge.CompleteAsync(source, source.PointIfTruncated!, () => Task.CompletedTask, default);
 
         Assert.All([afterTimers, target.State.Streams.Count], heads => Assert.InRange(heads, 1, MostHeads));

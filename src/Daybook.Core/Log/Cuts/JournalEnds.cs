@@ -7,7 +7,11 @@ namespace Daybook.Core.Log;
 /// <summary>A journal, and how far it was durable when it was measured.</summary>
 /// <param name="Manifest">Its manifest; without ledgers for a partition that never had an owner.</param>
 /// <param name="Next">The offset after its last durable record.</param>
-internal sealed record JournalEnd(JournalManifest Manifest, JournalOffset Next);
+internal sealed record JournalEnd(JournalManifest Manifest, JournalOffset Next)
+{
+    /// <summary>The number of that record, if the last ledger has it.</summary>
+    public SequenceNumber Number { get; init; }
+}
 
 /// <summary>Finds out how far the journals of a book are durable while others write them, and where to cut them.</summary>
 /// <param name="ledgers">Where their ledgers are.</param>
@@ -121,7 +125,8 @@ internal sealed class JournalEnds(
             if (reader.LastAddConfirmed is not { Value: >= 0 } confirmed)
                 return new JournalEnd(manifest, last.First);
             var entry = await reader.ReadAsync(confirmed, cancellationToken).ConfigureAwait(false);
-            return new JournalEnd(manifest, JournalReader.Verified(last.Stored, entry).Frame.Next);
+            var verified = JournalReader.Verified(last.Stored, entry);
+            return new JournalEnd(manifest, verified.Frame.Next) { Number = verified.LastNumber };
         }
         catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
         {

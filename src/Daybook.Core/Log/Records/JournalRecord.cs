@@ -100,6 +100,9 @@ internal readonly ref struct JournalRecord
     /// <summary>Whether the record puts its command's id into the command window.</summary>
     public bool HasCommandId => HasOutcome || (IsRemoved && Step != TransactionStep.Prepared && !Command.Bytes.IsEmpty);
 
+    /// <summary>Whether it stores, commits or aborts events, and so takes part in the book's order.</summary>
+    public bool IsOrdered => Groups.Left > 0 || Step is not (TransactionStep.None or TransactionStep.Ended);
+
     public bool IsSnapshot => _kind == RecordKind.Snapshot;
 
     /// <summary>The snapshot; only if <see cref="IsSnapshot"/>.</summary>

@@ -19,6 +19,9 @@ internal sealed class BookRepartition(
     /// <summary>Copies what is stored outside the book. It runs when the journals are sealed, before the old book ends.</summary>
     public required Func<Task> Finish { private get; init; }
 
+    /// <summary>Reaches the owners of the running book; null in the tool.</summary>
+    public BoundSource? Owners { private get; set; }
+
     /// <summary>Copies the book, or completes a re-partitioning that was interrupted at its last step.</summary>
     /// <param name="from">The book.</param>
     /// <param name="openTarget">Opens the stores of the new book; they are closed again at the end.</param>
@@ -39,15 +42,16 @@ internal sealed class BookRepartition(
             return;
         for (var number = 1; ; number++)
         {
-            var attempt = new RepartitionAttempt(book, maps, to, options, scheduler, progress) { Finish = Finish };
+            var attempt = new RepartitionAttempt(book, maps, to, options, scheduler, progress) { Finish = Finish, Owners = Owners };
             try
             {
                 await attempt.RunAsync(stop, cancellationToken).ConfigureAwait(false);
                 return;
             }
-            catch (DaybookException e) when (e.Code == ErrorCode.Truncated && !attempt.HasStoppedBook && number < Attempts)
+            catch (DaybookException e)
+                when ((e.Code == ErrorCode.Truncated || attempt.HasMissedCommand) && !attempt.HasStoppedBook && number < Attempts)
             {
-                // The copy lacks records that are gone. Start again from where the journals begin.
+                // The copy lacks records that are gone or came late. Start again from where the journals begin.
                 cancellationToken.ThrowIfCancellationRequested();
             }
         }

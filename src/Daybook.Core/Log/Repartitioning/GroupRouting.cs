@@ -14,6 +14,7 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
     private readonly List<PartitionId> _partitions = [];
     private readonly TruncatedTimes _truncated = new();
     private long _number;
+    private int[]? _ranks;
 
     /// <summary>Whether first events of streams may be missing. Otherwise a stream that lacks some is damaged.</summary>
     public bool IsTruncated { get; set; }
@@ -21,16 +22,17 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
     /// <summary>The partitions that get a group of the record that was routed last.</summary>
     public IReadOnlyList<PartitionId> Partitions => _partitions;
 
-    /// <summary>Looks up streams in their new partitions, and those partitions' own. Call it before their records are placed.</summary>
+    /// <summary>Looks up streams in their new partitions. Call it before their records are placed.</summary>
     public async ValueTask ResolveAsync(Func<IEnumerable<string>> streams, CancellationToken cancellationToken)
     {
-        ILookup<PartitionId, string>? placed = null;
-        foreach (var journal in journals.Where(journal => journal.State.Streams is { IsPartial: true } or { Changes.IsDue: true }))
-        {
-            placed ??= streams().ToLookup(name => map.Of(new StreamId(name)));
-            await journal.ResolveAsync(placed[journal.Partition].Append(map.OwnStreamOf(journal.Partition).Value), cancellationToken)
-                .ConfigureAwait(false);
-        }
+        _truncated.Clear();
+        if (!Array.Exists(journals, static journal => journal.State.Streams is { IsPartial: true } or { Changes.IsDue: true }))
+            return;
+        var names = streams().Select(name => new StreamId(name)).ToList();
+        if (names.Exists(EngineEvents.IsPartitionStream)) // its record may go to the own stream of any partition
+            names.AddRange(map.All.Select(map.OwnStreamOf));
+        foreach (var placed in names.GroupBy(name => map.Of(name), name => name.Value))
+            await journals[placed.Key.Value].ResolveAsync(placed, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Looks up the times of the events that streams lack. Call it after <see cref="ResolveAsync"/>.</summary>
@@ -41,9 +43,13 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
         OpenHeads index, IEnumerable<(string Stream, long Version)> needs, CancellationToken cancellationToken) =>
         _truncated.LoadAsync(index, needs.DistinctBy(need => need.Stream).Where(IsGap), cancellationToken);
 
-    /// <summary>Finds out where the groups of a record go.</summary>
-    public void Route(EventGroups groups)
+    /// <summary>Finds out where the groups of a record go. The parts of a command get ranks, which keep its events in order.</summary>
+    /// <param name="groups">The groups.</param>
+    /// <param name="firstRank">The rank of the first event, unless the record has ranks; null if it has the whole command.</param>
+    /// <returns>The number of events.</returns>
+    public int Route(EventGroups groups, int? firstRank = null)
     {
+        var events = 0;
         _groups.Clear();
         _partitions.Clear();
         while (groups.Left > 0)
@@ -58,7 +64,12 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
             _groups.Add((partition, head, group.LastVersion));
             if (!_partitions.Contains(partition))
                 _partitions.Add(partition);
+            events += group.Count;
         }
+        _ranks = groups.RanksOf(events);
+        if (journals[0].IsNumbered && (firstRank is not null || _partitions.Count > 1))
+            _ranks ??= [.. Enumerable.Range(firstRank ?? 0, events)];
+        return events;
     }
 
     /// <summary>How many groups a partition gets.</summary>
@@ -71,13 +82,21 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
     }
 
     /// <summary>Writes the groups that a partition gets into the record that was begun there.</summary>
-    public void Write(EventGroups groups, PartitionId partition)
+    public void Write(RecordEncoder encoder, EventGroups groups, PartitionId partition)
     {
+        var again = groups;
         foreach (var (target, head, _) in _groups)
         {
             var group = groups.Next();
             if (target == partition)
                 journals[partition.Value].WriteGroup(head, group.Count, group.Events, group.HasExpired);
+        }
+        for (int i = 0, first = 0; _ranks is not null && i < _groups.Count; i++)
+        {
+            var count = again.Next().Count;
+            if (_groups[i].Partition == partition)
+                EventRanks.Write(encoder, _ranks.AsSpan(first, count));
+            first += count;
         }
     }
 
@@ -92,11 +111,11 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
     }
 
     /// <summary>Copies a snapshot to its stream's partition.</summary>
-    public void Keep(RecordCursor record, EntryFeatures features)
+    public void Keep(SourceRecord record, EntryFeatures features)
     {
         var snapshot = record.Read().Snapshot;
         var head = Fill(snapshot.Stream, snapshot.Version);
-        var at = journals[map.Of(snapshot.Stream).Value].Copy(record.Kind, record.Body, features);
+        var at = journals[map.Of(snapshot.Stream).Value].Copy(record.Kind, record.Body.Span, features);
         head.NoteSnapshot(snapshot.Version, at);
     }
 

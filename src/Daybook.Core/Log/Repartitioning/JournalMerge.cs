@@ -1,7 +1,6 @@
 namespace Daybook.Core.Log;
 
-/// <summary>Follows the journals of a book and places their records in those of another,
-/// in the order of the times of the commands.</summary>
+/// <summary>Follows the journals of a book and places their records in those of another, in the order by command.</summary>
 /// <param name="from">The journals of the book.</param>
 /// <param name="to">Those of the other.</param>
 /// <param name="maps">The partitions of both.</param>
@@ -17,7 +16,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
     /// <summary>The coordinator has room for about half of them.</summary>
     private const int MostOffsets = 1 << 14;
 
-    private readonly RecordPlacement _placement = new(to, maps, epoch, notes);
+    private readonly JournalOffset[] _counted = new JournalOffset[from.Length];
     private List<long[]> _marks = [];
     private long _records;
     private long _marked;
@@ -29,10 +28,19 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
     /// <summary>Where the starts of its reactions lie in the other.</summary>
     public ReactionStarts Starts { get; } = new(maps, to);
 
+    /// <inheritdoc cref="CopyNumbers.HasMissedCommand"/>
+    public bool HasMissedCommand => Placement.Numbers.HasMissedCommand;
+
+    private HeldBranches Held => field ??= new(Starts);
+
+    private SourceOrder Order => field ??= new(from, Starts);
+
+    private RecordPlacement Placement => field ??= new(to, maps, epoch, notes, Held);
+
     /// <summary>Adds a reaction's start to <see cref="Starts"/>, unless the copy has passed it.</summary>
     public void Expect(PartitionId partition, JournalOffset start)
     {
-        if (partition.Value < from.Length && start >= from[partition.Value].Next)
+        if (partition.Value < from.Length && start >= from[partition.Value].Cursor)
             Starts.Add(partition, start);
     }
 
@@ -45,8 +53,8 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
             await source.ReadTimersAsync(async (entry, manifest) =>
             {
                 await search.PrepareAsync(entry, manifest).ConfigureAwait(false);
-                await _placement.ResolveAsync(source.Partition, entry, search, cancellationToken).ConfigureAwait(false);
-                _placement.PlaceTimers(source.Partition, entry, manifest, search);
+                await Placement.ResolveAsync(entry, search, cancellationToken).ConfigureAwait(false);
+                Placement.PlaceTimers(source.Partition, entry, manifest, search);
                 foreach (var journal in to)
                     await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
             }, cancellationToken).ConfigureAwait(false);
@@ -61,9 +69,9 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
             await source.ReadKeptAsync(
                 async kept =>
                 {
-                    await _placement.ResolveAsync(source, kept, cancellationToken).ConfigureAwait(false);
+                    await Placement.ResolveAsync(source, kept, cancellationToken).ConfigureAwait(false);
                     foreach (var each in kept)
-                        _placement.Place(source, each.Span);
+                        Placement.Place(source, each.Span);
                     foreach (var journal in to)
                         await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
                 },
@@ -73,49 +81,33 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
 
     /// <summary>Places all records before some offsets.</summary>
     /// <param name="ends">The offset after the last record of each journal.</param>
+    /// <param name="through">Records with greater numbers are left for the next call.</param>
     /// <param name="placed">Receives the total number of placed records from time to time.</param>
     /// <param name="cancellationToken">Stops between two entries.</param>
     /// <returns>How many there were.</returns>
-    public async ValueTask<long> CatchUpAsync(JournalOffset[] ends, Action<long> placed, CancellationToken cancellationToken)
+    public async ValueTask<long> CatchUpAsync(
+        JournalOffset[] ends, SequenceNumber through, Action<long> placed, CancellationToken cancellationToken)
     {
-        var (before, next) = (_records, new PriorityQueue<(SourceJournal, EntrySlice), (DateTimeOffset Time, int Starts)>());
-        var (starts, isCounted) = (Array.ConvertAll(from, source => source.Next), false);
+        var before = _records;
         Mark();
-        foreach (var source in from)
-            await MoveAsync(source, source.Next).ConfigureAwait(false);
-        while (next.TryDequeue(out var first, out _))
+        await foreach (var source in Order.ReadAsync(ends, through, cancellationToken).ConfigureAwait(false))
         {
-            var (source, slice) = first;
-            isCounted = isCounted || await TryCountAsync(source, starts, ends, cancellationToken).ConfigureAwait(false);
-            if (slice.HasEvents)
-                Starts.Reach(source.Partition, slice.First);
-            await _placement.ResolveAsync(source, cancellationToken).ConfigureAwait(false);
-            _placement.Place(source, slice);
-            _records += slice.Next.Value - slice.First.Value;
-            foreach (var journal in to)
+            if (source.Rest.Offset == 0 && OwnStreams.SharedIn(source, source.Rest).Count > 0)
+                await CountAsync(ends, cancellationToken).ConfigureAwait(false);
+            if (source.Rest[0].Read() is { IsAccepted: true } or { Step: TransactionStep.Committed })
+                Starts.Reach(source.Partition, source.Cursor);
+            await Placement.PlaceAsync(source, cancellationToken).ConfigureAwait(false);
+            source.Pass();
+            foreach (var journal in source.Rest.Count == 0 ? to : [])
                 await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
-            if (_records - _marked >= RecordsToMark)
+            if (++_records - _marked >= RecordsToMark)
                 Mark();
             if (_records - _reported >= RecordsToReport)
                 Report(placed);
-            await MoveAsync(source, slice.Next).ConfigureAwait(false);
         }
         Mark();
         Report(placed);
         return _records - before;
-
-        // Of records with the same time, those before the start of a reaction come first.
-        async ValueTask MoveAsync(SourceJournal source, JournalOffset placed)
-        {
-            if (placed == source.Next)
-            {
-                if (!await source.MoveAsync(ends[source.Partition.Value], cancellationToken).ConfigureAwait(false))
-                    return;
-                placed = source.Entry.Frame.First;
-            }
-            var slice = EntrySlice.Of(source, placed, Starts.NextAfter(source.Partition, placed, source.Next));
-            next.Enqueue((source, slice), (slice.Time, Starts.CountUpTo(source.Partition, placed)));
-        }
     }
 
     /// <summary>Gives streams whose first events were truncated the versions that they had.</summary>
@@ -127,12 +119,12 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
         SourceJournal journal, RecoveryPoint point, Func<Task> catchUp, CancellationToken cancellationToken)
     {
         var state = await journal.ReadStateAsync(point, cancellationToken).ConfigureAwait(false);
-        _placement.Decide(state.Decided.Keys);
+        Placement.Decide(state.Decided.Keys);
         await foreach (var streams in journal.ListAsync(state, "", cancellationToken).Chunk(StreamsAtOnce).ConfigureAwait(false))
         {
             if (journal.HasLaterHeads)
                 await catchUp().ConfigureAwait(false);
-            await _placement.CompleteAsync(journal, streams, cancellationToken).ConfigureAwait(false);
+            await Placement.CompleteAsync(journal, streams, cancellationToken).ConfigureAwait(false);
             foreach (var target in to)
                 await target.WriteAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -143,32 +135,32 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
     {
         foreach (var journal in from)
             Starts.Reach(journal.Partition, journal.Next);
-        await _placement.EndAsync(cancellationToken).ConfigureAwait(false);
-        await notes.DeleteAsync(cancellationToken).ConfigureAwait(false);
+        await Placement.EndAsync(cancellationToken).ConfigureAwait(false);
         Mark();
+        Held.ResolveAll();
+        await notes.DeleteAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask DisposeAsync()
     {
+        await Order.DisposeAsync().ConfigureAwait(false);
         foreach (var journal in from)
             await journal.DisposeAsync().ConfigureAwait(false);
         foreach (var journal in to)
             await journal.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Reads all journals ahead if the entry of one has a record whose copies must be counted. Most books have none.</summary>
-    private async ValueTask<bool> TryCountAsync(
-        SourceJournal reached, JournalOffset[] starts, JournalOffset[] ends, CancellationToken cancellationToken)
+    /// <summary>Reads all journals ahead, and counts the copies of records in own streams. Most books have none.</summary>
+    private async ValueTask CountAsync(JournalOffset[] ends, CancellationToken cancellationToken)
     {
-        if (OwnStreams.SharedIn(reached).Count == 0)
-            return false;
-        foreach (var (i, source) in from.Index())
+        foreach (var (i, source) in from.Index().Where(each => _counted[each.Index] < ends[each.Index]))
         {
-            var ahead = source.ReadFrom(source.Entry.Frame.First > starts[i] ? source.Entry.Frame.First : starts[i]);
+            var first = source.Rest.Count > 0 ? source.Entry.Frame.First : source.Next;
+            var ahead = source.ReadFrom(first > _counted[i] ? first : _counted[i]);
+            _counted[i] = ends[i];
             await using var closing = ahead.ConfigureAwait(false);
-            await _placement.CountAsync(ahead, ends[i], cancellationToken).ConfigureAwait(false);
+            await Placement.CountAsync(ahead, ends[i], cancellationToken).ConfigureAwait(false);
         }
-        return true;
     }
 
     private void Report(Action<long> placed)
@@ -182,6 +174,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
         _marked = _records;
         if (_marks.Count * (from.Length + to.Length) > MostOffsets)
             _marks = [.. FormerPositions.Thin(_marks)];
-        _marks.Add([.. from.Select(journal => journal.Next.Value), .. to.Select(journal => journal.Next.Value)]);
+        _marks.Add([.. from.Select(journal => journal.Cursor.Value), .. to.Select(journal => journal.Next.Value)]);
+        Held.Add(_marks[^1]);
     }
 }

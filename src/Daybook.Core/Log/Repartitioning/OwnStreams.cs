@@ -13,31 +13,30 @@ namespace Daybook.Core.Log;
 /// <param name="notes">Has the number of copies that are still to come, for each record and share of heirs.</param>
 internal sealed class OwnStreams(TargetJournal[] journals, MapChange maps, CopyNotes notes)
 {
-    /// <summary>The records in the entry of a journal that other partitions may have too. They must be counted before they are
-    /// placed.</summary>
-    public static IReadOnlyList<OwnRecord> SharedIn(SourceJournal from)
+    /// <summary>Those of some records that other partitions may have too. They must be counted before they are placed.</summary>
+    public static IReadOnlyList<OwnRecord> SharedIn(SourceJournal from, ArraySegment<SourceRecord> records)
     {
         List<OwnRecord>? shared = null;
-        for (var cursor = from.Entry.Records; cursor.MoveNext();)
+        foreach (var each in records)
         {
-            var record = cursor.Read();
+            var record = each.Read();
             if (OwnRecord.Is(record) && OwnRecord.Of(record) is var own && IsShared(from, own))
                 (shared ??= []).Add(own);
         }
         return shared ?? [];
     }
 
-    /// <summary>The notes that the entry of a journal needs.</summary>
-    public IEnumerable<string> KeysIn(SourceJournal from) =>
-        SharedIn(from).SelectMany(own => maps.SharesOf(from.Partition).Select(share => share.KeyOf(own.Name)).Append(own.HomeKey));
+    /// <summary>The notes that some records of a journal need.</summary>
+    public IEnumerable<string> KeysIn(SourceJournal from, ArraySegment<SourceRecord> records) => SharedIn(from, records)
+        .SelectMany(own => maps.SharesOf(from.Partition).Select(share => share.KeyOf(own.Name)).Append(own.HomeKey));
 
     /// <summary>Reads a journal up to an offset, and counts its shared records.</summary>
     public async ValueTask CountAsync(SourceJournal ahead, JournalOffset end, CancellationToken cancellationToken)
     {
         while (await ahead.MoveAsync(end, cancellationToken).ConfigureAwait(false))
         {
-            await notes.LoadAsync(() => KeysIn(ahead), cancellationToken).ConfigureAwait(false);
-            foreach (var own in SharedIn(ahead))
+            await notes.LoadAsync(() => KeysIn(ahead, ahead.Rest), cancellationToken).ConfigureAwait(false);
+            foreach (var own in SharedIn(ahead, ahead.Rest))
             {
                 foreach (var share in maps.SharesOf(ahead.Partition))
                     notes[share.KeyOf(own.Name)]++;

@@ -15,13 +15,13 @@ internal sealed class PlacedCommands(MapChange maps, CopyNotes notes)
     public static string NameOf(in RecordedCommand command) =>
         string.Create(CultureInfo.InvariantCulture, $"{command.Ticks:x}/{command.Id.Value:N}/{command.Fingerprint:x}");
 
-    /// <summary>The notes that the entry of a journal needs.</summary>
-    public List<string> KeysIn(SourceJournal from)
+    /// <summary>The notes that some records of a journal need.</summary>
+    public List<string> KeysIn(SourceJournal from, ArraySegment<SourceRecord> records)
     {
         var keys = new List<string>();
-        for (var cursor = from.Entry.Records; from.MayHaveCopies && cursor.MoveNext();)
+        foreach (var each in records)
         {
-            if (cursor.Read() is { HasOutcome: true } record && from.Remembers(record.Command))
+            if (each.Read() is { HasOutcome: true } record && from.Remembers(record.Command))
                 keys.AddRange(KeysOf(from, record.Command));
         }
         return keys;

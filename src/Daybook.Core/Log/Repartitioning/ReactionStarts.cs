@@ -20,14 +20,6 @@ internal sealed class ReactionStarts(MapChange maps, TargetJournal[] to)
     /// <summary>How many starts of an old partition are at or before an offset.</summary>
     public int CountUpTo(PartitionId partition, JournalOffset offset) => _starts[partition.Value].Count(start => start.Offset <= offset);
 
-    /// <summary>The first start after an offset, or a limit if that is lower.</summary>
-    public JournalOffset NextAfter(PartitionId partition, JournalOffset offset, JournalOffset limit)
-    {
-        foreach (var start in _starts[partition.Value])
-            limit = start.Offset > offset && start.Offset < limit ? start.Offset : limit;
-        return limit;
-    }
-
     /// <summary>Call it before events of an old partition are placed, with the offset that the copy has reached there.</summary>
     public void Reach(PartitionId partition, JournalOffset offset)
     {
@@ -35,6 +27,17 @@ internal sealed class ReactionStarts(MapChange maps, TargetJournal[] to)
         {
             if (start.Offset <= offset)
                 start.Places ??= maps.HeirsOf(partition).ToDictionary(p => p, p => to[p.Value].Next);
+        }
+    }
+
+    /// <summary>Moves the starts up to an offset before the places of events that became visible at that offset.</summary>
+    public void Include(PartitionId partition, JournalOffset offset, List<Position> places)
+    {
+        Reach(partition, offset);
+        foreach (var start in _starts[partition.Value].Where(start => start.Offset <= offset))
+        {
+            foreach (var place in places.Where(place => place.Offset < start.Places!.GetValueOrDefault(place.Partition)))
+                start.Places![place.Partition] = place.Offset;
         }
     }
 

@@ -17,30 +17,38 @@ namespace Daybook.Core.Log;
 /// <param name="maps">The old and the new partitions.</param>
 /// <param name="epoch">Higher than all that the old book had, so that its transactions have other ids.</param>
 /// <param name="notes">Keeps the copies of a record from multiplying.</param>
-internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, Epoch epoch, CopyNotes notes)
+/// <param name="held">Keeps the prepared records.</param>
+internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, Epoch epoch, CopyNotes notes, HeldBranches held)
 {
     private readonly GroupRouting _routing = new(journals, maps.After);
     private readonly PlacedCommands _placed = new(maps, notes);
     private readonly OwnStreams _own = new(journals, maps, notes);
     private readonly PartitionMap _map = maps.After;
-    private readonly Dictionary<(PartitionId Partition, TransactionId Transaction), Pending> _prepared = [];
     private readonly HashSet<TransactionId> _decided = [];
     private readonly HashSet<PartitionId> _wholeOwnStreams = [];
     private long _number;
-    private long _order;
+
+    public CopyNumbers Numbers { get; } = new(journals);
 
     /// <inheritdoc cref="OwnStreams.CountAsync"/>
     public ValueTask CountAsync(SourceJournal ahead, JournalOffset end, CancellationToken cancellationToken) =>
         _own.CountAsync(ahead, end, cancellationToken);
 
-    /// <summary>Looks up the notes and streams of a journal's entry, and the streams of the transactions that it commits. Call it before
-    /// each slice.</summary>
-    public async ValueTask ResolveAsync(SourceJournal from, CancellationToken cancellationToken)
+    /// <summary>Places the record at a journal's cursor, and the branches that it commits.</summary>
+    public async ValueTask PlaceAsync(SourceJournal from, CancellationToken cancellationToken)
     {
-        await notes.LoadAsync(() => _placed.KeysIn(from).Concat(_own.KeysIn(from)), cancellationToken).ConfigureAwait(false);
-        await _routing.ResolveAsync(() => StreamsIn(from.Entry, from.Partition), cancellationToken).ConfigureAwait(false);
+        var (record, wanted) = (from.Rest[0], from.Rest.Offset == 0 ? from.Rest : from.Rest[..1]); // one lookup serves most of an entry
+        var branches = held.CommittedBy(from, record.Read());
+        _routing.IsTruncated |= from.IsTruncated;
+        foreach (var earlier in branches.SelectMany(held.Before))
+            await CommitAloneAsync(earlier, cancellationToken).ConfigureAwait(false);
+        await notes.LoadAsync(() => _placed.KeysIn(from, wanted).Concat(_own.KeysIn(from, wanted)), cancellationToken)
+            .ConfigureAwait(false);
+        await ResolveAsync(wanted, branches, cancellationToken).ConfigureAwait(false);
         if (from.IsTruncated)
-            await _routing.DateGapsAsync(from.Index, NeedsOf(from.Entry, from.Partition), cancellationToken).ConfigureAwait(false);
+            await _routing.DateGapsAsync(from.Index, NeedsOf(record.Read()), cancellationToken).ConfigureAwait(false);
+        Numbers.Begin(from);
+        Place(from, record, branches);
     }
 
     /// <summary>Looks up the notes of some kept outcomes. Call it before they are placed.</summary>
@@ -48,21 +56,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
         notes.LoadAsync(() => kept.SelectMany(each => _placed.KeysOf(from, KeptOutcome.Read(each.Span).Command)), cancellationToken);
 
     /// <summary>Looks up the streams of an entry of timers. Call it before <see cref="PlaceTimers"/>.</summary>
-    public ValueTask ResolveAsync(PartitionId from, JournalEntry timers, TimerSearch search, CancellationToken cancellationToken) =>
-        _routing.ResolveAsync(() => StreamsIn(timers, from).Concat(search.Streams), cancellationToken);
-
-    /// <summary>Places records of the entry that a journal has come to.</summary>
-    public void Place(SourceJournal from, EntrySlice slice)
-    {
-        _routing.IsTruncated |= from.IsTruncated;
-        var features = from.Entry.Features; // a filled entry is never sparse
-        var offset = from.Entry.Frame.First;
-        for (var record = from.Entry.Records; offset < slice.Next && record.MoveNext(); offset = offset.Plus(1))
-        {
-            if (offset >= slice.First)
-                Place(from, record, features);
-        }
-    }
+    public ValueTask ResolveAsync(JournalEntry timers, TimerSearch search, CancellationToken cancellationToken) =>
+        _routing.ResolveAsync(() => StreamsIn(SourceRecord.AllOf(timers)).Concat(search.Streams), cancellationToken);
 
     /// <summary>Puts the events of a <see cref="TimerLedger"/> back at their versions, among events that count as expired.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a timer belongs to no stream.</exception>
@@ -75,6 +70,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
             if (!TimerLedger.Counts(record, manifest))
                 continue;
             var transaction = new TransactionId(from, epoch, ++_number);
+            Numbers.Next();
             if (!TimerSearch.IsNeeded(record))
                 Commit(transaction, record, entry.Features);
             else if (search.StreamOf(record) is { } stream)
@@ -87,6 +83,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     /// <summary>Places a command of which only the <see cref="KeptOutcome"/> is left, as a record without events.</summary>
     public void Place(SourceJournal from, ReadOnlySpan<byte> kept)
     {
+        Numbers.Next();
         if (KeptOutcome.Read(kept) is { IsAccepted: true } record)
             Accept(from, record, KeptOutcome.FeaturesOf(kept), isRemembered: true);
         else
@@ -114,38 +111,38 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     /// so those without a decision are aborted (invariant T4). The others may follow each other on a stream.</summary>
     public async ValueTask EndAsync(CancellationToken cancellationToken)
     {
-        await _routing.ResolveAsync(() => _prepared.Values.SelectMany(NeedsOf).Select(need => need.Stream), cancellationToken)
-            .ConfigureAwait(false);
-        foreach (var (_, prepared) in _prepared.Where(each => _decided.Contains(each.Key.Transaction)).OrderBy(each => each.Value.Order))
-            Commit(prepared.Body, prepared.Features);
-        _prepared.Clear();
+        foreach (var branch in held.Unplaced.Where(each => _decided.Contains(each.Read().Transaction)).ToList())
+            await CommitAloneAsync(branch, cancellationToken).ConfigureAwait(false);
     }
 
-    private IEnumerable<string> StreamsIn(JournalEntry entry, PartitionId partition) =>
-        NeedsOf(entry, partition).Select(need => need.Stream);
-
-    /// <summary>The streams of an entry's records, each with the version that it must have before the record is placed.</summary>
-    private List<(string Stream, long Version)> NeedsOf(JournalEntry entry, PartitionId partition)
+    /// <summary>Places a branch apart from its decision.</summary>
+    private async ValueTask CommitAloneAsync(HeldBranch branch, CancellationToken cancellationToken)
     {
+        await ResolveAsync(ArraySegment<SourceRecord>.Empty, [branch], cancellationToken).ConfigureAwait(false);
+        Numbers.Next();
+        Commit(branch, firstRank: null);
+    }
+
+    private async ValueTask ResolveAsync(
+        ArraySegment<SourceRecord> records, IReadOnlyList<HeldBranch> branches, CancellationToken cancellationToken)
+    {
+        await _routing.ResolveAsync(
+            () => StreamsIn(records).Concat(branches.SelectMany(branch => NeedsOf(branch.Read()), (_, need) => need.Stream)),
+            cancellationToken).ConfigureAwait(false);
+        foreach (var branch in branches.Where(branch => branch.From.IsTruncated))
+            await _routing.DateGapsAsync(branch.From.Index, NeedsOf(branch.Read()), cancellationToken).ConfigureAwait(false);
+    }
+
+    private static IEnumerable<string> StreamsIn(IEnumerable<SourceRecord> records) =>
+        records.SelectMany(record => NeedsOf(record.Read()), (_, need) => need.Stream);
+
+    /// <summary>The streams of a record, each with the version that it must have before the record is placed.</summary>
+    private static List<(string Stream, long Version)> NeedsOf(in JournalRecord record)
+    {
+        if (record.IsSnapshot)
+            return [(Encoding.UTF8.GetString(record.Snapshot.Stream), record.Snapshot.Version)];
         var needs = new List<(string, long)>();
-        for (var cursor = entry.Records; cursor.MoveNext();)
-        {
-            var record = cursor.Read();
-            AddNeeds(record.Groups, needs);
-            if (record.IsSnapshot)
-                needs.Add((Encoding.UTF8.GetString(record.Snapshot.Stream), record.Snapshot.Version));
-            if (record.Step == TransactionStep.Committed && _prepared.TryGetValue((partition, record.Transaction), out var prepared))
-                needs.AddRange(NeedsOf(prepared));
-        }
-        return needs;
-    }
-
-    private static List<(string Stream, long Version)> NeedsOf(Pending prepared) =>
-        AddNeeds(new JournalRecord(RecordKind.Prepared, prepared.Body).Groups, []);
-
-    private static List<(string, long)> AddNeeds(EventGroups groups, List<(string, long)> needs)
-    {
-        while (groups.Left > 0)
+        for (var groups = record.Groups; groups.Left > 0;)
         {
             var group = groups.Next();
             needs.Add((Encoding.UTF8.GetString(group.Stream), group.FirstVersion - 1));
@@ -153,34 +150,53 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
         return needs;
     }
 
-    private void Place(SourceJournal from, RecordCursor cursor, EntryFeatures features)
+    private void Place(SourceJournal from, SourceRecord source, IReadOnlyList<HeldBranch> branches)
     {
-        var record = cursor.Read();
+        var record = source.Read();
         record.ThrowIfUnknown(from.Entry.Ledger);
         if (from.MayLackTimers && TimerHistory.EventsIn(record, default) is not null)
             throw NotAdopted(from.Partition);
         _routing.IsTruncated |= record.IsRemoved; // later events of its streams may still be there, until the deletion continues
         if (record.IsRemoved && record.Step == TransactionStep.Prepared)
             return;
+        var (features, rank) = (from.Entry.Features, FirstRankOf(from, source, branches.Count));
         if (record.IsAccepted)
-            Accept(from, record, features, from.Remembers(record.Command));
+            rank += Accept(from, record, features, from.Remembers(record.Command), rank);
         else if (record.HasOutcome && from.Remembers(record.Command))
-            Remember(from, cursor.Kind, cursor.Body, features);
+            Remember(from, source.Kind, source.Body.Span, features);
         else if (record.IsSnapshot)
-            _routing.Keep(cursor, features);
+            _routing.Keep(source, features);
+        foreach (var branch in branches)
+            rank += Commit(branch, rank);
+        TakeStep(from, source, record);
+    }
+
+    /// <summary>A repartitioning below level 0.5.0 has left parts without ranks. Readers get its decisions from the last partition to the
+    /// first, and then its prepared records.</summary>
+    private static int? FirstRankOf(SourceJournal from, SourceRecord source, int branches)
+    {
+        const int Middle = 1 << 29, PerPartition = 1 << 16;
+        return (source.Read().Step, IsUnranked: from.MayHaveCopies && !source.Number.IsStored) switch
+        {
+            (TransactionStep.Decided, IsUnranked: true) => Middle - ((from.Partition.Value + 1) * PerPartition),
+            (TransactionStep.Committed, IsUnranked: true) => Middle + (from.Partition.Value * PerPartition),
+            (TransactionStep.Decided, _) when branches > 0 => 0,
+            _ => null,
+        };
+    }
+
+    private void TakeStep(SourceJournal from, SourceRecord source, in JournalRecord record)
+    {
         switch (record.Step)
         {
             case TransactionStep.Prepared:
-                _prepared[(from.Partition, record.Transaction)] = new Pending(cursor.Body.ToArray(), features, ++_order);
+                held.Add(from, source);
                 break;
             case TransactionStep.Decided:
                 _decided.Add(record.Transaction);
                 break;
-            case TransactionStep.Committed when _prepared.Remove((from.Partition, record.Transaction), out var prepared):
-                Commit(prepared.Body, prepared.Features);
-                break;
-            case TransactionStep.Aborted:
-                _prepared.Remove((from.Partition, record.Transaction));
+            case TransactionStep.Committed or TransactionStep.Aborted:
+                held.Resolve(from, record.Transaction);
                 break;
             case TransactionStep.Ended:
                 foreach (var ended in record.Ended)
@@ -190,7 +206,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     }
 
     /// <summary>Places an accepted command, and its events in one old partition.</summary>
-    private void Accept(SourceJournal from, in JournalRecord events, EntryFeatures features, bool isRemembered)
+    /// <returns>How many events were routed.</returns>
+    private int Accept(SourceJournal from, in JournalRecord events, EntryFeatures features, bool isRemembered, int? firstRank = null)
     {
         var transaction = events.Step == TransactionStep.None ? new TransactionId(from.Partition, epoch, ++_number) : events.Transaction;
         var participants = events.Participants.Count == 0 ? [] : events.Participants.ToArray();
@@ -199,9 +216,9 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
             if (events.Groups.Next().FirstVersion == 1)
                 _wholeOwnStreams.Add(from.Partition);
             _own.Place(from, events, features);
-            return;
+            return 0;
         }
-        _routing.Route(events.Groups);
+        var count = _routing.Route(events.Groups, firstRank);
         var isFirstKnown = _routing.Partitions.Count == 1 && CommandFingerprint.IsOf(CommandFingerprint.Append, events.Command.Fingerprint);
         var (holders, others) = (_routing.Partitions, _routing.Partitions);
         if (isRemembered && !isFirstKnown)
@@ -216,37 +233,41 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
             if (!isWhole)
                 RecordBodies.BeginDecision(encoder, transaction, Without(partition, others));
             EventsRecord.Write(encoder, events.Command, events.ResultVersion, _routing.CountIn(partition));
-            _routing.Write(events.Groups, partition);
+            _routing.Write(encoder, events.Groups, partition);
             journal.Complete();
             _routing.Advance(partition, at, events.Command);
             journal.Remember(events.Command, at, isIndexed: isRemembered);
             if (!isWhole)
                 journal.Forget(transaction);
         }
+        return count;
     }
 
     private static PartitionId[] Without(PartitionId partition, IReadOnlyList<PartitionId> others) =>
         others.Count == 1 && others[0] == partition ? [] : [.. others.Where(other => other != partition)];
 
     /// <summary>Places the events of a participant, once they are committed.</summary>
-    private void Commit(byte[] body, EntryFeatures features)
+    private int Commit(HeldBranch branch, int? firstRank)
     {
-        var prepared = new JournalRecord(RecordKind.Prepared, body);
-        Commit(prepared.Transaction, prepared, features);
+        var prepared = branch.Read();
+        return Commit(prepared.Transaction, prepared, branch.Features, firstRank, branch.Places = []);
     }
 
-    private void Commit(TransactionId transaction, in JournalRecord prepared, EntryFeatures features)
+    private int Commit(
+        TransactionId transaction, in JournalRecord prepared, EntryFeatures features, int? firstRank = null, List<Position>? places = null)
     {
-        _routing.Route(prepared.Groups);
+        var count = _routing.Route(prepared.Groups, firstRank);
         foreach (var partition in _routing.Partitions)
         {
             var journal = journals[partition.Value];
+            places?.Add(new Position(partition, journal.Next));
             var (at, encoder) = journal.Begin(RecordKind.Prepared, features);
             RecordBodies.WritePrepared(encoder, transaction, prepared.Command, _routing.CountIn(partition));
-            _routing.Write(prepared.Groups, partition);
+            _routing.Write(encoder, prepared.Groups, partition);
             journal.Complete();
             _routing.Advance(partition, journal.Resolve(transaction, at), prepared.Command);
         }
+        return count;
     }
 
     /// <summary>Places the only group of a record at the same version of another stream.</summary>
@@ -277,7 +298,4 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
 
     private static DaybookException Refused(PartitionId partition, string why) => new(ErrorCode.InvalidArgument,
         $"The book was not re-partitioned, because partition {partition} would lose timers: {why}.");
-
-    /// <summary>A prepared record, the format of its entry, and its place in the order of preparation.</summary>
-    private readonly record struct Pending(byte[] Body, EntryFeatures Features, long Order);
 }

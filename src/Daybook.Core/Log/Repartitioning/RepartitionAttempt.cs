@@ -16,8 +16,6 @@ internal sealed class RepartitionAttempt(
 
     private readonly Guid _id = scheduler.NewId();
     private readonly HashSet<(string Reaction, PartitionId Partition)> _expected = [];
-    private readonly JournalEnds _ends =
-        new(from.Ledgers, from.Coordinator, maps.Before.Count, _ => null, scheduler, TimeProvider.System);
     private readonly SourceJournal[] _sources =
     [
         .. Enumerable.Range(0, maps.Before.Count)
@@ -29,6 +27,14 @@ internal sealed class RepartitionAttempt(
 
     /// <inheritdoc cref="BookRepartition.Finish"/>
     public required Func<Task> Finish { private get; init; }
+
+    /// <inheritdoc cref="BookRepartition.Owners"/>
+    public required BoundSource? Owners { private get; init; }
+
+    /// <inheritdoc cref="CopyNumbers.HasMissedCommand"/>
+    public bool HasMissedCommand { get; private set; }
+
+    private CopyHorizon Horizon => field ??= new(from, maps.Before.Count, Owners, scheduler);
 
     private NewBook Book => field ??= new NewBook(to, _id, CopyKind.Repartition);
 
@@ -146,13 +152,17 @@ internal sealed class RepartitionAttempt(
     /// <returns>How many records were copied.</returns>
     private async ValueTask<long> CatchUpAsync(JournalMerge merge, CancellationToken cancellationToken)
     {
-        var ends = await _ends.MeasureAsync(cancellationToken).ConfigureAwait(false);
+        var (ends, through) = await Horizon.MeasureAsync(isSealed: HasStoppedBook, cancellationToken).ConfigureAwait(false);
         foreach (var source in _sources)
             await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
         await ExpectStartsAsync(merge, cancellationToken).ConfigureAwait(false);
         var total = ends.Sum(end => end.Next.Value - end.Manifest.Start.Value);
-        return await merge.CatchUpAsync(Array.ConvertAll(ends, end => end.Next), copied => progress(copied, Math.Max(total, copied)),
-            cancellationToken).ConfigureAwait(false);
+        var records = await merge.CatchUpAsync(Array.ConvertAll(ends, end => end.Next), through,
+            copied => progress(copied, Math.Max(total, copied)), cancellationToken).ConfigureAwait(false);
+        HasMissedCommand = merge.HasMissedCommand;
+        return !HasMissedCommand ? records : throw new DaybookException(ErrorCode.Unavailable,
+            "A command became durable after later ones had been copied, so the copy would have another order. The book stays where it " +
+            "is. Try again, or stop the application first.");
     }
 
     /// <summary>A start is recorded before any record after it, so this finds all that lie before the ends that were measured.</summary>

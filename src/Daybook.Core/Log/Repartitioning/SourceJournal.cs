@@ -31,8 +31,11 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     /// <summary>The entry to be placed.</summary>
     public JournalEntry Entry { get; private set; }
 
-    /// <summary>When its first command was decided, as far as that can be seen.</summary>
-    public DateTimeOffset Time { get; private set; }
+    /// <summary>Its records that were not passed yet.</summary>
+    public ArraySegment<SourceRecord> Rest { get; private set; } = ArraySegment<SourceRecord>.Empty;
+
+    /// <summary>The offset after the records that were passed.</summary>
+    public JournalOffset Cursor => Next.Plus(-Rest.Count);
 
     /// <summary>The offset after the records that an earlier re-partitioning has placed.</summary>
     public JournalOffset PlacedEnd { get; set; }
@@ -56,7 +59,7 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     public Epoch Epoch => _reader?.Manifest.Epoch ?? default;
 
     /// <summary>Whether its runs of heads show records that were not taken yet.</summary>
-    public bool HasLaterHeads => Heads?.End > Next;
+    public bool HasLaterHeads => Heads?.End > Cursor;
 
     /// <summary>Its runs of heads, which may become newer at any time.</summary>
     public OpenHeads Index => field ??= new(ledgers, () => Heads, memory) { Reload = RefreshAsync };
@@ -164,9 +167,16 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     {
         if (await ReadAsync(end, cancellationToken).ConfigureAwait(false) is not { } entry)
             return false;
-        (Entry, Next, Time) = (entry, entry.Frame.Next, entry.FirstTime() ?? Time);
+        (Entry, Next, Rest) = (entry, entry.Frame.Next, SourceRecord.AllOf(entry));
         return true;
     }
+
+    /// <summary>The record at the cursor; null if there is none before an offset.</summary>
+    public async ValueTask<SourceRecord?> PeekAsync(JournalOffset end, CancellationToken cancellationToken) =>
+        Rest.Count > 0 || await MoveAsync(end, cancellationToken).ConfigureAwait(false) ? Rest[0] : null;
+
+    /// <summary>Moves the cursor past one record of the entry.</summary>
+    public void Pass() => Rest = Rest[1..];
 
     /// <inheritdoc cref="JournalSeal.ApplyAsync"/>
     public ValueTask SealAsync(BookSuccession succession, CancellationToken cancellationToken) =>

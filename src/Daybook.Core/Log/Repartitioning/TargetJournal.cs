@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Ledgers;
 
@@ -34,11 +35,17 @@ internal sealed class TargetJournal(
     public PartitionState State { get; } =
         PartitionState.ToFill(options.CommandWindow, identity.Level is null ? 0 : MemoryShares.Of(options).DirtyHeads);
 
+    /// <summary>Whether the level allows sequence numbers and ranks.</summary>
+    public bool IsNumbered { get; } = identity.Level >= BookLevels.V05;
+
+    /// <summary>The number of the next records.</summary>
+    public SequenceNumber Number { get; set; } = SequenceNumber.First;
+
     /// <summary>Names its ledgers.</summary>
     public JournalManifest Manifest => new()
     {
         Epoch = epoch, Ledgers = [.. _ledgers], States = HasGaps ? Next : default, RecoveryPoint = _recoveryPoint, Commands = _index.Index,
-        Heads = _heads.Open.Current.Index, Level = identity.Level,
+        Heads = _heads.Open.Current.Index, Level = identity.Level, Ceiling = IsNumbered ? new(Number.Era, long.MaxValue) : null,
     };
 
     /// <summary>The offset of the next record.</summary>
@@ -68,6 +75,8 @@ internal sealed class TargetJournal(
             TurnPage();
         _open.Entry.Encoder.Require(features);
         State.NoteFeatures(features);
+        if (IsNumbered && (_open.Runs is [] || _open.Runs[^1].Number != Number))
+            _open.Runs.Add(new NumberRun(_open.Entry.Count, Number));
         return (_open.Entry.Begin(kind), _open.Entry.Encoder);
     }
 
@@ -206,6 +215,8 @@ internal sealed class TargetJournal(
     {
         var entry = _open.Entry;
         entry.Seal(epoch);
+        if (IsNumbered)
+            entry.Number(epoch, [.. _open.Runs]);
         _full.Enqueue(_open);
         _open = new Page(entry.Ledger, entry.Entry + 1, entry.Next);
     }
@@ -222,6 +233,8 @@ internal sealed class TargetJournal(
         public EntryBuilder Entry { get; } = new(ledger, entry, first, new RecordEncoder(EntryBytes));
 
         public List<(int Start, int Length)> Gaps { get; } = [];
+
+        public List<NumberRun> Runs { get; } = [];
 
         public ReadOnlyMemory<byte> Bytes(Epoch epoch) => Gaps.Count == 0
             ? Entry.Bytes

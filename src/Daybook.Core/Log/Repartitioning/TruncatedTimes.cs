@@ -10,13 +10,14 @@ internal sealed class TruncatedTimes
     public long? UpTo(string stream, long version) =>
         _found.TryGetValue(stream, out var found) && version <= found.Version ? found.Latest : null;
 
-    /// <summary>Looks up some streams, and forgets the others.</summary>
+    public void Clear() => _found.Clear();
+
+    /// <summary>Looks up some streams.</summary>
     /// <param name="index">The index of their old partition.</param>
     /// <param name="gaps">Each stream once, with its last truncated version.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     public async ValueTask LoadAsync(OpenHeads index, IEnumerable<(string Stream, long Version)> gaps, CancellationToken cancellationToken)
     {
-        _found.Clear();
         foreach (var some in gaps.Chunk(index.Current.NamesPerLookup))
         {
             var heads = await index.FindAsync(Array.ConvertAll(some, gap => gap.Stream), cancellationToken).ConfigureAwait(false);

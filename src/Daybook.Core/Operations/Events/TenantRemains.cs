@@ -96,6 +96,7 @@ internal sealed class TenantRemains(TenantScope scope, StoredPartition stored, O
         var (lines, version) = (new List<RecordedEvent>(), _streams.GetValueOrDefault(stream).Version);
         if (version >= last)
             return lines;
+        _times.Clear();
         await _times.LoadAsync(index, [(stream.Value, last)], cancellationToken).ConfigureAwait(false);
         var latest = _times.UpTo(stream.Value, last);
         foreach (var timer in timers[stream].Where(e => e.Version.Value > version && e.Version.Value <= last).OrderBy(e => e.Version.Value))
