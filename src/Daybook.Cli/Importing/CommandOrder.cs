@@ -3,8 +3,9 @@ using System.Collections;
 namespace Daybook.Cli.Importing;
 
 /// <summary>
-/// Puts the commands of an export into one order. Every stream keeps its order. Every partition keeps its order too, except where
-/// concurrent transactions became visible in opposite orders in two partitions. Times decide only what those two rules leave open.
+/// Puts the commands of an export into the order that it states, as far as every stream keeps its own. Files before 0.5.0 state none.
+/// Every partition then keeps its order too, except where concurrent transactions became visible in opposite orders in two partitions,
+/// and times decide the rest.
 /// </summary>
 internal sealed class CommandOrder
 {
@@ -22,11 +23,16 @@ internal sealed class CommandOrder
 
     /// <summary>Adds one part of each command to a list.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: two transactions each follow the other.</exception>
-    public static void Sort(ExportFile file, ExportedCommands commands, TemporaryList<int> order) =>
-        new CommandOrder(file, commands, order).Sort();
+    public static void Sort(ExportFile file, ExportedCommands commands, IEnumerable<int> stated, TemporaryList<int> order) =>
+        new CommandOrder(file, commands, order).Sort(stated);
 
-    private void Sort()
+    private void Sort(IEnumerable<int> stated)
     {
+        foreach (var part in stated)
+        {
+            while (!_isPlaced[part])
+                Place(part);
+        }
         var earliest = new PriorityQueue<int, long>(_commands.FirstParts.Select(part => (part, _commands[part].Ticks)));
         while (earliest.TryDequeue(out var part, out _))
         {

@@ -14,6 +14,8 @@ internal sealed class ExportContents : IDisposable
     private readonly ExportedCommands _commands;
     private readonly TemporaryMap<StreamEnd> _streams = new();
     private readonly TemporaryList<int> _order = new();
+    private readonly TemporaryMap<int> _stated = new();
+    private bool _lacksOrder;
     private int _usedPartitions;
     private int? _statedPartitions;
     private PlacementRule _placement = PlacementRule.Spread;
@@ -82,6 +84,7 @@ internal sealed class ExportContents : IDisposable
         _commands.Dispose();
         _streams.Dispose();
         _order.Dispose();
+        _stated.Dispose();
         Own.Dispose();
     }
 
@@ -101,8 +104,9 @@ internal sealed class ExportContents : IDisposable
                 e.Version.Value < expected ? "Remove the repeated lines."
                 : "Export without filters, and with --copies if the book uses tags or unique values. If it has truncated or expired " +
                     "events, use 'daybook backup' and 'restore', or export one tenant with --tenant."));
-        _streams[e.Stream.Value] = new StreamEnd(
-            last.Version + versions, _commands.Add(line, last.Version == 0 ? null : last.Part), last.HasGap || line.IsRemains);
+        var part = _commands.Add(line, last.Version == 0 ? null : last.Part);
+        _streams[e.Stream.Value] = new StreamEnd(last.Version + versions, part, last.HasGap || line.IsRemains);
+        NoteOrder(line, part);
         _usedPartitions = Math.Max(_usedPartitions, partition.Value + 1);
         if (_statedPartitions is null && line.Json.BookPartitions is { } stated)
             (_statedPartitions, _placement) = (stated, PlacementIn(line));
@@ -113,6 +117,14 @@ internal sealed class ExportContents : IDisposable
         HasOnlyTenants &= isOwn
             || (e.Stream.Value.Split('/', 2) is [_, var key] && key.StartsWith(StreamId.TenantMark, StringComparison.Ordinal));
         HasPersonalData = HasPersonalData || EventJson.HasPersonalData(e);
+    }
+
+    /// <summary>The stated order counts only if all events have one.</summary>
+    private void NoteOrder(ExportLine line, int part)
+    {
+        _lacksOrder |= line is { Json.Order: null, IsRemains: false };
+        if (!_lacksOrder && line.Json.Order is { } order)
+            _stated[FormattableString.Invariant($"{order} {part:x8}")] = part;
     }
 
     private PlacementRule PlacementIn(ExportLine line)
@@ -134,7 +146,8 @@ internal sealed class ExportContents : IDisposable
         _commands.Complete(allowsPartial);
         _tags.Dispose();
         _streams.Dispose();
-        CommandOrder.Sort(_file, _commands, _order);
+        CommandOrder.Sort(_file, _commands, _lacksOrder ? [] : _stated.InOrder().Select(each => each.Value), _order);
+        _stated.Dispose();
     }
 
     /// <summary>The last version of a stream so far, the part that has it, and whether some of its events were deleted.</summary>

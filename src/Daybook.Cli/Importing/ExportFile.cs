@@ -64,6 +64,7 @@ internal sealed class ExportFile(LineFile lines) : IDisposable
         { Partition: < 0 } or { Offset: < 0 } => "\"partition\" and \"offset\" must not be negative.",
         { Partition: >= MaxPartitions } or { BookPartitions: < 1 or > MaxPartitions } => $"A book has 1 to {MaxPartitions} partitions.",
         { Transaction: not null, TransactionEvents: null or < 1 } => "\"transactionEvents\" is missing or less than 1.",
+        { Order.Length: 0 or > 100 } => "\"order\" must have 1 to 100 characters.",
         { Timer: not (null or EventJson.PendingTimer or EventJson.EndedTimer) } => "\"timer\" must be \"pending\" or \"ended\".",
         _ when e.CommandId == Guid.Empty => "\"commandId\" is missing.",
         _ when e.Time == default && e.Type is not (EventJson.Gap or EventJson.Snapshot) => "\"time\" is missing.",

@@ -120,7 +120,7 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
             if (events is [var own] && EventJson.IsPartitionStream(own.Stream))
                 events[0] = own with { Version = default }; // the book may have truncated earlier events of its own
             _line = parts[0].Number;
-            yield return (events, isRemains ? null : CoordinatorOf(transaction));
+            yield return (EventJson.AsEmitted(events), isRemains ? null : CoordinatorOf(transaction));
             (_line, _appended) = (0, _appended + (isRemains ? 0 : events.Count));
         }
     }

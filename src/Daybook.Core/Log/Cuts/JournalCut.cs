@@ -99,7 +99,7 @@ internal static class JournalCut
     {
         var count = (int)(end.Value - entry.Frame.First.Value);
         var last = entry.RecordAt(entry.Places()[count - 1]);
-        var head = entry.Data.Span[..last.End].ToArray();
+        byte[] head = [.. entry.Data.Span[..last.End], .. entry.Data.Span[^EntryNumbers.LengthIn(entry.Data.Span)..]];
         (entry.Frame with { Count = count }).Seal(head, EntryFormat.Of(head));
         return new LedgerEnd(entry.Entry, head) { RestEnd = last.NextStart };
     }

@@ -21,15 +21,23 @@ internal sealed record RecordShare(long Offset, int? Coordinator, long Epoch, lo
     /// <summary>For a decision, how many other partitions have prepared it; otherwise null.</summary>
     public int? Participants { get; init; }
 
+    /// <summary>For a decision, the text of its <see cref="OrderKey"/>; otherwise null.</summary>
+    public string? Order { get; init; }
+
+    internal TransactionId Transaction => new(new PartitionId(Coordinator ?? 0), new Epoch(Epoch), Number);
+
     /// <summary>Reads a number of records, or as many as are confirmed.</summary>
     /// <returns>Their shares, and the offset to continue at.</returns>
     public static async ValueTask<(List<RecordShare> Shares, JournalOffset Next)> ReadAsync(
-        StoredJournal journal, JournalOffset from, int records, CancellationToken cancellationToken)
+        StoredJournal journal, JournalOffset from, int records, List<UnnumberedStep> unnumbered, CancellationToken cancellationToken)
     {
         var (shares, cursor) = (new List<RecordShare>(), new JournalCursor(journal.Reader, from));
         await using var closing = cursor.ConfigureAwait(false);
         while (await cursor.ReadAsync(from.Plus(records), cancellationToken).ConfigureAwait(false) is { } entry)
+        {
             Read(journal.Partition, entry, shares);
+            UnnumberedStep.Read(entry, unnumbered);
+        }
         return (shares, cursor.Next);
     }
 
@@ -43,7 +51,7 @@ internal sealed record RecordShare(long Offset, int? Coordinator, long Epoch, lo
             var id = record.Transaction;
             if (record.Step is TransactionStep.Prepared or TransactionStep.Decided or TransactionStep.Committed)
                 shares.Add(new RecordShare(offset.Value, id.Coordinator.Value, id.CoordinatorEpoch.Value, id.Number)
-                    .Counting(partition, record, entry.Data[cursor.BodyStart..]));
+                    .Counting(partition, record, entry.Data[cursor.BodyStart..], entry.NumberAt(offset)));
             else if (HasExpired(record.Groups))
                 shares.Add(new RecordShare(offset.Value, null, 0, 0) { LacksEvents = true });
         }
@@ -59,12 +67,13 @@ internal sealed record RecordShare(long Offset, int? Coordinator, long Epoch, lo
         return false;
     }
 
-    private RecordShare Counting(PartitionId partition, in JournalRecord record, ReadOnlyMemory<byte> body)
+    private RecordShare Counting(PartitionId partition, in JournalRecord record, ReadOnlyMemory<byte> body, SequenceNumber number)
     {
         if (record.Step == TransactionStep.Committed)
             return this;
         var events = RecordReader.Slices(body, record, [], default).Where(slice => !slice.HasExpired)
             .SelectMany(slice => slice.Events(partition)).ToList();
+        var key = new OrderKey(number.IsStored ? number : SequenceNumber.OfTime(record.Command.Stamp), new(partition, new(Offset)));
         return this with
         {
             Events = events.Count(e => !e.IsCopy),
@@ -72,6 +81,7 @@ internal sealed record RecordShare(long Offset, int? Coordinator, long Epoch, lo
             LacksEvents = HasExpired(record.Groups),
             IsPrepared = record.Step == TransactionStep.Prepared,
             Participants = record.Step == TransactionStep.Decided ? record.Participants.Count : null,
+            Order = record.Step == TransactionStep.Decided ? key.ToString() : null,
         };
     }
 }

@@ -12,6 +12,9 @@ internal sealed record ImportedBranch(PartitionId Partition, CommandHeader Heade
     /// <summary>The version that the command's outcome reports.</summary>
     public long Version => Streams is [var first, ..] ? first[^1].Version.Value : 0;
 
+    /// <summary>The <see cref="EventRanks"/> of its events; null for none.</summary>
+    public int[]? Ranks { get; private init; }
+
     /// <summary>Divides a command's events among the partitions. The coordinator comes first.</summary>
     /// <param name="events">The events, those of each stream in order.</param>
     /// <param name="coordinator">The partition that decided the command; null for that of its first event.</param>
@@ -26,11 +29,23 @@ internal sealed record ImportedBranch(PartitionId Partition, CommandHeader Heade
             own[0].Stream, Array.ConvertAll(own, e => new EventData(e.Type, e.Data) { ContentType = e.ContentType }));
         List<ImportedBranch> branches = [.. streams.GroupBy(stream => map.Of(stream[0].Stream))
             .Select(each => new ImportedBranch(each.Key, HeaderOf(each.First()[0].Metadata, fingerprint, now), [.. each]))
-            .OrderBy(branch => branch.Partition != coordinator)];
+            .OrderBy(branch => branch.Partition != (coordinator ?? map.Of(events[0].Stream))).ThenBy(branch => branch.Partition.Value)];
         if (coordinator is { } decider && branches[0].Partition != decider)
             branches.Insert(0, branches[0] with { Partition = decider, Streams = [] });
         var count = events.Count(e => !e.IsCopy && !EngineEvents.Has(e.Type)); // outlets publish it
         return branches.Count == 1 ? branches : branches.ConvertAll(branch => branch with { Header = branch.Header.WithEventCount(count) });
+    }
+
+    /// <summary>Gives the branches ranks, unless they store the events in the given order.</summary>
+    public static List<ImportedBranch> WithRanks(List<ImportedBranch> branches, IReadOnlyList<RecordedEvent> emitted)
+    {
+        if (branches.SelectMany(KeysIn).SequenceEqual(emitted.Select(e => (e.Stream, e.Version))))
+            return branches;
+        var ranks = emitted.Index().ToLookup(each => (each.Item.Stream, each.Item.Version), each => each.Index);
+        return branches.ConvertAll(branch => branch with { Ranks = [.. KeysIn(branch).Select(key => ranks[key].First())] });
+
+        static IEnumerable<(StreamId, StreamVersion)> KeysIn(ImportedBranch branch) =>
+            branch.Streams.SelectMany(events => events, (_, e) => (e.Stream, e.Version));
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: the events do not continue their stream.</exception>
@@ -46,6 +61,7 @@ internal sealed record ImportedBranch(PartitionId Partition, CommandHeader Heade
                 Write(encoder, e);
             EventGroup.End(encoder, place);
         }
+        EventRanks.Write(encoder, Ranks);
     }
 
     public static DaybookException Misplaced(long version, StreamHead head) => new(ErrorCode.VersionMismatch,

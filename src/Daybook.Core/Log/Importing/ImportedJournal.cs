@@ -4,13 +4,15 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Log;
 
 /// <summary>A journal that a <see cref="JournalImport"/> has taken over. Records wait in its open entry until that is sent.</summary>
-internal sealed class ImportedJournal(PartitionId partition, Journal journal, PartitionState state, HeadIndexer heads) : IAsyncDisposable
+internal sealed class ImportedJournal(PartitionId partition, Journal journal, PartitionState state, HeadIndexer heads, SequenceClock clock)
+    : IAsyncDisposable
 {
     /// <summary>An open entry of this size takes no more records.</summary>
     private const int EntryBytes = 32 * 1024;
 
     /// <summary>Where events are missing in the open entry.</summary>
     private readonly List<(int Start, int Length)> _gaps = [];
+    private readonly List<NumberRun> _runs = [];
     private bool _hasRemains;
     private EntryBuilder _entry = new(journal.Ledger, 0, journal.RecoveredNext, new RecordEncoder());
 
@@ -21,13 +23,18 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
     /// <summary>What the takeover found. Only the streams are kept up to date.</summary>
     public PartitionState State => state;
 
-    public bool IsFull => _entry.Encoder.Length >= EntryBytes;
+    public bool IsFull => _entry.Encoder.Length + (_runs.Count * EntryNumbers.RunBytes) >= EntryBytes;
 
     /// <summary>The bytes that were sent to its present ledger.</summary>
     public long LedgerBytes { get; private set; }
 
     /// <summary>The largest record that fits into an entry. The margin covers the small records that may precede it.</summary>
     private int MaxRecordBytes => journal.MaxEntryBytes - (2 * EntryBytes);
+
+    /// <summary>Makes the next owner number above the whole era of the import.</summary>
+    public async ValueTask ReserveAsync(CancellationToken cancellationToken) => await journal
+        .ChangeAsync((manifest, _) => new(manifest with { Ceiling = new(clock.Now.Era, long.MaxValue) }), cancellationToken)
+        .ConfigureAwait(false);
 
     /// <summary>Looks up the streams of a command. Call it before the command is recorded.</summary>
     public ValueTask ResolveAsync(IEnumerable<StreamId> streams, CancellationToken cancellationToken) =>
@@ -103,6 +110,9 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
             return null;
         using var sent = _entry;
         sent.Seal(journal.Epoch, journal.Manifest.WritesAt);
+        if (_runs.Count > 0)
+            sent.Number(journal.Epoch, [.. _runs]);
+        _runs.Clear();
         var bytes = _gaps.Count == 0 ? sent.Bytes.ToArray()
             : SparseEntry.Write(new JournalEntry(sent.Ledger, sent.Entry, new(journal.Epoch, sent.First, sent.Count), sent.Bytes), _gaps);
         _gaps.Clear();
@@ -173,6 +183,8 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
             throw new DaybookException(ErrorCode.TooLarge,
                 $"The command has {_entry.RecordBytes} bytes of events in partition {partition}, but this store takes at most " +
                 $"{MaxRecordBytes}. Import into another kind of store or into more partitions, or use 'daybook backup' and 'restore'.");
+        if (clock.Next() is { IsStored: true } number)
+            _runs.Add(new NumberRun(_entry.Count, number));
         _entry.Complete();
         return at;
     }

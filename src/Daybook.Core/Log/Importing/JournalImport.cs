@@ -7,6 +7,7 @@ namespace Daybook.Core.Log;
 /// <summary>
 /// Appends the commands of another book with their ids, times and versions. It owns all partitions, and writes the records of a two-phase
 /// commit in the order in which owners would. So wherever it is interrupted, each command is there as a whole or not at all.
+/// The records are numbered in an era of their own, after all that the book has.
 /// </summary>
 /// <param name="book">The book, opened for writing.</param>
 /// <param name="ledgerBytes">See <see cref="DaybookOptions.LedgerBytes"/>.</param>
@@ -22,6 +23,8 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     private readonly Queue<(Task Durable, int Bytes)> _inFlight = [];
     private readonly List<TransactionId> _unended = [];
     private readonly ClosedTenants _tenants = new();
+    private readonly SequenceClock _clock = new(time: null, isSole: true);
+    private ImportedJournal? _latest;
     private PartitionMap _map = new(1);
     private long _bytesInFlight;
     private long _number;
@@ -53,13 +56,17 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
             var state = await new PartitionRecovery(commandWindow: 1024, static _ => { }, shares.DirtyHeads) { Spill = heads }
                 .RunAsync(journal.Reader, journal.RecoveredNext, cancellationToken).ConfigureAwait(false);
             journal.Reader.Replayed.Clear();
-            _journals.Add(_parts.Own(new ImportedJournal(partition, journal, state, heads)));
+            _journals.Add(_parts.Own(new ImportedJournal(partition, journal, state, heads, _clock)));
+            if (book.Level >= BookLevels.V05)
+                _clock.MovePast(SequenceNumber.EndOf(journal.Manifest.Ceiling?.Era ?? SequenceNumber.First.Era));
         }
+        foreach (var journal in _clock.Now.IsStored ? _journals : [])
+            await journal.ReserveAsync(cancellationToken).ConfigureAwait(false);
         await SettleAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Appends one command.</summary>
-    /// <param name="events">All its events, those of each stream in order. A single one with version 0 gets the next. It may also
+    /// <param name="events">All its events, as they were emitted. A single one with version 0 gets the next. It may also
     /// be one of the <see cref="Remains"/>.</param>
     /// <param name="coordinator">The partition that decided it; null if that is not known.</param>
     /// <param name="cancellationToken">Stops it between commands.</param>
@@ -73,6 +80,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
         var branches = await DivideAsync(events, coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var branch in branches)
             await JournalOf(branch).ResolveAsync(branch.Streams.Select(each => each[0].Stream), cancellationToken).ConfigureAwait(false);
+        await ContinueInAsync(JournalOf(branches[0])).ConfigureAwait(false);
         if (events is [var remains] && Remains.Are(remains))
             JournalOf(branches[0]).Restore(branches[0], remains);
         else if (branches is [var only])
@@ -121,6 +129,8 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
             events = [next with { Version = new StreamVersion(journal.State.Streams.GetOrAdd(next.Stream.Value).Version + 1) }];
         }
         var branches = ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow());
+        if (_clock.Now.IsStored)
+            branches = ImportedBranch.WithRanks(branches, events);
         return !AsHistory ? branches : branches.ConvertAll(
             branch => branch with { Header = branch.Header with { Options = CustomHeaders.AsHistory(branch.Header.Options) } });
     }
@@ -170,6 +180,14 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
             await SendIfFullAsync(_journals[id.Coordinator.Value]).ConfigureAwait(false);
         }
         _unended.Clear();
+    }
+
+    /// <summary>Sends the commands in their order. An interrupted import then leaves only the first ones in an ordered store, and the
+    /// next run appends the rest after them.</summary>
+    private ValueTask ContinueInAsync(ImportedJournal journal)
+    {
+        (var before, _latest) = (_latest, journal);
+        return before is null || before == journal ? default : SendAsync(before);
     }
 
     /// <summary>Ensures that what is sent next cannot become durable without what was sent so far.</summary>

@@ -37,13 +37,19 @@ internal sealed partial record StoredBook
     /// <param name="cancellationToken">Stops it between commands.</param>
     /// <param name="asHistory">Whether reactions and outlets that start with new events skip these.</param>
     /// <returns>Whether shapes were added after different ones of the book.</returns>
-    public async Task<bool> ImportAsync(
+    public Task<bool> ImportAsync(
         IEnumerable<IReadOnlyDictionary<string, byte[]>> records,
         IEnumerable<(IReadOnlyList<RecordedEvent> Events, PartitionId? Coordinator)> commands, CancellationToken cancellationToken,
-        bool asHistory = false)
+        bool asHistory = false) => ImportAsync(records, commands.ToAsyncEnumerable(), asHistory, cancellationToken);
+
+    /// <summary>The same for commands that are read from a database.</summary>
+    public async Task<bool> ImportAsync(
+        IEnumerable<IReadOnlyDictionary<string, byte[]>> records,
+        IAsyncEnumerable<(IReadOnlyList<RecordedEvent> Events, PartitionId? Coordinator)> commands, bool asHistory,
+        CancellationToken cancellationToken)
     {
         if (asHistory)
-            BookLevels.Require(Level, BookLevels.V03, "The import of a tenant into a book with reactions or timers");
+            BookLevels.Require(Level, BookLevels.V03, "An import of history into a book with reactions or timers");
         var (exported, hasMixedShapes) = (records.Select(each => new ExportedRecords(each)).ToList(), false);
         var import = new JournalImport(this, new DaybookOptions().LedgerBytes, TimeProvider.System) { AsHistory = asHistory };
         await using var ending = import.ConfigureAwait(false);
@@ -51,7 +57,7 @@ internal sealed partial record StoredBook
         await import.TakeOverAsync(hasPreviewNames, Scheduler.ThreadPool, cancellationToken).ConfigureAwait(false);
         foreach (var (index, each) in exported.Index())
             hasMixedShapes |= await each.WriteAsync(this, index == 0 && import.IsEmpty, cancellationToken).ConfigureAwait(false);
-        foreach (var (events, coordinator) in commands)
+        await foreach (var (events, coordinator) in commands.ConfigureAwait(false))
             await import.AppendAsync(events, coordinator, cancellationToken).ConfigureAwait(false);
         await import.CompleteAsync().ConfigureAwait(false);
         return hasMixedShapes;

@@ -25,16 +25,18 @@ internal sealed class BookExport(BookOperations book, bool withCopies, Func<Part
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var census = new TransactionCensus(withCopies);
+        using var order = new ExportOrder();
         var (exported, isFirst) = (await DescribeAsync(warn, cancellationToken).ConfigureAwait(false), true);
         for (var partition = 0; partition < exported?.Partitions; partition++)
-            await CountAsync(census, new PartitionId(partition), cancellationToken).ConfigureAwait(false);
+            await CountAsync(census, order, new PartitionId(partition), cancellationToken).ConfigureAwait(false);
+        order.MergeUnnumbered();
         await foreach (var record in ByRecordAsync(events).ConfigureAwait(false))
         {
             foreach (var recorded in record.Where(matches))
             {
-                var line = EventJson.Of(recorded);
+                var line = order.IsKnown ? EventJson.WithPlace(recorded) : EventJson.Of(recorded);
                 if (exported is not null)
-                    line = await WithTransactionAsync(census, line, recorded.Position, record.Count, cancellationToken)
+                    line = await WithTransactionAsync(census, order, line, recorded.Position, record.Count, cancellationToken)
                         .ConfigureAwait(false);
                 if (recorded.Type == EventJson.TimerSet)
                     line = line with { Timer = await TimerOfAsync(recorded).ConfigureAwait(false) };
@@ -76,14 +78,17 @@ internal sealed class BookExport(BookOperations book, bool withCopies, Func<Part
         }
     }
 
-    private async Task CountAsync(TransactionCensus census, PartitionId partition, CancellationToken cancellationToken)
+    private async Task CountAsync(TransactionCensus census, ExportOrder order, PartitionId partition, CancellationToken cancellationToken)
     {
         for (SharePage? page = null; page is not { IsLast: true };)
+        {
             census.Add(page = await PageAsync(partition, page?.Next, cancellationToken).ConfigureAwait(false));
+            order.Add(partition, page);
+        }
     }
 
     private async ValueTask<EventJson> WithTransactionAsync(
-        TransactionCensus census, EventJson line, Position at, int inRecord, CancellationToken cancellationToken)
+        TransactionCensus census, ExportOrder order, EventJson line, Position at, int inRecord, CancellationToken cancellationToken)
     {
         if (_current is not { } current || current.Partition != at.Partition || current.Page.Next <= at.Offset.Value)
         {
@@ -92,7 +97,8 @@ internal sealed class BookExport(BookOperations book, bool withCopies, Func<Part
         }
         if (current.Page.Next <= at.Offset.Value)
             return line; // the owner has served a record that the ledgers do not show yet
-        return census.WithTransaction(line, current.Shares.GetValueOrDefault(at.Offset.Value), inRecord);
+        var share = current.Shares.GetValueOrDefault(at.Offset.Value);
+        return census.WithTransaction(order.IsKnown ? order.WithOrder(line, share) : line, share, inRecord);
     }
 
     private async ValueTask<string?> TimerOfAsync(RecordedEvent scheduled)

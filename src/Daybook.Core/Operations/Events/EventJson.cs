@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 
 namespace Daybook.Core.Operations;
@@ -25,6 +26,12 @@ internal sealed partial record EventJson(
 
     /// <summary>In an export: how many lines the command has without filters.</summary>
     public int? TransactionEvents { get; init; }
+
+    /// <summary>In an export: a text by which commands sort in the book's order.</summary>
+    public string? Order { get; init; }
+
+    /// <summary>In an export: a number by which the events of a command sort as they were emitted.</summary>
+    public int? Rank { get; init; }
 
     /// <summary>In an export: whether the command may have had further events, which expired or were truncated.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -65,6 +72,19 @@ internal sealed partial record EventJson(
         };
     }
 
+    /// <summary>An event with the place of its own record, and its stored rank.</summary>
+    public static EventJson WithPlace(RecordedEvent recorded) =>
+        Of(recorded) with { Order = OrderKey.Of(recorded).ToString(), Rank = recorded.Rank.IsStored ? recorded.Rank.Value : null };
+
+    /// <summary>Sorts the lines of a command by their ranks. Each stream keeps its order, even if somebody has edited them.</summary>
+    public static List<RecordedEvent> AsEmitted(List<RecordedEvent> events)
+    {
+        if (events.Count == 1)
+            return events;
+        var streams = events.GroupBy(e => e.Stream).ToDictionary(stream => stream.Key, stream => new Queue<RecordedEvent>(stream));
+        return [.. events.OrderBy(e => e.Rank.Value).Select(e => streams[e.Stream].Dequeue())];
+    }
+
     /// <summary>A stored body for any view of an event; null if it is not JSON. Its numbers keep all their digits.</summary>
     public static JsonElement? ParseBody(ReadOnlySpan<byte> body) => JsonBodies.Parse(body);
 
@@ -102,10 +122,12 @@ internal sealed partial record EventJson(
             Tenant = Tenant,
             TraceParent = TraceParent,
             Headers = Headers,
+            Origin = new() { Sequence = OrderKey.SequenceIn(Order) },
         })
     {
         Tags = Tags,
         ContentType = ContentType,
+        Rank = new(Rank ?? 0, IsStored: Rank is not null),
     };
 
     /// <summary>If somebody has edited <c>data</c>, then <c>raw</c> is out of date and must not bring the old value back.</summary>

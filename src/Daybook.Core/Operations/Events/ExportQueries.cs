@@ -34,6 +34,12 @@ internal sealed record SharePage(IReadOnlyList<RecordShare> Shares, long Next, b
 {
     private const int Records = 10_000;
 
+    /// <summary>The records without numbers; null from a node of an earlier release, which knows no order.</summary>
+    public IReadOnlyList<UnnumberedStep>? Unnumbered { get; init; }
+
+    /// <inheritdoc cref="JournalExtent.CopiedEnd"/>
+    public long CopiedEnd { get; init; }
+
     /// <summary>The page <c>from</c> an offset, or the first. It begins with the entry that has that offset.</summary>
     public static Query<SharePage> OfPartition { get; } =
         Query.OfAnyBook("api/export/{partition:int}?[from]", ExportJson.Default.SharePage, ReadAsync);
@@ -45,8 +51,13 @@ internal sealed record SharePage(IReadOnlyList<RecordShare> Shares, long Next, b
         if (await book.ReadJournalAsync(partition, cancellationToken).ConfigureAwait(false) is not { HasLedgers: true } journal)
             return new SharePage([], 0, IsLast: true, MayLackRecords: false);
         var from = arguments.Optional<long>("from") is { } offset ? new JournalOffset(offset) : journal.Start;
-        var (shares, next) = await RecordShare.ReadAsync(journal, from, Records, cancellationToken).ConfigureAwait(false);
-        return new SharePage(shares, next.Value, next < from.Plus(Records), journal.MayLackRecords);
+        var unnumbered = new List<UnnumberedStep>();
+        var (shares, next) = await RecordShare.ReadAsync(journal, from, Records, unnumbered, cancellationToken).ConfigureAwait(false);
+        var former = unnumbered is [] ? null : await FormerPositions.ReadAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
+        return new SharePage(shares, next.Value, next < from.Plus(Records), journal.MayLackRecords)
+        {
+            Unnumbered = unnumbered, CopiedEnd = former?.Marks[^1][former.Partitions + partition.Value] ?? 0,
+        };
     }
 }
 

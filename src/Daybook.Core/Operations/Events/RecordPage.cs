@@ -66,7 +66,7 @@ internal sealed record RecordPage(
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var request = new FeedRpc(partition, new JournalOffset(from), arguments.Optional<int>("count") ?? MaxEvents) { Filter = filter };
         var batch = await partitions.QueryAsync(request, linked.Token).ConfigureAwait(false);
-        return new RecordPage([.. batch.Events.Select(EventJson.Of)], batch.Next.Value);
+        return new RecordPage([.. batch.Events.Select(EventJson.WithPlace)], batch.Next.Value);
     }
 }
 

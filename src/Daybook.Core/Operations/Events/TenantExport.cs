@@ -38,9 +38,10 @@ internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<Reco
             .ToListAsync(cancellationToken).ConfigureAwait(false);
         var isTruncated = journals.Exists(journal => journal.MayLackRecords);
         using var census = new TransactionCensus(withCopies: true) { SeesAllDecisions = isTruncated };
+        using var order = new ExportOrder();
         using var waiting = new WaitingLines();
         foreach (var journal in journals)
-            await ReadAsync(journal, isTruncated, census, waiting, cancellationToken).ConfigureAwait(false);
+            await ReadAsync(journal, isTruncated, census, order, waiting, cancellationToken).ConfigureAwait(false);
         if (!_hasEvents)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The book has no events in the scope of tenant '{scope.Tenant}'. Check the name, which is case-sensitive. Commands that " +
@@ -54,7 +55,7 @@ internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<Reco
         foreach (var (index, (line, inRecord, share)) in lines.Index())
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var whole = census.WithTransaction(line, share, inRecord);
+            var whole = census.WithTransaction(line.Order is null ? line : order.WithOrder(line, share), share, inRecord);
             whole = whole with
             {
                 LacksEvents = whole.LacksEvents && _isFiltered, // otherwise the gaps say what is missing
@@ -65,7 +66,8 @@ internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<Reco
     }
 
     private async Task ReadAsync(
-        StoredJournal journal, bool isTruncated, TransactionCensus census, WaitingLines waiting, CancellationToken cancellationToken)
+        StoredJournal journal, bool isTruncated, TransactionCensus census, ExportOrder order, WaitingLines waiting,
+        CancellationToken cancellationToken)
     {
         var remains = await journal.LacksEventsAsync(cancellationToken).ConfigureAwait(false)
             ? await TenantRemains.OpenAsync(book, journal, scope, cancellationToken).ConfigureAwait(false)
@@ -86,7 +88,9 @@ internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<Reco
             var filter = remains is not null ? null : _timers.HasPending ? withEnds : own;
             if (await cursor.ReadAsync(range.End, 1, withCopies: true, filter, cancellationToken).ConfigureAwait(false) is { } batch)
             {
-                census.Add(new SharePage(cursor.Shares, batch.Next.Value, IsLast: false, isTruncated));
+                var page = new SharePage(cursor.Shares, batch.Next.Value, IsLast: false, isTruncated);
+                census.Add(page);
+                order.Add(journal.Partition, page);
                 await AddAsync(batch, cursor, remains, waiting, cancellationToken).ConfigureAwait(false);
             }
             else if (!await cursor.WaitAsync(cancellationToken).ConfigureAwait(false))
@@ -148,7 +152,7 @@ internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<Reco
         if (isOwn || (_timers.HasPending && recorded.Type == EngineEvents.Ended))
             _timers.Add(recorded);
         if (isWanted)
-            waiting.Add(new WaitingLine(EventJson.Of(recorded), inRecord, share));
+            waiting.Add(new WaitingLine(Remains.Are(recorded) ? EventJson.Of(recorded) : EventJson.WithPlace(recorded), inRecord, share));
     }
 
     /// <summary>Erasures that 0.2.0 recorded have no tenant in their metadata.</summary>
