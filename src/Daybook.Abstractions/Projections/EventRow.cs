@@ -5,7 +5,10 @@ namespace Daybook.Projections;
 internal sealed record EventRow
 {
     /// <summary>The columns in the order of the table, which is that of the properties. The first four are the key.</summary>
-    public const string Columns =
+    public const string Columns = $"{FirstColumns}, sequence";
+
+    /// <summary>The columns that tables of 0.4.0 have, and that it writes after a rollback.</summary>
+    public const string FirstColumns =
         "partition, position, stream, version, type, time, tenant, command_id, transaction_id, correlation_id, causation_id, tags, body";
 
     public required Position Position { get; init; }
@@ -34,6 +37,9 @@ internal sealed record EventRow
 
     /// <summary>JSON in UTF-8; null if the event has no JSON form.</summary>
     public required byte[]? Body { get; init; }
+
+    /// <summary>Sorts in the book's order by record; null for an event from below level 0.5.0.</summary>
+    public required string? Sequence { get; init; }
 
     /// <summary>The value of the row's <see cref="TableMark.OfType"/> mark.</summary>
     public required string Omitted { get; init; }

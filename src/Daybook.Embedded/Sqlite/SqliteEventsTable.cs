@@ -8,12 +8,13 @@ internal static class SqliteEventsTable
 {
     private const string Table = "projection_events";
     private const string MarksTable = "daybook_event_marks";
-    private const string Values = "?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13";
+    private const string Values = "?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14";
 
     private static readonly (string Name, string Definition)[] s_indexes =
     [
         ("stream", "(stream, version)"), ("time", "(time)"), ("type", "(type, time)"), ("command", "(command_id)"),
         ("correlation", "(correlation_id) WHERE correlation_id IS NOT NULL"), ("tenant", "(tenant, time) WHERE tenant IS NOT NULL"),
+        ("sequence", "(sequence)"),
     ];
 
     internal static bool Exists(SqliteSession session) =>
@@ -28,7 +29,7 @@ internal static class SqliteEventsTable
             CREATE TABLE {Table} (
                 partition INTEGER NOT NULL, position INTEGER NOT NULL, stream TEXT NOT NULL, version INTEGER NOT NULL, type TEXT NOT NULL,
                 time TEXT NOT NULL, tenant TEXT, command_id TEXT NOT NULL, transaction_id TEXT NOT NULL, correlation_id TEXT,
-                causation_id TEXT, tags TEXT, body TEXT, PRIMARY KEY (partition, position, stream, version)
+                causation_id TEXT, tags TEXT, body TEXT, sequence TEXT, PRIMARY KEY (partition, position, stream, version)
             ) STRICT
             """);
         foreach (var (name, definition) in s_indexes)
@@ -36,6 +37,13 @@ internal static class SqliteEventsTable
         session.Execute(
             $"CREATE TABLE {MarksTable} (partition INTEGER, kind TEXT, name TEXT, value TEXT, " +
             "PRIMARY KEY (partition, kind, name, value)) STRICT, WITHOUT ROWID");
+    }
+
+    /// <summary>Adds the column that a table of 0.4.0 lacks, unless it exists. It is null in all rows which that release writes.</summary>
+    internal static void AddSequence(SqliteSession session)
+    {
+        if (session.Scalar($"SELECT count(*) FROM pragma_table_info('{Table}') WHERE name = 'sequence'") == 0)
+            session.Execute($"ALTER TABLE {Table} ADD COLUMN sequence TEXT");
     }
 
     internal static void Insert(SqliteSession session, IEnumerable<EventRow> rows)
@@ -101,5 +109,5 @@ internal static class SqliteEventsTable
         .Bind(1, row.Position.Partition.Value).Bind(2, row.Position.Offset.Value).Bind(3, row.Stream).Bind(4, row.Version)
         .Bind(5, row.Type).Bind(6, row.Time.ToString("yyyy-MM-dd HH:mm:ss.ffffff", CultureInfo.InvariantCulture))
         .BindOrNull(7, row.Tenant).Bind(8, row.CommandId.ToString()).Bind(9, row.TransactionId).BindOrNull(10, row.CorrelationId)
-        .BindOrNull(11, row.CausationId).BindOrNull(12, row.Tags).BindOrNull(13, row.Body);
+        .BindOrNull(11, row.CausationId).BindOrNull(12, row.Tags).BindOrNull(13, row.Body).BindOrNull(14, row.Sequence);
 }

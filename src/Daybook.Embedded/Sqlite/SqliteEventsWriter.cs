@@ -20,6 +20,7 @@ internal sealed class SqliteEventsWriter(SqliteDatabase database, ProjectionId p
                     Rewind(scope.Session);
                     SqliteEventsTable.CreateEmpty(scope.Session);
                 }
+                SqliteEventsTable.AddSequence(scope.Session);
                 return Claim(scope.Session, partition, epoch);
             },
             cancellationToken);

@@ -69,7 +69,7 @@ internal sealed class PostgresEventRows(PostgresDatabase database, EventsTarget 
         var same = EventRow.Columns.Split(", ").Select((name, at) => $"given.{name} {(at < 4 ? "=" : "is not distinct from")} t.{name}");
         var delete = EventsTarget.WithRows(
             $"""
-            delete from {target.Table} t where partition = $14 and position >= $15 and position < $16
+            delete from {target.Table} t where partition = $15 and position >= $16 and position < $17
             and not exists (select from {EventsTarget.Given} where {string.Join(" and ", same)})
             """,
             revision.Rows);

@@ -61,6 +61,9 @@ internal interface IProjectionTarget
     /// <summary>A fingerprint of the code's visible shape; when it changes, the version must change too.</summary>
     string Shape { get; }
 
+    /// <summary>Adapts tables that an earlier release has created.</summary>
+    ValueTask UpgradeAsync(NpgsqlConnection connection, CancellationToken cancellationToken) => default;
+
     /// <inheritdoc cref="ProjectionAttribute.ServePreviousVersion"/>
     bool ServesPrevious => false;
 

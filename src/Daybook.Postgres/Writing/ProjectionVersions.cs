@@ -20,6 +20,7 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
     {
         if (await CheckAsync(connection, target, cancellationToken).ConfigureAwait(false) == Found.Made)
         {
+            await target.UpgradeAsync(connection, cancellationToken).ConfigureAwait(false);
             await ReplaceCutViewAsync(connection, target, cancellationToken).ConfigureAwait(false);
             return;
         }

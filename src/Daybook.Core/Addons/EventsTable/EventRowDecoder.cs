@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Projections;
 
@@ -37,6 +38,7 @@ internal sealed class EventRowDecoder(CurrentModel models) : IEventDecoder
             CausationId = metadata.CausationId is { } causation ? Storable(causation) : null,
             Tags = recorded.Tags is { } tags ? JsonOf(tags) : null,
             Body = bodies.Of(recorded),
+            Sequence = recorded.Sequence.IsStored ? OrderKey.Of(recorded).ToString(recorded.Rank) : null,
             Omitted = bodies.OmittedOf(recorded.Type),
             PreparedIn = metadata.Origin.PreparedIn,
         };
