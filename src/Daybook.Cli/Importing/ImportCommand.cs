@@ -13,8 +13,6 @@ internal static class ImportCommand
 {
     private const int Equal = 0;
     private const int Found = 1;
-    private const int MostDifferences = 10;
-    private const string Headline = "stream\tevents in Marten\tevents in the book\tchecksum in Marten\tchecksum in the book";
 
     public static Command Create()
     {
@@ -33,17 +31,21 @@ internal static class ImportCommand
         var (placement, unmatched) = (BookLayout.PlacementOption("spread"), BookLayout.UnmatchedOption());
         var report = new Option<string?>("--report") { HelpName = "FILE",
             Description = "A file for the event counts and checksums of each stream, in Marten and in the book." };
+        var reacts = new Option<bool>("--with-side-effects")
+        {
+            Description = "Let the reactions and outlets that the book already has handle the copied events as new ones.",
+        };
         var marten = new Command("marten", "Copy a Marten event store into a closed book. Run it again to resume or to copy new events. " +
             "Exits with 1 if the two differ, or if it created the mapping file.")
         {
-            from, schema, map, data, partitions, placement, unmatched, report,
+            from, schema, map, data, partitions, placement, unmatched, report, reacts,
         };
         marten.SetAction((words, _) => RunAsync(
             new MartenSource(PostgresAddress.Parse(words.GetRequiredValue(from)), words.GetRequiredValue(schema)),
             words.GetRequiredValue(map),
             new BookTarget(AddressOf(words.GetRequiredValue(data)),
                 new BookLayout(words.GetValue(partitions), words.GetValue(placement) ?? PlacementRule.Spread),
-                words.GetValue(placement), words.GetValue(unmatched), words.GetValue(report)),
+                words.GetValue(placement), words.GetValue(unmatched), words.GetValue(report), words.GetValue(reacts)),
             words));
         return new Command("import", "Copy events into a book.") { JsonLinesCommand.Create(), marten };
     }
@@ -67,7 +69,7 @@ internal static class ImportCommand
             await map.CheckAsync(store).ConfigureAwait(false);
             using var streams = new TemporaryMap<CopiedStream>();
             await CopyAsync(store, map, to, streams, words).ConfigureAwait(false);
-            return await CompareAsync(streams, to, words).ConfigureAwait(false);
+            return await CompareAsync(store, streams, to, words).ConfigureAwait(false);
         }
         catch (Exception error) when (error is NpgsqlException or ArgumentException or FormatException)
         {
@@ -91,19 +93,26 @@ internal static class ImportCommand
         MartenStore store, ImportMap map, BookTarget to, TemporaryMap<CopiedStream> streams, ParseResult words)
     {
         var output = words.InvocationConfiguration.Output;
-        if (await TargetBook.ReadLayoutAsync(to.Address).ConfigureAwait(false) is { } existing)
+        var existing = await TargetBook.ReadLayoutAsync(to.Address).ConfigureAwait(false);
+        if (existing is not null)
             existing.ExpectPlacement(to.GivenPlacement);
         else if (!to.AllowsUnmatched)
             await StoredBook.CheckPlacementAsync(PlacementRule.Spread, to.Layout.Placement, store.ReadStreamsAsync().Select(map.NameOf))
                 .ConfigureAwait(false);
-        await using var book = await TargetBook.OpenAsync(to.Address, to.Layout).ConfigureAwait(false);
-        using var there = new TemporaryMap<StreamTally>();
-        await CountAsync(book, there, words).ConfigureAwait(false);
+        using var before = new MartenCheck(isByTenant: false);
+        await using (var open = await TargetBook.OpenAsync(to.Address, to.Layout).ConfigureAwait(false))
+        {
+            await before.CountAsync(open, _ => false, words.InvocationConfiguration.Error).ConfigureAwait(false);
+            await MartenImport.RequireNoSkippedAsync(store, open).ConfigureAwait(false);
+        }
+        await using var book = await (existing ?? to.Layout).ApplyTo(to.Address.Choose()).Setup.OpenForImportAsync(default)
+            .ConfigureAwait(false);
+        var asHistory = !to.Reacts && await book.HasReactionsAsync(default).ConfigureAwait(false);
         var total = ProgressBar.IsShown(words) ? await store.CountAsync().ConfigureAwait(false) : 0; // the import needs the connection
         var (import, copied) = await ProgressBar.RunAsync(words, "events", () => Task.FromResult(total), async meter =>
         {
-            var running = new MartenImport(store, map, book, streams, meter, ProgressBar.IsShown(words) ? TextWriter.Null : output);
-            return (running, await running.RunAsync(there).ConfigureAwait(false));
+            var running = new MartenImport(store, map, streams, meter, ProgressBar.IsShown(words) ? TextWriter.Null : output);
+            return (running, await running.RunAsync(book, before.There, asHistory).ConfigureAwait(false));
         }).ConfigureAwait(false);
         var archived = await store.ArchivedAsync().ConfigureAwait(false);
         await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
@@ -113,38 +122,16 @@ internal static class ImportCommand
     }
 
     /// <summary>Opens the book again, so that what is compared comes from its journals.</summary>
-    private static async Task<int> CompareAsync(TemporaryMap<CopiedStream> streams, BookTarget to, ParseResult words)
+    private static async Task<int> CompareAsync(MartenStore store, TemporaryMap<CopiedStream> streams, BookTarget to, ParseResult words)
     {
         await using var book = await TargetBook.OpenAsync(to.Address, to.Layout).ConfigureAwait(false);
-        using var there = new TemporaryMap<StreamTally>();
-        await CountAsync(book, there, words).ConfigureAwait(false);
-        var lines = streams.InOrder().Select(s => (s.Key, Marten: s.Value.Tally, Book: there[s.Key] ?? default));
-        if (to.Report is { } report)
-            await File.WriteAllLinesAsync(report, lines.Select(l => Line(l.Key, l.Marten, l.Book)).Prepend(Headline)).ConfigureAwait(false);
-        var (output, all, different) = (words.InvocationConfiguration.Output, 0L, 0L);
-        foreach (var (stream, marten, copy) in lines)
-        {
-            all++;
-            if (marten != copy && different++ < MostDifferences)
-                await LineWriter.KeepingLayout(output).WriteLineAsync($"differs: {Line(stream, marten, copy)}").ConfigureAwait(false);
-        }
-        await output.WriteLineAsync(different == 0
-            ? string.Create(CultureInfo.InvariantCulture,
-                $"All {all:N0} streams have the same events on both sides, by count and checksum.")
-            : string.Create(CultureInfo.InvariantCulture, $"{different:N0} of {all:N0} streams differ."))
-            .ConfigureAwait(false);
-        return different == 0 ? Equal : Found;
+        using var check = new MartenCheck(await store.NumbersByTenantAsync().ConfigureAwait(false));
+        await check.CountAsync(book, stream => streams[stream] is not null, words.InvocationConfiguration.Error).ConfigureAwait(false);
+        return await check.CompareAsync(streams, to.Report, words.InvocationConfiguration.Output).ConfigureAwait(false) ? Equal : Found;
     }
-
-    private static Task<long> CountAsync(TargetBook book, TemporaryMap<StreamTally> tallies, ParseResult words) => ProgressLines.RunAsync(
-        words.InvocationConfiguration.Error, "events of the book", count: null, meter => StreamTally.CountAsync(book, tallies, meter));
-
-    private static string Line(string stream, StreamTally marten, StreamTally book) =>
-        string.Create(CultureInfo.InvariantCulture,
-            $"{stream}\t{marten.Events}\t{book.Events}\t{marten.Checksum:x32}\t{book.Checksum:x32}");
 
     private sealed record MartenSource(PostgresAddress Database, string Schema);
 
     private sealed record BookTarget(
-        BookAddress.Stored Address, BookLayout Layout, PlacementRule? GivenPlacement, bool AllowsUnmatched, string? Report);
+        BookAddress.Stored Address, BookLayout Layout, PlacementRule? GivenPlacement, bool AllowsUnmatched, string? Report, bool Reacts);
 }

@@ -16,6 +16,8 @@ internal sealed record MartenEvent(long Sequence, Guid Id, MartenStream Stream, 
 
     public string? User { get; init; }
 
+    public bool IsArchived { get; init; }
+
     /// <summary>The headers as a JSON object; null for none.</summary>
     public string? Headers { get; init; }
 }

@@ -1,28 +1,22 @@
 using System.Globalization;
 using System.Text.Json;
+using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Diagnostics;
 
 namespace Daybook.Cli.Importing;
 
 /// <summary>
-/// Appends the events of a Marten store to a book in the order of their numbers, so each stream and each partition has them in that order.
+/// Appends the events of a Marten store to a book in the order of their numbers, and with their times.
 /// What the book has already is compared and not appended again; no other record of its progress exists.
 /// </summary>
 internal sealed class MartenImport(
-    MartenStore store, ImportMap map, TargetBook book, TemporaryMap<CopiedStream> streams, ProgressMeter meter, TextWriter output)
+    MartenStore store, ImportMap map, TemporaryMap<CopiedStream> streams, ProgressMeter meter, TextWriter output)
 {
-    /// <summary>When Marten appended the event, as a header; the book's own time is that of the import.</summary>
-    public const string TimeHeader = "marten-time";
-
-    /// <summary>Marten's user name, as a header.</summary>
-    public const string UserHeader = "marten-user";
-
-    private const int InFlight = 1000;
-    private const int BytesInFlight = 8 << 20;
     private const int ReportEvery = 10_000;
 
-    private readonly Queue<(MartenEvent Event, Task<Outcome> Append)> _appending = new();
-    private long _appendingBytes;
+    private MartenEvent? _current;
+    private long _appended;
 
     /// <summary>How many events were read from Marten.</summary>
     public long Events { get; private set; }
@@ -31,35 +25,26 @@ internal sealed class MartenImport(
     public long Streams { get; private set; }
 
     /// <summary>Copies what the book does not have.</summary>
+    /// <param name="book">The book, opened for an import.</param>
     /// <param name="there">The streams of the book.</param>
+    /// <param name="asHistory">Whether reactions and outlets that start with new events skip these.</param>
     /// <returns>How many events were appended.</returns>
     /// <exception cref="DaybookException">An event cannot be copied, or the book has other events in a stream.</exception>
-    public async Task<long> RunAsync(TemporaryMap<StreamTally> there)
+    public async Task<long> RunAsync(StoredBook book, TemporaryMap<MartenTally> there, bool asHistory)
     {
-        await RequireNoSkippedAsync().ConfigureAwait(false);
-        var appended = 0L;
-        await foreach (var e in store.ReadAsync().ConfigureAwait(false))
+        try
         {
-            if (Take(e, there) is { } append)
-            {
-                _appending.Enqueue((e, append));
-                _appendingBytes += SizeOf(e);
-                appended++;
-            }
-            while (_appending.Count == InFlight || _appendingBytes > BytesInFlight)
-                await CheckOldestAsync().ConfigureAwait(false);
-            meter.Add();
-            if (++Events % ReportEvery == 0)
-                await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{Events:N0} events read, {appended:N0} copied."))
-                    .ConfigureAwait(false);
+            await book.ImportAsync([], MissingAsync(there), asHistory, CancellationToken.None).ConfigureAwait(false);
+            return _appended;
         }
-        while (_appending.Count > 0)
-            await CheckOldestAsync().ConfigureAwait(false);
-        return appended;
+        catch (DaybookException error) when (_current is not null)
+        {
+            throw NotCopied(_current, error);
+        }
     }
 
     /// <summary>An earlier run may have copied an event that is skipped now, and a book cannot take an event back.</summary>
-    private async Task RequireNoSkippedAsync()
+    public static async Task RequireNoSkippedAsync(MartenStore store, TargetBook book)
     {
         if (await store.SkippedAsync().ConfigureAwait(false) is not { Count: > 0 } skipped)
             return;
@@ -72,56 +57,46 @@ internal sealed class MartenImport(
         }
     }
 
-    /// <returns>The append; null when the book has the event.</returns>
-    private Task<Outcome>? Take(MartenEvent e, TemporaryMap<StreamTally> there)
+    private async IAsyncEnumerable<(IReadOnlyList<RecordedEvent>, PartitionId?)> MissingAsync(TemporaryMap<MartenTally> there)
     {
-        try
+        await foreach (var e in store.ReadAsync().ConfigureAwait(false))
         {
-            var (stream, type, metadata) = (map.NameOf(e.Stream), map.Events[e.Type], MetadataOf(e));
-            var copied = (streams[stream.Value] ?? new CopiedStream(e.Stream, 0, default))
-                .With(e, known => known.With(type, e.Json, metadata));
-            streams[stream.Value] = copied;
-            Streams += copied.Tally.Events == 1 ? 1 : 0;
-            var found = there[stream.Value] ?? default;
-            if (copied.Tally.Events < found.Events)
-                return null;
-            if (copied.Tally.Events > found.Events)
-                return book.Book.Streams.AppendAsync(
-                    stream, ExpectedVersion.Exactly(new StreamVersion(copied.Tally.Events - 1)), new[] { new EventData(type, e.Json) },
-                    new CommandId(e.Id), metadata).AsTask();
-            return copied.Tally == found ? null : throw new DaybookException(ErrorCode.VersionMismatch,
+            if (Take(_current = e, there) is { } missing)
+            {
+                yield return ([missing], null);
+                _appended++;
+            }
+            _current = null;
+            meter.Add();
+            if (++Events % ReportEvery == 0)
+                await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{Events:N0} events read, {_appended:N0} copied."))
+                    .ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>The event to append; null when the book has it.</returns>
+    private RecordedEvent? Take(MartenEvent e, TemporaryMap<MartenTally> there)
+    {
+        var stream = map.NameOf(e.Stream);
+        var copied = streams[stream.Value] ?? new CopiedStream(e.Stream, 0, default);
+        var version = copied.Tally.Content.Events + 1;
+        var recorded = new RecordedEvent(stream, new StreamVersion(version), default, map.Events[e.Type], e.Json, MetadataOf(e));
+        EventJson.Check(recorded);
+        streams[stream.Value] = copied = copied.With(e, recorded);
+        Streams += version == 1 ? 1 : 0;
+        var found = there[stream.Value]?.Content ?? default;
+        if (version == found.Events && copied.Tally.Content != found)
+            throw new DaybookException(ErrorCode.VersionMismatch,
                 $"the stream '{stream}' of the book has other events. Import into a new book, or with the mapping file of the first " +
                 "import.");
-        }
-        catch (DaybookException error)
-        {
-            throw NotCopied(e, error);
-        }
+        return version > found.Events ? recorded : null;
     }
 
-    private async Task CheckOldestAsync()
+    private static EventMetadata MetadataOf(MartenEvent e)
     {
-        var (e, append) = _appending.Dequeue();
-        _appendingBytes -= SizeOf(e);
-        try
-        {
-            if (await append.ConfigureAwait(false) is not Outcome.Accepted and var other)
-                throw new DaybookException(ErrorCode.VersionMismatch,
-                    $"the book returned {other}. Run the same command again to resume.");
-        }
-        catch (DaybookException error)
-        {
-            throw NotCopied(e, error);
-        }
-    }
-
-    private static int SizeOf(MartenEvent e) => e.Json.Length + (e.Headers?.Length ?? 0);
-
-    private static CommandOptions MetadataOf(MartenEvent e)
-    {
-        var headers = new Dictionary<string, string> { [TimeHeader] = e.Time.ToString("O", CultureInfo.InvariantCulture) };
+        var headers = new Dictionary<string, string> { [MartenTally.Time] = e.Time.ToString("O", CultureInfo.InvariantCulture) };
         if (e.User is not null)
-            headers[UserHeader] = e.User;
+            headers[MartenTally.User] = e.User;
         if (e.Headers is not (null or "null"))
         {
             using var json = JsonDocument.Parse(e.Headers, new JsonDocumentOptions { MaxDepth = e.Headers.Length });
@@ -129,8 +104,14 @@ internal sealed class MartenImport(
                 headers[header.Name] = header.Value.ValueKind == JsonValueKind.String ? header.Value.GetString()!
                     : header.Value.GetRawText();
         }
-        return new CommandOptions { CausationId = e.CausationId, CorrelationId = e.CorrelationId, Tenant = e.Stream.Tenant,
-            Headers = headers };
+        headers[MartenTally.Sequence] = e.Sequence.ToString(CultureInfo.InvariantCulture);
+        if (e.IsArchived)
+            headers[MartenTally.Archived] = "true";
+        return new EventMetadata
+        {
+            CommandId = new CommandId(e.Id), Time = e.Time, CausationId = e.CausationId, CorrelationId = e.CorrelationId,
+            Tenant = e.Stream.Tenant, Headers = headers,
+        };
     }
 
     private static DaybookException NotCopied(MartenEvent e, DaybookException error) => new(error.Code, string.Create(
@@ -142,10 +123,10 @@ internal sealed class MartenImport(
 /// <param name="Stream">The stream in Marten.</param>
 /// <param name="Version">The version of its last event there.</param>
 /// <param name="Tally">The events so far, as they are in the book.</param>
-internal readonly record struct CopiedStream(MartenStream Stream, long Version, StreamTally Tally)
+internal readonly record struct CopiedStream(MartenStream Stream, long Version, MartenTally Tally)
 {
     /// <exception cref="DaybookException">The event is of another stream, or is older than the last one.</exception>
-    public CopiedStream With(MartenEvent e, Func<StreamTally, StreamTally> counted)
+    public CopiedStream With(MartenEvent e, RecordedEvent recorded)
     {
         if (e.Stream != Stream)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -153,6 +134,6 @@ internal readonly record struct CopiedStream(MartenStream Stream, long Version, 
                 "Put {tenant} into the names of streams in the mapping file, or give each aggregate a name of its own.");
         if (e.Version <= Version && e.Version != 1) // an archived stream may have been started again
             throw new DaybookException(ErrorCode.Corrupted, $"its number is higher than that of version {Version}.");
-        return new CopiedStream(Stream, e.Version, counted(Tally));
+        return new CopiedStream(Stream, e.Version, Tally.With(recorded));
     }
 }

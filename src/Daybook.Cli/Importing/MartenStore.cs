@@ -1,6 +1,7 @@
 using System.Data;
 using System.Runtime.CompilerServices;
 using Daybook.Postgres.Schema;
+using Daybook.Scheduling;
 using Npgsql;
 
 namespace Daybook.Cli.Importing;
@@ -11,6 +12,9 @@ internal sealed class MartenStore : IAsyncDisposable
     private const string DefaultTenant = "*DEFAULT*";
     private const string Tombstone = "tombstone"; // stands for a number that was drawn for an append that failed
 
+    /// <summary>How long Marten's own readers wait at a gap.</summary>
+    private static readonly TimeSpan s_gapPatience = TimeSpan.FromSeconds(3);
+
     private readonly NpgsqlDataSource _source;
     private readonly NpgsqlConnection _connection;
     private readonly MartenTables _tables;
@@ -18,7 +22,10 @@ internal sealed class MartenStore : IAsyncDisposable
     private MartenStore(NpgsqlDataSource source, NpgsqlConnection connection, MartenTables tables) =>
         (_source, _connection, _tables) = (source, connection, tables);
 
-    private string IsCopied => $"e.type <> '{Tombstone}' and not {_tables.IsSkipped}";
+    private string IsCopied => $"e.type <> '{Tombstone}' and not {_tables.IsSkipped} and e.seq_id <= {Last}";
+
+    /// <summary>The number of the last event to copy.</summary>
+    private long Last { get; init; }
 
     /// <summary>Opens a store.</summary>
     /// <param name="connectionString">The Npgsql connection string.</param>
@@ -30,10 +37,12 @@ internal sealed class MartenStore : IAsyncDisposable
         try
         {
             var connection = await source.OpenConnectionAsync().ConfigureAwait(false);
+            var tables = await MartenTables.ReadAsync(connection, schema).ConfigureAwait(false);
+            var last = await FindLastAsync(connection, tables).ConfigureAwait(false);
             await using (var begin = new NpgsqlCommand("begin isolation level repeatable read read only", connection))
                 await begin.ExecuteNonQueryAsync().ConfigureAwait(false);
             await connection.ExecuteAsync(ServerTimeouts.Lift, CancellationToken.None).ConfigureAwait(false);
-            return new MartenStore(source, connection, await MartenTables.ReadAsync(connection, schema).ConfigureAwait(false));
+            return new MartenStore(source, connection, tables) { Last = last };
         }
         catch
         {
@@ -80,6 +89,11 @@ internal sealed class MartenStore : IAsyncDisposable
         (await TextsAsync($"{_tables.TagTables} union all select 'tags' from {_tables.Events} e where {_tables.HasTags} limit 1")
             .ConfigureAwait(false)).Count > 0;
 
+    /// <summary>Whether each tenant has its own sequence of numbers, so that there is no order among tenants.</summary>
+    public async Task<bool> NumbersByTenantAsync() => (await TextsAsync(
+        $"select '' from (select seq_id from {_tables.Events} order by 1 limit 1000) e having count(*) > count(distinct seq_id)")
+        .ConfigureAwait(false)).Count > 0;
+
     /// <summary>How many events there are to copy.</summary>
     public async Task<long> CountAsync()
     {
@@ -112,6 +126,21 @@ internal sealed class MartenStore : IAsyncDisposable
         await _source.DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>A recent gap in the numbers may be an append in flight. The next run could only copy it out of order.</summary>
+    private static async Task<long> FindLastAsync(NpgsqlConnection connection, MartenTables tables)
+    {
+        await using var command = new NpgsqlCommand(
+            $"""
+            select coalesce(max(seq_id), 0), (max(seq_id) - min(seq_id) >= count(*) and max(timestamp) > now() - interval '1 min') is true
+            from (select seq_id, timestamp from {tables.Events} order by 1 desc limit 10000) e
+            """, connection) { CommandTimeout = 0 };
+        await using var row = await command.ExecuteReaderAsync().ConfigureAwait(false);
+        await row.ReadAsync().ConfigureAwait(false);
+        if (row.GetBoolean(1))
+            await Scheduler.ThreadPool.DelayAsync(s_gapPatience, TimeProvider.System, CancellationToken.None).ConfigureAwait(false);
+        return row.GetInt64(0);
+    }
+
     // In the order of the columns, which sequential access demands.
     private static MartenEvent Event(NpgsqlDataReader row)
     {
@@ -124,6 +153,7 @@ internal sealed class MartenStore : IAsyncDisposable
         return new MartenEvent(sequence, id, stream, version, type, row.GetFieldValue<byte[]>(8), row.GetFieldValue<DateTimeOffset>(9))
         {
             CausationId = Text(row, 10), CorrelationId = Text(row, 11), User = Text(row, 12), Headers = Text(row, 13),
+            IsArchived = row.GetBoolean(14),
         };
     }
 

@@ -30,23 +30,6 @@ internal readonly record struct StreamTally(long Events, UInt128 Checksum)
         return new StreamTally(Events + 1, BinaryPrimitives.ReadUInt128BigEndian(sum));
     }
 
-    /// <summary>Counts all events of a book into an empty map.</summary>
-    public static async Task<long> CountAsync(TargetBook book, TemporaryMap<StreamTally> tallies, ProgressMeter meter)
-    {
-        await foreach (var recorded in book.ReadAsync().ConfigureAwait(false))
-        {
-            var metadata = new CommandOptions
-            {
-                CausationId = recorded.Metadata.CausationId, CorrelationId = recorded.Metadata.CorrelationId,
-                Tenant = recorded.Metadata.Tenant, Headers = recorded.Metadata.Headers,
-            };
-            var before = tallies[recorded.Stream.Value] ?? default;
-            tallies[recorded.Stream.Value] = before.With(recorded.Type, recorded.Data.Span, metadata);
-            meter.Add();
-        }
-        return meter.Done;
-    }
-
     private static void Add(IncrementalHash hash, ReadOnlySpan<byte> part)
     {
         Span<byte> length = stackalloc byte[4];

@@ -24,10 +24,10 @@ internal sealed class TargetBook : IAsyncDisposable
     public static Task<BookLayout?> ReadLayoutAsync(BookAddress.Stored address) =>
         address is BookAddress.InFolder { Folder: var folder } ? BookFolder.ReadLayoutAsync(folder) : LayoutOfUnusedAsync(address);
 
-    /// <summary>All stored events, those of the engine included, partition by partition.</summary>
-    public IAsyncEnumerable<RecordedEvent> ReadAsync() => Book.Partitions.ToAsyncEnumerable()
-        .SelectMany(each => Book.Streams.ReadAllAsync(filter: new EventFilter { Partition = each.Partition, IncludesEngineEvents = true }))
-        .Select(stored => stored.Recorded);
+    /// <summary>All stored events, those of the engine included, in the book's order.</summary>
+    public IAsyncEnumerable<RecordedEvent> ReadAsync() => Book.Streams
+        .ReadTransactionsAsync(filter: new EventFilter { IncludesEngineEvents = true })
+        .SelectMany(command => command.Events).Select(stored => stored.Recorded);
 
     public ValueTask DisposeAsync() => Book.DisposeAsync();
 

@@ -19,7 +19,8 @@ public sealed class TemporaryCollectionTests
             if (random.Next(4) == 0 && expected.Remove(key))
                 map[key] = null;
             else
-                map[key] = expected[key] = new CopiedStream(new(null, key, ""), step, new(step, UInt128.MaxValue - (uint)step));
+                map[key] = expected[key] = new CopiedStream(new(null, key, ""), step,
+                    new(new(step, UInt128.MaxValue - (uint)step), step, IsArchived: true));
         }
 
         Assert.Equal(expected.Select(each => (each.Key, each.Value)), map.InOrder());

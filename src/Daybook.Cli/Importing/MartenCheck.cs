@@ -1,0 +1,82 @@
+using System.Globalization;
+using Daybook.Cli.Books;
+using Daybook.Cli.Progress;
+using Daybook.Cli.Reports;
+
+namespace Daybook.Cli.Importing;
+
+/// <summary>Compares a book with what was read from Marten: the events, their times, their order, and which streams are archived.</summary>
+/// <param name="isByTenant">Whether Marten orders only the events of each tenant.</param>
+internal sealed class MartenCheck(bool isByTenant) : IDisposable
+{
+    private const int MostDifferences = 10;
+    private const string Headline = "stream\tevents in Marten\tevents in the book\tchecksum in Marten\tchecksum in the book";
+    private const string Remedy = "All events are copied. To correct this, stop Marten's writers and import into a new book.";
+
+    private readonly Dictionary<string, long> _greatest = [];
+    private long _misplaced;
+
+    /// <summary>The streams of the book.</summary>
+    public TemporaryMap<MartenTally> There { get; } = new();
+
+    /// <summary>Reads the book. Call it once, before anything else.</summary>
+    /// <param name="book">The book.</param>
+    /// <param name="isOrdered">Selects the streams whose order is checked. The book may have those of other stores too.</param>
+    /// <param name="progress">Receives progress reports.</param>
+    public Task CountAsync(TargetBook book, Func<string, bool> isOrdered, TextWriter progress) =>
+        ProgressLines.RunAsync(progress, "events of the book", count: null, async meter =>
+        {
+            await foreach (var e in book.ReadAsync().ConfigureAwait(false))
+            {
+                There[e.Stream.Value] = (There[e.Stream.Value] ?? default).With(e);
+                if (MartenTally.SequenceOf(e.Metadata) is { } number && isOrdered(e.Stream.Value))
+                    NoteNumber(isByTenant ? e.Metadata.Tenant ?? "" : "", number);
+                meter.Add();
+            }
+            return meter.Done;
+        });
+
+    /// <returns>Whether both sides are equal.</returns>
+    public async Task<bool> CompareAsync(TemporaryMap<CopiedStream> streams, string? report, TextWriter output)
+    {
+        var lines = streams.InOrder().Select(s => (s.Key, Marten: s.Value.Tally, Book: There[s.Key] ?? default));
+        if (report is not null)
+            await File.WriteAllLinesAsync(report, lines.Select(l => Line(l.Key, l.Marten.Content, l.Book.Content)).Prepend(Headline))
+                .ConfigureAwait(false);
+        var (all, different, hasSameEvents) = (0L, 0L, true);
+        foreach (var (stream, marten, copy) in lines)
+        {
+            (all, hasSameEvents) = (all + 1, hasSameEvents && marten.Content == copy.Content);
+            if (marten != copy && different++ < MostDifferences)
+                await LineWriter.KeepingLayout(output).WriteLineAsync($"differs: {Difference(stream, marten, copy)}").ConfigureAwait(false);
+        }
+        if (_misplaced > 0)
+            await output.WriteLineAsync($"The book has {Plural.Of(_misplaced, "event")} later than in Marten's order.")
+                .ConfigureAwait(false);
+        await output.WriteLineAsync(different + _misplaced == 0
+            ? string.Create(CultureInfo.InvariantCulture,
+                $"All {all:N0} streams have the same events on both sides, by count and checksum. Times, order and archiving agree.")
+            : string.Create(CultureInfo.InvariantCulture, $"{different:N0} of {all:N0} streams differ. {(hasSameEvents ? Remedy : "")}")
+                .TrimEnd()).ConfigureAwait(false);
+        return different + _misplaced == 0;
+    }
+
+    public void Dispose() => There.Dispose();
+
+    private static string Difference(string stream, MartenTally marten, MartenTally book) =>
+        marten.Content != book.Content ? Line(stream, marten.Content, book.Content)
+        : marten.History != book.History ? $"{stream}\thas other times or numbers, as after an import by a release before 0.5.0"
+        : $"{stream}\twas {(marten.IsArchived ? "archived" : "unarchived")} in Marten after its last event was copied";
+
+    private static string Line(string stream, StreamTally marten, StreamTally book) =>
+        string.Create(CultureInfo.InvariantCulture,
+            $"{stream}\t{marten.Events}\t{book.Events}\t{marten.Checksum:x32}\t{book.Checksum:x32}");
+
+    private void NoteNumber(string sequence, long number)
+    {
+        if (number < _greatest.GetValueOrDefault(sequence))
+            _misplaced++;
+        else
+            _greatest[sequence] = number;
+    }
+}
