@@ -3,15 +3,16 @@ using Daybook.Reactions;
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>Counts the attempts of the reactions in a scenario, and stops those that feed themselves. Safe for many threads.</summary>
-/// <param name="head">Gets the end of the journal.</param>
-internal sealed class Deliveries(Func<JournalOffset> head)
+/// <param name="head">Gets the end of a journal.</param>
+internal sealed class Deliveries(Func<PartitionId, JournalOffset> head)
 {
     /// <summary>A round handles the events that the previous one has caused.</summary>
     public const int MostRounds = 1000;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<IdempotencyId, int> _succeeded = [];
-    private JournalOffset _roundEnd;
+    private readonly Dictionary<PartitionId, JournalOffset> _roundEnds = [];
+    private readonly Dictionary<CommandId, int> _depths = [];
     private int _roundsLeft = int.MaxValue;
 
     /// <summary>The number of attempts for the event that needed most.</summary>
@@ -22,7 +23,17 @@ internal sealed class Deliveries(Func<JournalOffset> head)
     public void RestartRounds()
     {
         lock (_lock)
+        {
             _roundsLeft = MostRounds;
+            _depths.Clear();
+        }
+    }
+
+    /// <summary>Notes a reaction's command. Its events may overtake others, so their round follows from their cause.</summary>
+    public void Sends(ReactionContext context, CommandId id)
+    {
+        lock (_lock)
+            _depths[id] = _depths.GetValueOrDefault(context.Recorded.Metadata.CommandId) + 1;
     }
 
     /// <returns>False if the reaction must not be called, because there have been too many rounds.</returns>
@@ -30,8 +41,11 @@ internal sealed class Deliveries(Func<JournalOffset> head)
     {
         lock (_lock)
         {
-            if (context.Recorded.Position.Offset >= _roundEnd)
-                (_roundEnd, _roundsLeft) = (head(), _roundsLeft - 1);
+            var (partition, offset) = context.Recorded.Position;
+            if (_depths.TryGetValue(context.Recorded.Metadata.CommandId, out var depth))
+                _roundsLeft = depth < MostRounds ? _roundsLeft : -1;
+            else if (offset >= _roundEnds.GetValueOrDefault(partition))
+                (_roundEnds[partition], _roundsLeft) = (head(partition), _roundsLeft - 1);
             MostAttempts = Math.Max(MostAttempts, context.Attempt);
             return !IsEndless;
         }

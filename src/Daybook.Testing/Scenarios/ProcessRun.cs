@@ -6,14 +6,15 @@ namespace Daybook.Testing.Scenarios;
 /// <summary>Runs a scenario of a process.</summary>
 internal sealed class ProcessRun
 {
-    private readonly SteppedBook _book = new();
+    private readonly SteppedBook _book;
     private readonly FailureCheck _failures;
     private string _step = "";
     private int _before;
     private int _commands;
     private bool _expectsRetry;
 
-    public ProcessRun() => _failures = new FailureCheck(_book);
+    /// <inheritdoc cref="SteppedBook(int?)"/>
+    public ProcessRun(int? order) => _failures = new FailureCheck(_book = new(order));
 
     private DateTimeOffset Now => _book.Clock.GetUtcNow();
 
@@ -30,6 +31,7 @@ internal sealed class ProcessRun
         var id = new CommandId(new Guid(++_commands, 0, 0, [0, 0, 0, 0, 0, 0, 0xDA, 0x7E]));
         _book.Sent.Own.Add(id);
         var sending = command.SendAsync(_book.Book, id).AsTask();
+        await _book.RestAsync();
         await _book.PatientlyAsync(sending);
         var outcome = await sending;
         if (outcome is not Outcome.Accepted and not Outcome.Rejected || (outcome as Outcome.Rejected)?.Reason != rejection)
@@ -93,7 +95,8 @@ internal sealed class ProcessRun
         }
         catch (ScenarioException e)
         {
-            throw new ScenarioException($"{_step}\n{e.Message}", e.InnerException);
+            var hint = _book.Overtaking is { } overtaking ? $"\n{overtaking}" : "";
+            throw new ScenarioException($"{_step}\n{e.Message}{hint}", e.InnerException);
         }
     }
 
@@ -103,7 +106,7 @@ internal sealed class ProcessRun
     /// <returns>Null if nothing will happen.</returns>
     private async Task<TimeSpan?> UntilNextStopAsync()
     {
-        var timer = await BookProbe.NextTimerAsync(_book.Sink) - Now;
+        var timer = await BookProbe.NextTimerAsync(_book.Sink, _book.Book.Partitions.Count) - Now;
         var isWaiting = timer <= TimeSpan.Zero || Statuses.Any(SteppedBook.IsWaiting);
         return isWaiting ? _book.Clock.UntilNextTimer() : timer;
     }

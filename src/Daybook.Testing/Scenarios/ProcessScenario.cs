@@ -5,6 +5,7 @@ namespace Daybook.Testing.Scenarios;
 /// <summary>
 /// Tests a workflow of aggregates, reactions and timers with the production engine. The book is in memory, and its clock advances only when
 /// the scenario advances it. After each step, the scenario waits until all work is done. Await the last step to run it.
+/// Where production can deliver events in several orders, the latest event comes first; see <see cref="InManyOrders"/>.
 /// <code>
 /// await ProcessScenario.For(book => book.AddHandlersFrom&lt;Place&gt;().AddReaction&lt;OrderSteps&gt;())
 ///     .When(new Place("o1", 10)).ThenSent(new Charge("o1", 10))
@@ -17,6 +18,7 @@ public sealed class ProcessScenario
     private readonly IServiceProvider? _services;
     private readonly List<Func<ProcessRun, Task>> _steps = [];
     private ExpectedFailures? _failures;
+    private int _runs = 1;
 
     private ProcessScenario(Action<DaybookBuilder> configure, IServiceProvider? services) =>
         (_configure, _services) = (configure, services);
@@ -97,9 +99,35 @@ public sealed class ProcessScenario
         return this;
     }
 
+    /// <summary>Runs the scenario several times, with different orders in which production can deliver events to reactions. Each run has a
+    /// new book, but the same services.</summary>
+    /// <param name="runs">The number of runs. The default is 20.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The number is less than 1.</exception>
+    public ProcessScenario InManyOrders(int runs = 20)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(runs, 1);
+        _runs = runs;
+        return this;
+    }
+
     /// <summary>Runs the scenario.</summary>
     /// <exception cref="ScenarioException">An expectation failed; the message shows the step, or the line that failed.</exception>
-    public TaskAwaiter GetAwaiter() => new ProcessRun().RunAsync(_configure, _services, _steps).GetAwaiter();
+    public TaskAwaiter GetAwaiter() => RunAsync().GetAwaiter();
+
+    private async Task RunAsync()
+    {
+        for (var run = 0; run < _runs; run++)
+        {
+            try
+            {
+                await new ProcessRun(run == 1 ? null : run).RunAsync(_configure, _services, _steps);
+            }
+            catch (ScenarioException e) when (run > 0)
+            {
+                throw new ScenarioException($"The result depends on the order of delivery. In run {run + 1} of {_runs}: {e.Message}", e);
+            }
+        }
+    }
 
     private ExpectedFailures FailuresOfLastStep() =>
         _failures ?? throw new ScenarioException("There is no step yet that could have failed. Begin with When or After.");

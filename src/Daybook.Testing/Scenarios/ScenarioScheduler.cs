@@ -10,9 +10,9 @@ internal sealed class ScenarioScheduler : Scheduler, IThreadPoolWorkItem
 {
     private readonly Lock _lock = new();
     private readonly Queue<IThreadPoolWorkItem> _ready = [];
+    private readonly List<Delivery?> _calls = [];
     private Promise<bool>? _idle;
     private bool _isRunning;
-    private int _calls;
     private int _seed;
 
     public override void Queue(IThreadPoolWorkItem work, bool preferLocal = false)
@@ -37,14 +37,21 @@ internal sealed class ScenarioScheduler : Scheduler, IThreadPoolWorkItem
     }
 
     /// <summary>Keeps the scheduler from being idle until a call has ended, and then continues on it. Never throws.</summary>
-    public async Task TrackAsync(Task call)
+    public async Task TrackAsync(Task call, Delivery? delivery = null)
     {
         lock (_lock)
-            _calls++;
+            _calls.Add(delivery);
         await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await YieldAsync();
         lock (_lock)
-            _calls--;
+            _calls.Remove(delivery);
+    }
+
+    /// <summary>Counts the held calls of an attempt, which is not running while it has one. Call it from work of this scheduler.</summary>
+    public void Hold(Delivery delivery, int change)
+    {
+        lock (_lock)
+            delivery.Holds += change;
     }
 
     void IThreadPoolWorkItem.Execute()
@@ -57,7 +64,7 @@ internal sealed class ScenarioScheduler : Scheduler, IThreadPoolWorkItem
     {
         lock (_lock)
         {
-            if (_ready.Count == 0 && _calls == 0)
+            if (_ready.Count == 0 && _calls.TrueForAll(call => call?.Holds > 0))
             {
                 _idle?.TrySetResult(true);
                 _idle = null;

@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>
-/// The book of a scenario with reactions: one partition in memory, whose clock moves only when nothing else is left to do. The scenario
+/// The book of a scenario with reactions. It is in memory, and its clock moves only when nothing else is left to do. The scenario
 /// itself runs as work of the book's scheduler.
 /// </summary>
 internal sealed class SteppedBook
@@ -14,11 +14,22 @@ internal sealed class SteppedBook
     /// <summary>How much real time a scenario waits for code that does not return.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    /// <summary>A reaction that takes this long may be waiting for one that is held, for example for its lock.</summary>
+    private static readonly TimeSpan s_longestHold = TimeSpan.FromSeconds(5);
+
     private readonly ScenarioScheduler _scheduler = new();
     private readonly ServiceCollection _services = [];
+    private readonly DeliveryOrder _order;
+    private readonly int? _orderNumber;
     private BookHost _host = null!;
 
-    public SteppedBook() => Deliveries = new Deliveries(() => Head);
+    /// <param name="order">Null for one partition, whose reactions are not held. 0 for the application's partitions, and the latest event
+    /// first. Any other number is the seed of a random order, with another distribution of the streams.</param>
+    public SteppedBook(int? order = null)
+    {
+        Deliveries = new Deliveries(partition => Book.Partitions[partition.Value].Head ?? default);
+        (_order, _orderNumber) = (new DeliveryOrder(_scheduler, order > 0 ? new Random(order.Value) : null), order);
+    }
 
     public Book Book => _host.Local!;
 
@@ -31,6 +42,9 @@ internal sealed class SteppedBook
     public SentCommands Sent { get; } = new();
 
     public Deliveries Deliveries { get; }
+
+    /// <inheritdoc cref="DeliveryOrder.Overtaking"/>
+    public string? Overtaking => _order.Overtaking;
 
     /// <summary>Whether a projection or reaction waits for the clock, to retry or to reach a deadline.</summary>
     public static bool IsWaiting(ProjectionStatus status) => status.State == ProjectionState.Retrying
@@ -56,6 +70,7 @@ internal sealed class SteppedBook
         }
         finally
         {
+            _order.End();
             await CloseAsync();
         }
     }
@@ -64,16 +79,19 @@ internal sealed class SteppedBook
     /// <exception cref="ScenarioException">That does not come.</exception>
     public async Task RestAsync()
     {
-        await _scheduler.YieldAsync();
+        if (_orderNumber is not null)
+            _order.Begin();
         var began = TimeProvider.System.GetTimestamp();
         Deliveries.RestartRounds();
         do
         {
+            await _scheduler.YieldAsync();
             ThrowIfLate(began);
             Clock.Advance(TimeSpan.Zero);
-            await PatientlyAsync(_scheduler.IdleAsync());
+            await PatientlyAsync(IdleAsync());
         }
-        while (Clock.UntilNextTimer() <= TimeSpan.Zero);
+        while (Clock.UntilNextTimer() <= TimeSpan.Zero || _order.ReleaseOne());
+        _order.End();
         if (Deliveries.IsEndless)
             throw new ScenarioException("The book does not become idle: its reactions keep sending commands that trigger more reactions " +
                 $"({Deliveries.MostRounds} rounds so far).");
@@ -98,13 +116,25 @@ internal sealed class SteppedBook
                 string.Join(' ', Book.Projections.Status.Select(status => status.Error).OfType<string>()));
     }
 
+    private async Task IdleAsync()
+    {
+        var idle = _scheduler.IdleAsync();
+        await idle.WaitAsync(s_longestHold, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!idle.IsCompleted)
+            _order.End();
+        await idle;
+    }
+
+    private int PartitionsFor(int configured) => _orderNumber is not { } order || configured == 1 ? 1
+        : order == 0 ? Math.Min(configured, 16) : 5 + (order % 12);
+
     private BookHost CreateHost(DaybookBuilder builder, IServiceProvider? services)
     {
         Sink = new MemoryProjections(builder.Setup.DocumentJson);
         BookProbe.Isolate(builder).UseProjectionSink(_ => new(Sink)).UseScheduler(_scheduler).AddBehavior<SentCommands>()
-            .Configure(options => options.Partitions = 1);
-        builder.Setup.WrapReaction = reaction => new TrackedReaction(reaction, _scheduler, Deliveries);
-        _services.AddSingleton(Sent).AddSingleton(new TrackedCommands(_scheduler));
+            .Configure(options => options.Partitions = PartitionsFor(options.Partitions));
+        builder.Setup.WrapReaction = reaction => new TrackedReaction(reaction, _scheduler, Deliveries, _order);
+        _services.AddSingleton(Sent).AddSingleton(new TrackedCommands(_scheduler, Deliveries, _order));
         return BookProbe.AddHost(builder, _services, new ScenarioServices(_services, services), Clock);
     }
 

@@ -5,7 +5,8 @@ using Daybook.Scheduling;
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>A reaction in a scenario. Each attempt runs on the thread pool, and the clock stands still until it has ended.</summary>
-internal sealed class TrackedReaction(IReaction reaction, ScenarioScheduler scheduler, Deliveries deliveries) : IReaction
+internal sealed class TrackedReaction(IReaction reaction, ScenarioScheduler scheduler, Deliveries deliveries, DeliveryOrder order)
+    : IReaction
 {
     private static readonly TimeSpan s_shortestWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(10);
@@ -28,8 +29,10 @@ internal sealed class TrackedReaction(IReaction reaction, ScenarioScheduler sche
     {
         if (!deliveries.TryBegin(context))
             return;
-        var attempt = AttemptAsync(context, cancellationToken);
-        await scheduler.TrackAsync(attempt.WaitAsync(HangsAfter, TimeProvider.System, CancellationToken.None));
+        var delivery = new Delivery(reaction, context);
+        await order.WaitAsync(delivery, isStart: true);
+        var attempt = AttemptAsync(delivery, cancellationToken);
+        await scheduler.TrackAsync(UntilEndedOrHangingAsync(attempt), delivery);
         try
         {
             await attempt;
@@ -40,10 +43,23 @@ internal sealed class TrackedReaction(IReaction reaction, ScenarioScheduler sche
         }
     }
 
-    private async Task AttemptAsync(ReactionContext context, CancellationToken cancellationToken)
+    /// <summary>Time in which reactions are held does not count.</summary>
+    private async Task UntilEndedOrHangingAsync(Task attempt)
+    {
+        long? before;
+        do
+        {
+            before = order.Released;
+            await attempt.WaitAsync(HangsAfter, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (!attempt.IsCompleted && (before is null || before != order.Released));
+    }
+
+    private async Task AttemptAsync(Delivery delivery, CancellationToken cancellationToken)
     {
         await Scheduler.ThreadPool.YieldAsync();
-        await reaction.ReactAsync(context, cancellationToken);
-        deliveries.Succeeded(context);
+        Delivery.Current.Value = delivery;
+        await reaction.ReactAsync(delivery.Context, cancellationToken);
+        deliveries.Succeeded(delivery.Context);
     }
 }

@@ -60,12 +60,16 @@ internal sealed class BookProbe(Book book)
 
     /// <summary>When the next timer of the first partition is due; null if none is pending.</summary>
     /// <param name="sink">The store of the book's read models.</param>
-    public static async Task<DateTimeOffset?> NextTimerAsync(IProjectionSink sink)
+    /// <param name="partitions">The number of its partitions.</param>
+    public static async Task<DateTimeOffset?> NextTimerAsync(IProjectionSink sink, int partitions)
     {
-        var queue = TimerTable.QueueOf(default);
-        await foreach (var (key, timer) in sink.ReadModel(new TimerTable()).QueryAsync(queue, limit: 1).ConfigureAwait(false))
-            return key.StartsWith(queue, StringComparison.Ordinal) ? timer.At : null;
-        return null;
+        DateTimeOffset? next = null;
+        foreach (var queue in Enumerable.Range(0, partitions).Select(i => TimerTable.QueueOf(new PartitionId(i))))
+        {
+            await foreach (var (key, timer) in sink.ReadModel(new TimerTable()).QueryAsync(queue, limit: 1).ConfigureAwait(false))
+                next = !key.StartsWith(queue, StringComparison.Ordinal) || next < timer.At ? next : timer.At;
+        }
+        return next;
     }
 
     /// <inheritdoc cref="BookSettling.WaitAsync"/>
