@@ -41,6 +41,21 @@ public sealed class InterruptedImportTests
         }
     }
 
+    [Fact]
+    public async Task Interrupted_import_leaves_the_first_commands_so_that_the_rest_follows_in_order()
+    {
+        var (ledgers, records) = (new MemoryLedgerStore(true), new MemoryCoordinator());
+        var book = await StoredBook.OpenAsync(
+            _ => new(ledgers), _ => new(records), null, _ => { }, new(Partitions), null, new Random(1), default);
+        var large = new byte[40_000]; // fills an entry
+        var commands = Commands(0).SelectMany(each => each.Item1).Select((e, i) => i == 7 ? throw new IOException()
+            : ((IReadOnlyList<RecordedEvent>)[i % Partitions == 0 ? e with { Data = large } : e], default(PartitionId?)));
+
+        await Assert.ThrowsAsync<IOException>(() => book.ImportAsync([], commands, default));
+
+        Assert.Equal("3 2 2", string.Join(' ', await VersionsAsync(book)));
+    }
+
     /// <summary>One stream of each partition.</summary>
     private static StreamId[] Streams { get; } = [.. Enumerable.Range(0, 100).Select(number => new StreamId($"pot/{number}"))
         .DistinctBy(stream => StoredBook.PartitionOf(stream, Partitions))];

@@ -8,6 +8,7 @@ using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
 using Daybook.Servers.Postgres;
 using Daybook.Servers.Processes;
+using Daybook.Testing;
 using JasperFx.Events;
 using Marten;
 using Npgsql;
@@ -151,9 +152,7 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
         await using var query = marten.QuerySession();
         var sequence = (await query.Events.QueryAllRawEvents().OrderBy(e => e.Sequence).Select(e => e.Id).ToListAsync()).Index()
             .ToDictionary(e => e.Item, e => e.Index);
-        Assert.All(copied.GroupBy(e => e.Position.Partition), partition =>
-            Assert.Equal(partition.Select(e => sequence[e.Metadata.CommandId.Value]).Order(),
-                partition.Select(e => sequence[e.Metadata.CommandId.Value])));
+        Assert.Equal(Enumerable.Range(0, copied.Count), copied.Select(e => sequence[e.Metadata.CommandId.Value]));
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
@@ -250,6 +249,59 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
             line => Assert.Contains($"1 streams are compacted ('{wallets[0]}')", line, StringComparison.Ordinal),
             line => Assert.Contains($"1 streams lack versions in Marten ('{wallets[1]}')", line, StringComparison.Ordinal),
             line => Assert.Contains("tags, which are not copied", line, StringComparison.Ordinal));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Order_times_and_archived_streams_are_kept_and_compared()
+    {
+        await using var marten = await StoreAsync("history", _ => { });
+        var wallets = await OpenWalletsAsync(marten, 20);
+        await ExecuteAsync("update history.mt_events set seq_id = 2 * seq_id + 100, timestamp = now() - seq_id * interval '1 day'");
+        await ExecuteAsync($"update history.mt_events set is_archived = true where stream_id = '{wallets[3]}'");
+
+        Assert.Equal(0, (await ImportAsync("history")).Code);
+
+        await using (var book = await OpenAsync())
+        {
+            var events = await book.Streams.ReadTransactionsAsync().Select(each => each.Events.Single().Recorded).ToListAsync();
+            Assert.Equal(wallets, events.Select(e => Guid.Parse(e.Stream.Key)));
+            Assert.All(events, e => Assert.Equal(DateTimeOffset.Parse(e.Metadata.Headers!["marten-time"]), e.Metadata.Time));
+            Assert.Same(events[3], Assert.Single(events, e => e.Metadata.Headers!.ContainsKey("marten-archived")));
+            Assert.NotNull((await book.ReadAsOfAsync<Wallet>(wallets[9], DateTimeOffset.UtcNow.AddDays(-5))).State);
+        }
+        await OpenWalletsAsync(marten, 1); // gets a lower number than those that were copied
+        await ExecuteAsync("update history.mt_events set timestamp = '2020-01-01' where seq_id < 100");
+        await ExecuteAsync($"update history.mt_events set is_archived = true where stream_id = '{wallets[4]}'");
+        await ExecuteAsync($"update history.mt_events set seq_id = seq_id + 1 where stream_id = '{wallets[5]}'");
+        var (code, output, _) = await ImportAsync("history");
+        Assert.Equal(1, code);
+        Assert.All([$"{wallets[4]}\twas archived", $"{wallets[5]}\thas other times or numbers", "1 event later than", "2 of 21 streams"],
+            text => Assert.Contains(text, output, StringComparison.Ordinal));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Reactions_get_the_events_of_a_later_run_only_on_request()
+    {
+        await using var marten = await StoreAsync("effects", _ => { });
+        foreach (var (asks, expected) in new[] { ("false", 0), ("false", 0), ("true", 3) })
+        {
+            await OpenWalletsAsync(marten, 3);
+            Assert.Equal(0, (await ImportAsync("effects", "--with-side-effects", asks)).Code);
+            await using var book = await new DaybookBuilder().UseEmbedded(_folder["book"]).AddHandlersFrom<Pay>().AddReaction<Greetings>()
+                .Configure(o => o.Partitions = 2).OpenAsync();
+            await book.WaitUntilSettledAsync();
+            Assert.Equal(expected, Greetings.Sent.Count);
+        }
+    }
+
+    private async Task<List<Guid>> OpenWalletsAsync(DocumentStore marten, int count)
+    {
+        var wallets = new List<Guid>();
+        await using var session = marten.LightweightSession();
+        for (; wallets.Count < count; await session.SaveChangesAsync())
+            wallets.Add(session.Events.StartStream<MartenWallet>(new WalletOpened("amy", s_day)).Id);
+        await NameAsync("wallet_opened", "wallet_changed", "marten_wallet", "wallet/{id}");
+        return wallets;
     }
 
     private static string[] WarningsIn(string output) =>

@@ -74,7 +74,7 @@ public sealed partial class RoundTripTests(RoundTripTests.ExportedHall hall) : I
     /// <summary>The lines without what depends on positions.</summary>
     private static string[] Essence(string file) => [.. File.ReadLines(file)
         .Select(line => string.Join(' ', JsonNode.Parse(line)!.AsObject()
-            .Where(member => member.Key is not ("offset" or "transaction" or "bookPartitions" or "bookRecords"))
+            .Where(member => member.Key is not ("offset" or "order" or "transaction" or "bookPartitions" or "bookRecords"))
             .Select(member => $"{member.Key}={member.Value?.ToJsonString()}")))
         .Order(StringComparer.Ordinal)];
 

@@ -123,6 +123,9 @@ internal sealed class TransactionFollower(SimulatedCluster cluster)
         public ValueTask<(TransactionReaders Readers, CurrentModel Models)> TransactionsAsync(CancellationToken cancellationToken) =>
             new((book.Client.Transactions with { Source = () => this }, book.Client.Models));
 
+        public ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken) =>
+            _journals.BoundAsync(partition, seen, cancellationToken);
+
         public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
             _journals.MeasureAsync(partition, cancellationToken);
 

@@ -11,12 +11,12 @@ public sealed class KeptFormatTests
     private readonly MemorySubjectKeyStore _keys = new();
 
     [Fact]
-    public async Task Repartitioned_journal_and_its_recovery_point_state_format_6_for_an_encrypted_result()
+    public async Task Repartitioned_journal_is_numbered_and_its_recovery_point_states_format_6_for_an_encrypted_result()
     {
         var records = new MemoryCoordinator();
         await using (var book = await FilledAsync())
             await book.RepartitionAsync(new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(records)), 2);
-        Assert.Equal([6], await FormatsAsync(LedgerPurpose.Journal));
+        Assert.Equal([10], await FormatsAsync(LedgerPurpose.Journal));
         Assert.Equal([6], await FormatsAsync(LedgerPurpose.RecoveryPoint));
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
 
