@@ -19,6 +19,7 @@ public sealed class ProcessScenario
     private readonly List<Func<ProcessRun, Task>> _steps = [];
     private ExpectedFailures? _failures;
     private int _runs = 1;
+    private bool _expectsStall;
 
     private ProcessScenario(Action<DaybookBuilder> configure, IServiceProvider? services) =>
         (_configure, _services) = (configure, services);
@@ -76,6 +77,7 @@ public sealed class ProcessScenario
     public ProcessScenario ThenRetrying(string message)
     {
         ArgumentNullException.ThrowIfNull(message);
+        _expectsStall = true;
         return Add(run => run.CheckRetrying(message));
     }
 
@@ -86,6 +88,7 @@ public sealed class ProcessScenario
     {
         ArgumentNullException.ThrowIfNull(message);
         FailuresOfLastStep().Parked = message;
+        _expectsStall = true;
         return this;
     }
 
@@ -120,7 +123,8 @@ public sealed class ProcessScenario
         {
             try
             {
-                await new ProcessRun(run == 1 ? null : run).RunAsync(_configure, _services, _steps);
+                // A stalled reaction holds up only its partition. With several, the keys would decide which later events wait.
+                await new ProcessRun(run == (_expectsStall ? 0 : 1) ? null : run).RunAsync(_configure, _services, _steps);
             }
             catch (ScenarioException e) when (run > 0)
             {
