@@ -102,6 +102,15 @@ public partial interface IDaybook
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
+    /// <summary>Runs a query, which sees the aggregates that it names and looks up at one moment. Records nothing.</summary>
+    /// <param name="query">The first argument of a registered static <c>Read</c> method that has an <see cref="IAggregates{TState}"/>
+    /// parameter.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>What the method returns.</returns>
+    /// <exception cref="DaybookException">The query is unknown or fails, or an aggregate that it requires does not exist.</exception>
+    ValueTask<TResult> QueryAsync<TResult>(object query, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
+
     /// <summary>
     /// Reads aggregates as they were at a time. Each has its events up to the first whose <see cref="EventMetadata.Time"/> is later, and a
     /// transaction counts in all of them or in none. A time in the future gives the current states.

@@ -117,6 +117,10 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         _client.Scoped.ReadTogetherAsync(aggregates, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<TResult> QueryAsync<TResult>(object query, CancellationToken cancellationToken = default) =>
+        _client.Scoped.QueryAsync<TResult>(query, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken = default) =>
         _client.Scoped.ReadTogetherAsOfAsync(aggregates, time, cancellationToken);

@@ -28,6 +28,16 @@ internal sealed class BookModel(
 
     public IEnumerable<CommandBinding> Commands => _commands.Values;
 
+    /// <summary>The <c>Read</c> methods by the type of their query. They are apart from the commands, so no gateway serves them.</summary>
+    public required IReadOnlyDictionary<Type, CommandBinding> Queries { private get; init; }
+
+    public CommandNames QueryNames => field ??= new(Queries.Values, Shapes.Known);
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>.</exception>
+    public CommandBinding Query(Type type) => Queries.GetValueOrDefault(type) ?? throw new DaybookException(ErrorCode.UnknownType,
+        $"No method is registered for queries of type '{type}'. Put a public static Read({type.Name} query, …) with an " +
+        "IAggregates<TState> parameter next to the handlers.");
+
     /// <summary>How many commands are on their way that use its behaviours and preparations.</summary>
     public int CommandsUnderWay => Volatile.Read(ref _commandsUnderWay);
 

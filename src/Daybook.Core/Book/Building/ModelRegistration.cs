@@ -102,6 +102,17 @@ public sealed class ModelRegistration
     public static Decision? Whole<TResult>(Decision<TResult> decision)
         where TResult : notnull => decision.Whole;
 
+    /// <summary>Converts the result of a query to the form that <see cref="AddHandler"/> takes.</summary>
+    public static Decision Answer(object? result) => CommandBinding.Answer(result);
+
+    /// <summary>Converts the events that a handler returns to the form that <see cref="AddHandler"/> takes.</summary>
+    public static Decision Emitting(object? events) => CommandBinding.Emitting(events);
+
+    /// <summary>Registers a key type that consists of several values.</summary>
+    [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
+    public void AddCompositeKey<TKey>(params Func<TKey, object?>[] parts) =>
+        KeyText.Add(KeyText.Composite([.. parts.Select(part => (Func<TKey, string>)(key => KeyText.Of(part(key))))]));
+
     /// <summary>Adds a class that prepares commands.</summary>
     public void AddPreparation<[DynamicallyAccessedMembers(Preparations.Needed)] TPreparation>()
         where TPreparation : class => _model.AddPreparation(typeof(TPreparation));

@@ -21,6 +21,25 @@ internal sealed class MomentReads(CurrentModel models, IPartitionClient partitio
         return [.. named.Zip(states, (target, found) => Result(target, found.Version, found.State, scope))];
     }
 
+    /// <inheritdoc cref="IDaybook.QueryAsync"/>
+    public async ValueTask<TResult> QueryAsync<TResult>(object query, TenantScope scope, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        cancellationToken.ThrowIfCancellationRequested();
+        var model = models.Now;
+        var request = SentCommand.OfQuery(model, query).Request(new CommandId(Guid.AllBitsSet), scope.Qualify(CommandOptions.None), 0);
+        var form = request.Binding!.Result!;
+        if (!form.Type.IsAssignableTo(typeof(TResult)))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The query '{request.Name}' returns '{form.Type}', not '{typeof(TResult)}'. Change the type argument.");
+        if (request.HasTwoSpellings)
+            await keys.RespellAsync(request).ConfigureAwait(false);
+        RequestCheck.Targets(request, Math.Max(maxStreams, AggregateLookup.MaxQueryStreams));
+        var sent = new QueryRpc(new WriteRpc(partitions.Map.Of(request.First.Stream), request, model));
+        var result = await partitions.QueryAsync(sent, cancellationToken).ConfigureAwait(false);
+        return result is null ? default! : (TResult)form.Read(result);
+    }
+
     public static Aggregate<object> Result(in Target target, long version, object? state, TenantScope scope) =>
         new(scope.Local(target.Stream), new StreamVersion(version), state);
 

@@ -38,6 +38,9 @@ internal sealed class ScopedClient(BookClient client)
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken) =>
         client.Moments.ReadAsync(aggregates, cancellationToken, _ambient.Scope);
 
+    public ValueTask<TResult> QueryAsync<TResult>(object query, CancellationToken cancellationToken) =>
+        client.Moments.QueryAsync<TResult>(query, _ambient.Scope, cancellationToken);
+
     public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken) =>
         BookFeatures.Implementing<IAsOfReads>().ReadAsync(client, aggregates, time, _ambient.Scope, cancellationToken);

@@ -64,6 +64,9 @@ internal abstract partial class BookHost : IDaybook, IBookHost
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
         CallAsync(client => client.Scoped.ReadTogetherAsync(aggregates, cancellationToken), cancellationToken);
 
+    public ValueTask<TResult> QueryAsync<TResult>(object query, CancellationToken cancellationToken = default) =>
+        CallAsync(client => client.Scoped.QueryAsync<TResult>(query, cancellationToken), cancellationToken);
+
     public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken = default) =>
         CallAsync(client => client.Scoped.ReadTogetherAsOfAsync(aggregates, time, cancellationToken), cancellationToken);

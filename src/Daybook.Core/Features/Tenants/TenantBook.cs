@@ -86,6 +86,13 @@ public sealed class TenantBook : IDaybook
         return await _book.ReadTogetherAsOfAsync(aggregates, time, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <inheritdoc/>
+    public async ValueTask<TResult> QueryAsync<TResult>(object query, CancellationToken cancellationToken = default)
+    {
+        using var entered = Enter();
+        return await _book.QueryAsync<TResult>(query, cancellationToken).ConfigureAwait(false);
+    }
+
     ValueTask<JournalOffset> IDaybook.TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken) =>
         throw new DaybookException(ErrorCode.InvalidArgument, "A partition holds the events of all tenants. Truncate the book itself.");
 

@@ -1,14 +1,38 @@
+using System.Collections;
+using System.Runtime.CompilerServices;
+
 namespace Daybook.Core.Model;
 
 /// <summary>A command type and the pure function that decides it.</summary>
-internal abstract class CommandBinding(Type commandType, IReadOnlyList<AggregateModel> aggregates)
+internal abstract class CommandBinding(Type commandType, IReadOnlyList<AggregateModel> aggregates, AggregateModel[] lookups)
 {
     public Type CommandType { get; } = commandType;
 
     public IReadOnlyList<AggregateModel> Aggregates { get; } = aggregates;
 
+    /// <summary>Those of them that it takes as <see cref="IAggregates{TState}"/>.</summary>
+    public AggregateModel[] Lookups { get; } = lookups;
+
+    /// <summary>Whether it is a <c>Read</c> method, whose decision has only a result and is not recorded.</summary>
+    public bool IsQuery { get; init; }
+
+    /// <summary>The decision that carries the result of a query.</summary>
+    public static Decision Answer(object? result) => result is null ? Decision.Nothing : Decision.Nothing.Return(result).Whole!;
+
+    /// <summary>The decision of a handler that returns an event, a tuple or sequence of events, or null for none.</summary>
+    public static Decision Emitting(object? events) => events switch
+    {
+        null => Decision.Nothing,
+        ITuple tuple => Decision.EmitAll(Enumerable.Range(0, tuple.Length).Select(i => tuple[i]).OfType<object>()),
+        IEnumerable many when !EventTypes.IsNamed(many.GetType()) => Decision.EmitAll(many.Cast<object>()),
+        _ => Decision.Emit(events),
+    };
+
     /// <summary>The <see cref="IPrepare{TCommand, TResult}"/> that the handler needs; null for none.</summary>
     public abstract Type? Preparation { get; }
+
+    /// <summary>Whether the handler takes the <see cref="CommandContext"/>, whose time differs between its calls.</summary>
+    public abstract bool TakesContext { get; }
 
     /// <summary>The properties of the command that hold keys of aggregates.</summary>
     public abstract IEnumerable<string> KeyProperties { get; }
@@ -61,7 +85,7 @@ internal sealed class CommandBinding<TCommand>(
     IReadOnlyList<AggregateModel> aggregates,
     Func<TCommand, object?[], CommandContext, Decision?> handler,
     CommandFingerprint.For<TCommand> fingerprint)
-    : CommandBinding(typeof(TCommand), aggregates)
+    : CommandBinding(typeof(TCommand), aggregates, [.. slots.Select(slot => slot?.LooksUp).OfType<AggregateModel>()])
     where TCommand : notnull
 {
     private readonly bool _isOfCommand = slots.Any(slot => slot is { IsOfCommand: true });
@@ -70,6 +94,8 @@ internal sealed class CommandBinding<TCommand>(
     private IHandlerGuard? _guard;
 
     public override Type? Preparation => _prepared?.Interface;
+
+    public override bool TakesContext { get; } = slots.Contains(null);
 
     public override IEnumerable<string> KeyProperties => _slots.OfType<KeyedSlot<TCommand>>().SelectMany(slot => slot.Property.Split(", "));
 
@@ -147,15 +173,17 @@ internal sealed class CommandBinding<TCommand>(
     /// <param name="command">The command.</param>
     /// <param name="states">The states of the collected aggregates, null where one is absent.</param>
     /// <param name="context">What else it may know.</param>
-    public Decision Decide(TCommand command, ReadOnlySpan<StreamState> states, CommandContext context)
+    /// <param name="lookup">Serves the handler's lookups; null if it has none.</param>
+    /// <returns>Null if a lookup has ended the call.</returns>
+    public Decision? Decide(TCommand command, ReadOnlySpan<StreamState> states, CommandContext context, AggregateLookup? lookup = null)
     {
-        var decision = Call(command, states, context);
-        if (ChecksPurity)
-            PurityCheck.Run(typeof(TCommand), Aggregates[0].Codec, decision, Call(command, states, context));
+        var decision = Call(command, states, context, lookup);
+        if (ChecksPurity && !IsQuery && lookup is not { IsVoid: true })
+            PurityCheck.Run(typeof(TCommand), Aggregates[0].Codec, decision!, Call(command, states, context, lookup) ?? Decision.Nothing);
         return decision;
     }
 
-    private Decision Call(TCommand command, ReadOnlySpan<StreamState> states, CommandContext context)
+    private Decision? Call(TCommand command, ReadOnlySpan<StreamState> states, CommandContext context, AggregateLookup? lookup)
     {
         _guard?.Enter();
         var arguments = ThreadBuffers.Arguments(_slots.Length);
@@ -163,10 +191,14 @@ internal sealed class CommandBinding<TCommand>(
         {
             var next = 0;
             for (var i = 0; i < arguments.Length; i++)
-                arguments[i] = _slots[i]?.Bind(command, states, ref next);
+                arguments[i] = _slots[i]?.Bind(command, states, ref next) ?? (lookup is null ? null : _slots[i]?.Bind(lookup));
             var decision = handler(command, arguments, context) ?? throw new InvalidOperationException("it returned no decision");
             _guard?.Succeeded();
             return decision;
+        }
+        catch (Exception) when (lookup is { IsVoid: true })
+        {
+            return null;
         }
         catch (Exception e)
         {

@@ -10,6 +10,12 @@ internal abstract class ParameterSlot<TCommand>
     /// <summary>Whether it holds keys that the two namings may spell differently.</summary>
     public virtual bool HasTwoSpellings => false;
 
+    /// <summary>The aggregates that the handler can look up with it; null for any other parameter.</summary>
+    public virtual AggregateModel? LooksUp => null;
+
+    /// <summary>Makes the argument of a parameter that <see cref="LooksUp"/> aggregates.</summary>
+    public virtual object? Bind(AggregateLookup lookup) => null;
+
     /// <summary>Whether it names such aggregates by keys of this key's type.</summary>
     public virtual bool HasKeysLike(object key, AggregateModel aggregate) => false;
 

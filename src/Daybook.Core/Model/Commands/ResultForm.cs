@@ -37,6 +37,8 @@ internal sealed class ResultForm(Type type)
         return new EventData(Name, bytes.WrittenMemory);
     }
 
+    public object Read(ReadOnlySpan<byte> stored) => _form.Read(stored);
+
     /// <summary>The outcome for the sender. A result that cannot be read any more stays in its stored form: the command took effect all the
     /// same.</summary>
     public Outcome Open(Outcome outcome)

@@ -10,7 +10,7 @@ internal readonly record struct Target(StreamId Stream, AggregateModel Model, bo
 {
     private readonly byte _naming; // a byte fits into the padding, so that the struct does not grow
 
-    /// <summary>True when no command names it: an event belongs to it by a tag.</summary>
+    /// <summary>True when no command names it: its handler looks it up, or an event belongs to it by a tag.</summary>
     public bool IsTag { get; init; }
 
     /// <summary>How its key is spelled in the name of its stream.</summary>
@@ -49,8 +49,11 @@ internal readonly record struct Target(StreamId Stream, AggregateModel Model, bo
     }
 
     /// <summary>Whether the key of an event, and its state type if it has one, can mean this aggregate.</summary>
-    public bool Matches(in Emission emission) =>
-        (emission.StateType is null || emission.StateType == Model.StateType) && IsNamedBy(emission.Key!);
+    /// <param name="emission">The event.</param>
+    /// <param name="text">The exact text of its key, if the caller has it.</param>
+    public bool Matches(in Emission emission, string? text = null) =>
+        (emission.StateType is null || emission.StateType == Model.StateType)
+        && (text is not null && Naming == KeyNaming.Exact ? Key.SequenceEqual(text) : IsNamedBy(emission.Key!));
 
     private bool IsNamedBy(object key) => key is StreamId stream
         ? stream == (PrefixLength == 0 ? Stream : TenantScope.Of(Stream).Local(Stream))

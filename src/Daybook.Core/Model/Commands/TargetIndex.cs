@@ -6,38 +6,51 @@ internal sealed class TargetIndex
     /// <summary>Up to this many targets it costs less to look at each.</summary>
     public const int Few = 8;
 
-    private readonly Dictionary<string, List<int>> _byKey = [];
-    private readonly bool _hasPreviewNames;
+    private readonly Dictionary<int, int> _lastByHash = [];
+    private readonly List<int> _previous = []; // for each target, the one before it whose key has the same hash
+    private readonly List<int> _found = [];
+    private bool _hasPreviewNames;
 
-    public TargetIndex(ReadOnlySpan<Target> targets)
+    /// <summary>Replaces its content.</summary>
+    public TargetIndex Of(ReadOnlySpan<Target> targets)
     {
+        _lastByHash.Clear();
+        _previous.Clear();
+        _hasPreviewNames = false;
         for (var i = 0; i < targets.Length; i++)
         {
             _hasPreviewNames |= targets[i].Naming == KeyNaming.Preview;
-            var key = targets[i].Key.ToString();
-            if (_byKey.TryGetValue(key, out var same))
-                same.Add(i);
-            else
-                _byKey.Add(key, [i]);
+            var hash = string.GetHashCode(targets[i].Key);
+            _previous.Add(_lastByHash.GetValueOrDefault(hash, -1));
+            _lastByHash[hash] = i;
         }
+        return this;
     }
 
-    /// <summary>The targets that a key may name, in their order.</summary>
-    public IReadOnlyList<int> Candidates(object key)
+    /// <summary>The targets that a key may name, in their order. They are valid until the next call.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="text">Its exact text; null for a stream.</param>
+    public List<int> Candidates(object key, string? text)
     {
-        if (key is StreamId stream)
-            return CandidatesOf(stream);
-        var exact = _byKey.GetValueOrDefault(KeyText.Of(key)) ?? [];
-        return _hasPreviewNames && _byKey.GetValueOrDefault(KeyText.Of(key, KeyNaming.Preview)) is { } preview
-            ? [.. exact.Union(preview).Order()]
-            : exact;
+        _found.Clear();
+        if (key is StreamId { Value: var name })
+        {
+            for (var slash = name.IndexOf('/'); slash >= 0; slash = name.IndexOf('/', slash + 1))
+                Add(name.AsSpan(slash + 1));
+        }
+        else
+        {
+            Add(text);
+            if (_hasPreviewNames)
+                Add(KeyText.Of(key, KeyNaming.Preview));
+        }
+        _found.Sort();
+        return _found;
     }
 
-    private List<int> CandidatesOf(StreamId stream)
+    private void Add(ReadOnlySpan<char> key)
     {
-        var found = new List<int>();
-        for (var slash = stream.Value.IndexOf('/'); slash >= 0; slash = stream.Value.IndexOf('/', slash + 1))
-            found.AddRange(_byKey.GetValueOrDefault(stream.Value[(slash + 1)..]) ?? []);
-        return found;
+        for (var i = _lastByHash.GetValueOrDefault(string.GetHashCode(key), -1); i >= 0 && !_found.Contains(i); i = _previous[i])
+            _found.Add(i);
     }
 }

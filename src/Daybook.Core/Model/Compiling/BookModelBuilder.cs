@@ -10,6 +10,7 @@ namespace Daybook.Core.Model;
 internal sealed class BookModelBuilder
 {
     private readonly Dictionary<Type, CommandBinding> _commands = [];
+    private readonly Dictionary<Type, CommandBinding> _queries = [];
     private readonly Dictionary<Type, object> _handlers = [];
     private readonly Dictionary<Type, AggregateModel> _aggregates = [];
     private readonly HashSet<AggregateModel> _engineAggregates = [];
@@ -128,8 +129,14 @@ internal sealed class BookModelBuilder
         if (_handlers.TryGetValue(binding.CommandType, out var other))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Two handlers take commands of type '{binding.CommandType}': {other} and {handler}. Remove one of them.");
+        if (binding.Lookups.Length == binding.Aggregates.Count || binding is { IsQuery: true, Preparation: not null })
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The handler {handler} cannot be used: " +
+                (binding.Lookups.Length < binding.Aggregates.Count
+                    ? "a query has no [Prepared] parameter. Put the value into the query."
+                    : "it only looks aggregates up. Take the first one as a state parameter."));
         _handlers.Add(binding.CommandType, handler);
-        _commands.Add(binding.CommandType, Guard is null ? binding : binding.GuardedBy(Guard(binding.CommandType)));
+        (binding.IsQuery ? _queries : _commands)
+            .Add(binding.CommandType, Guard is null ? binding : binding.GuardedBy(Guard(binding.CommandType)));
     }
 
     /// <summary>The aggregate of a state type; null for one that was not added.</summary>
@@ -221,7 +228,7 @@ internal sealed class BookModelBuilder
             feature.AddTypes(this);
         new ModelCheck(_aggregates.Values, _upcastTypes, _events.Values, Warnings).Run(_unchanging);
         var forms = new StoredForms(Serializer, Types.IsIdentity, WritesSnapshots, Warnings.Add);
-        var results = _commands.Values.Select(command => command.Result).OfType<ResultForm>().ToArray();
+        var results = _commands.Values.Concat(_queries.Values).Select(command => command.Result).OfType<ResultForm>().ToArray();
         if (TypeReflection.IsSupported)
             forms.Check(Types.Without(_events.Values), Types.Without(_aggregates.Keys),
                 Types.Without(results.Select(result => result.Type)));
@@ -237,6 +244,9 @@ internal sealed class BookModelBuilder
             result.Complete(forms.OfState(result.Type));
         foreach (var command in _commands.Values)
             command.ChecksPurity = ChecksPurity;
+        foreach (var (type, query) in _queries)
+            query.Form = new CommandForm(new ValueCheck(type, Serializer) { Hash = query.FingerprintOfAny },
+                Serializer is JsonEventSerializer json ? new(StoredKind.Command, type.ToString(), type, json.Options) : null, Shapes);
         Warnings.AddLeftOut(_commands.ContainsKey);
         if (TypeReflection.IsSupported)
             MarkAudit.Run(this, _handlers.Values.OfType<HandlerCode>());
@@ -244,7 +254,8 @@ internal sealed class BookModelBuilder
             with { HasTimers = HasTimers || HasOutbox, IsTrial = IsTrial };
         return new(_commands, _aggregates, _engineAggregates, codec, shapes, ChecksFolds)
         {
-            Behaviors = [.. _behaviors], Warnings = Warnings,
+            Behaviors = [.. _behaviors],
+            Queries = _queries, Warnings = Warnings,
         };
     }
 

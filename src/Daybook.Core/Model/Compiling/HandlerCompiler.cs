@@ -37,12 +37,13 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
         var values = parameters.Select((p, i) => slots[i] is null
             ? (Expression)context
             : Expression.Convert(Expression.ArrayIndex(arguments, Expression.Constant(i)), p.ParameterType));
-        var call = code.Call(command, values);
-        var result = HandlerFinder.ResultOf(call.Type);
-        if (result is not null)
-            call = Expression.Property(call, nameof(Decision<>.Whole));
+        var (call, result) = HandlerReturn.ToDecision(code.Call(command, values), HandlerFinder.IsQuery(method));
         var handler = Expression.Lambda<Func<TCommand, object?[], CommandContext, Decision?>>(call, command, arguments, context).Compile();
-        return new CommandBinding<TCommand>(slots, models, handler, new()) { Result = result is null ? null : new ResultForm(result) };
+        return new CommandBinding<TCommand>(slots, models, handler, new())
+        {
+            Result = result is null ? null : new ResultForm(result),
+            IsQuery = HandlerFinder.IsQuery(method),
+        };
     }
 
     private FixedSlot<TCommand> Fixed<TCommand>(
@@ -63,6 +64,12 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
         if (parameter.IsDefined(typeof(PreparedAttribute)))
             return parameter.ParameterType.IsClass ? PreparedSlot<TCommand>.Of(parameter.ParameterType)
                 : throw HandlerCode.Wrong(method, $"the [Prepared] parameter '{parameter.Name}' is not a class; make it a record");
+        if (HandlerFinder.LookedUpBy(parameter) is { } looked)
+        {
+            models.Add(aggregates(looked));
+            var slot = typeof(LookupSlot<,>).MakeGenericType(typeof(TCommand), looked);
+            return (ParameterSlot<TCommand>)Activator.CreateInstance(slot, models[^1])!;
+        }
         var properties = (parameter.GetCustomAttribute<KeyedByAttribute>()?.Properties ?? [parameter.Name!])
             .Select(name => KeyProperty<TCommand>(method, parameter, name)).ToArray();
         var nullability = new NullabilityInfoContext().Create(parameter);
@@ -90,6 +97,10 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
             .ToArray();
         if (properties.FirstOrDefault(property => property.Name == name) is { } exact)
             return exact; // the most derived comes first, so this is the one that hides others
+        if (properties is [] && name == parameter.Name && !parameter.IsDefined(typeof(KeyedByAttribute))
+            && typeof(TCommand).GetProperties(BindingFlags.Public | BindingFlags.Instance)
+                .Any(property => property.Name.Equals(name + "Id", StringComparison.OrdinalIgnoreCase)))
+            return KeyProperty<TCommand>(method, parameter, name + "Id");
         return properties.Select(property => property.Name).Distinct().ToArray() switch
         {
             [] => throw HandlerCode.Wrong(method,

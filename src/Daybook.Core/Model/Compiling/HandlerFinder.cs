@@ -38,6 +38,25 @@ internal static class HandlerFinder
         return Sort(named, declaring => declaring == type);
     }
 
+    /// <summary>The queries that some types declare.</summary>
+    /// <exception cref="DaybookException">One cannot be used.</exception>
+    public static MethodInfo[] QueriesIn(IEnumerable<Type> types) =>
+    [
+        .. types.SelectMany(type => type.GetMethods(All)).Where(IsQuery).Select(method =>
+            method.ReturnType == typeof(void) || method.ReturnType.GetMethod(nameof(Task.GetAwaiter)) is not null || Decides(method)
+                ? throw HandlerCode.Wrong(method, "a query must return its result directly")
+                : method),
+    ];
+
+    public static bool IsQuery(MethodBase method) => method is { Name: "Read", IsPublic: true, IsStatic: true }
+        && method.GetParameters().Skip(1).Any(parameter => LookedUpBy(parameter) is not null);
+
+    /// <summary>The state type of an <see cref="IAggregates{TState}"/> parameter; null for any other parameter.</summary>
+    public static Type? LookedUpBy(ParameterInfo parameter) =>
+        parameter.ParameterType is { IsGenericType: true } type && type.GetGenericTypeDefinition() == typeof(IAggregates<>)
+            ? type.GenericTypeArguments[0]
+            : null;
+
     /// <summary>The sentence for a class without handlers.</summary>
     public static string NoneIn(Type type) => $"'{type}' has no handler: no public static Decision Handle(command, state, …).";
 

@@ -14,6 +14,7 @@ internal static class ModelInspector
         foreach (var type in EventTypes.In(assembly))
             model.AddEvent(type);
         AddHandlers(model, HandlerFinder.In(assembly));
+        Array.ForEach(HandlerFinder.QueriesIn(assembly.GetTypes().Where(EventTypes.IsVisible)), model.AddHandler);
         foreach (var preparation in Preparations.In(assembly))
             model.AddPreparation(preparation);
     }
@@ -22,7 +23,9 @@ internal static class ModelInspector
     public static void AddHandlers(this BookModelBuilder model, Type handlers)
     {
         var found = HandlerFinder.In(handlers);
-        if (found.Certain.Length == 0)
+        var queries = HandlerFinder.QueriesIn(StoredMembers.Hierarchy(handlers));
+        Array.ForEach(queries, model.AddHandler);
+        if (found.Certain.Length + queries.Length == 0)
             model.Warnings.Add(HandlerFinder.NoneIn(handlers));
         AddHandlers(model, found);
     }

@@ -15,6 +15,7 @@ public sealed class HandlerRegistration<TCommand>
     private readonly List<ParameterSlot<TCommand>?> _slots = [];
     private readonly List<AggregateModel> _aggregates = [];
     private ResultForm? _result;
+    private bool _isQuery;
 
     internal HandlerRegistration(BookModelBuilder model, JsonEventSerializer json) => (_model, _json) = (model, json);
 
@@ -65,6 +66,21 @@ public sealed class HandlerRegistration<TCommand>
         return this;
     }
 
+    /// <summary>Adds an <see cref="IAggregates{TState}"/> parameter.</summary>
+    public HandlerRegistration<TCommand> Lookup<TState>() where TState : class
+    {
+        _aggregates.Add(_model.AggregateOf(typeof(TState))!);
+        _slots.Add(new LookupSlot<TCommand, TState>(_aggregates[^1]));
+        return this;
+    }
+
+    /// <summary>Declares that the method is a query.</summary>
+    public HandlerRegistration<TCommand> AsQuery()
+    {
+        _isQuery = true;
+        return this;
+    }
+
     internal CommandBinding<TCommand> Bind(Func<TCommand, object?[], CommandContext, Decision?> decide) =>
-        new(_slots, _aggregates, decide, new()) { Result = _result };
+        new(_slots, _aggregates, decide, new()) { Result = _result, IsQuery = _isQuery };
 }

@@ -16,6 +16,7 @@ internal static class KeyInspector
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
     private static readonly MethodInfo s_for = typeof(KeyText).GetMethod(nameof(KeyText.For))!;
     private static readonly MethodInfo s_unwrap = typeof(KeyInspector).GetMethod(nameof(Unwrap), Static)!;
+    private static readonly MethodInfo s_part = typeof(KeyInspector).GetMethod(nameof(Part), Static)!;
     private static readonly MethodInfo s_checked = typeof(KeyFormats).GetMethod(nameof(KeyFormats.Checked))!;
     private static readonly MethodInfo s_unchecked = typeof(KeyFormats).GetMethod(nameof(KeyFormats.Unchecked))!;
 
@@ -43,9 +44,33 @@ internal static class KeyInspector
             return (KeyFormat<TKey>)Call(s_checked.MakeGenericMethod(type));
         if (type.IsInterface || type.IsAbstract || type == typeof(object))
             return KeyText.ByRuntimeType<TKey>(hasTwoSpellings: true, "keys of different types may have one text");
+        if (depth < MaxNesting && PartsOf(type) is { } parts)
+            return KeyText.Composite([.. parts.Select(part => (Func<TKey, string>)Call(s_part.MakeGenericMethod(type, part.FieldType),
+                part, depth))], parts.Select(part => Declared(part.FieldType, depth + 1).Doubt).FirstOrDefault(doubt => doubt is not null));
         return (KeyFormat<TKey>)(type.IsAssignableTo(typeof(IFormattable))
             ? Call(s_unchecked.MakeGenericMethod(type))
             : Call(s_unwrap.MakeGenericMethod(type, OnlyProperty(type, depth).PropertyType), depth));
+    }
+
+    /// <summary>The fields of a tuple, or of a positional record that has nothing else, in order; null for any other type.</summary>
+    public static FieldInfo[]? PartsOf(Type type)
+    {
+        var fields = StoredMembers.Fields(type).ToArray();
+        if (type.IsValueType && type.IsAssignableTo(typeof(ITuple)) && KnownTypes.IsOfFramework(type))
+            return fields.Length is > 1 and < 8 ? fields : null;
+        var parts = type.GetMethods(AllInstance)
+            .FirstOrDefault(method => method.Name == "Deconstruct" && method.IsDefined(typeof(CompilerGeneratedAttribute)))?.GetParameters()
+            .Select(parameter => Array.Find(fields, field => StoredMembers.PropertyOf(field)?.Name == parameter.Name))
+            .OfType<FieldInfo>().ToArray();
+        return parts?.Length == fields.Length && parts.Length > 1 && EqualsOf(type) is null && !type.IsAssignableTo(typeof(IFormattable))
+            && !EventTypes.IsNamed(type) ? parts : null;
+    }
+
+    private static Func<TKey, string> Part<TKey, TValue>(FieldInfo field, int depth)
+    {
+        var (key, format) = (Expression.Parameter(typeof(TKey)), KeyText.For<TValue>(depth + 1));
+        var read = Expression.Lambda<Func<TKey, TValue>>(Expression.Field(key, field), key).Compile();
+        return whole => read(whole) is { } value ? format.TextOf(value, KeyNaming.Exact) : KeyText.Of(null);
     }
 
     private static bool IsParsable(Type type) => !type.IsInterface && type.GetInterfaces().Any(i => i.IsGenericType
@@ -97,6 +122,6 @@ internal static class KeyInspector
         method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null)!;
 
     private static DaybookException Unusable(Type type, string why) => KeyText.Bad(
-        $"'{type}' cannot be the key of an aggregate: {why}. Use a string, a Guid, a number, an enum, a date or time, or a record with " +
-        "one such property. Or implement IFormattable and IParsable<TSelf>, with one text for equal values.");
+        $"'{type}' cannot be the key of an aggregate: {why}. Use a string, a Guid, a number, an enum, a date or time, or a tuple or " +
+        "positional record of those. Or implement IFormattable and IParsable<TSelf>, with one text for equal values.");
 }

@@ -20,7 +20,8 @@ internal sealed class KeyParser(AggregateModel aggregate, JsonSerializerOptions 
     /// <summary>The keys that a text stands for, and that may name another stream than the text itself.</summary>
     public IEnumerable<object> Parse(string text) =>
         from types in aggregate.KeyTypes
-        let key = types is [var type] ? KeyOf(text, type) : JoinedKeyOf(PartsOf(text), types)
+        let parts = (types is [var whole] ? KeyInspector.PartsOf(whole)?.Select(part => part.FieldType).ToArray() : null) ?? types
+        let key = parts is [var type] ? KeyOf(text, type) : JoinedKeyOf(PartsOf(text), parts)
         where key is not null && (KeyText.Of(key) != text || KeyText.HasTwoSpellings(key))
         select key;
 

@@ -23,16 +23,27 @@ internal static class KeyText
     private static KeyFormat FormatOf(Type type) => s_formats.GetValue(type, static type => KeyFormats.Of(type)
         ?? (TypeReflection.IsSupported ? KeyInspector.Of(type) : throw TypeReflection.Missing(type)));
 
-    // Apart from its caller, where the captured variable would cost every key an object.
-    private static string OfAll(ITuple several) => Joined([.. Enumerable.Range(0, several.Length).Select(i => Of(several[i]))]);
+    private static string OfAll(ITuple several) => Join(several, several.Length, static (tuple, i) => Of(tuple[i]));
+
+    /// <summary>The format of a tuple or a positional record. Both have the same text for the same values.</summary>
+    public static KeyFormat<TKey> Composite<TKey>(Func<TKey, string>[] parts, string? doubt = null) =>
+        new(key => !typeof(TKey).IsValueType && key!.GetType() != typeof(TKey)
+            ? Of(key)
+            : Join((key, parts), parts.Length, static (of, i) => of.parts[i](of.key)))
+        { Doubt = doubt };
 
     /// <summary>The text of a key that several values make. Different values have different texts, also if they hold a comma.</summary>
-    public static string Joined(ReadOnlySpan<string> texts)
+    public static string Joined(ReadOnlySpan<string> texts) => Join(texts, texts.Length, static (all, i) => all[i]);
+
+    private static string Join<T>(T key, int count, Func<T, int, string> part) where T : allows ref struct
     {
-        var parts = new string[texts.Length];
-        for (var i = 0; i < parts.Length; i++)
-            parts[i] = texts[i].Replace("\\", "\\\\", StringComparison.Ordinal).Replace(",", "\\,", StringComparison.Ordinal);
-        return string.Join(',', parts);
+        var text = new DefaultInterpolatedStringHandler(0, 0, null, stackalloc char[64]);
+        for (var i = 0; i < count; i++)
+        {
+            text.AppendLiteral(i == 0 ? "" : ",");
+            text.AppendLiteral(part(key, i).Replace("\\", "\\\\", StringComparison.Ordinal).Replace(",", "\\,", StringComparison.Ordinal));
+        }
+        return text.ToStringAndClear();
     }
 
     /// <summary>Takes the format of a type that the source generator has examined.</summary>

@@ -78,7 +78,7 @@ internal sealed class MarkAudit
             foreach (var property in owner.GetProperties(CodeDigest.Declared & ~BindingFlags.Instance))
                 Add(owner, $"{NameOf(owner)}.{property.Name}", property, role, () => MarkPlace.Nowhere);
             foreach (var method in owner.GetMethods(CodeDigest.Declared)
-                .Where(each => each.Name != "Handle" && !CodeOrigin.IsGenerated(each)))
+                .Where(each => each.Name != "Handle" && !HandlerFinder.IsQuery(each) && !CodeOrigin.IsGenerated(each)))
                 Array.ForEach(method.GetParameters(), parameter => Add(parameter, MarkPlace.Nowhere));
         }
     }

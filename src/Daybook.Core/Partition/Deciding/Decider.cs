@@ -13,7 +13,11 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
 {
     private const int MaxRefolds = 100;
 
+    /// <summary>Tags and unique values need a few rounds after the last lookup.</summary>
+    private const int MaxRounds = AggregateLookup.MaxSteps + 8;
+
     private readonly DecisionPlan _plan = new(context.Model.ChecksFolds, context.Naming);
+    private readonly AggregateLookup _lookup = new(context.Naming);
     private long _recorded;
     private long _crossing;
 
@@ -51,16 +55,22 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     /// <summary>Calls the handler, unless an aggregate that must exist is absent, and folds what it decided into new states. If that needs
     /// more streams, they are added to <see cref="WriteRequest.All"/>.</summary>
     /// <exception cref="DaybookException">The handler failed, or its decision cannot be recorded.</exception>
-    public Verdict Decide(WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    /// <remarks><c>isShared</c> says that other members of a batch may change the states between two calls.</remarks>
+    public Verdict Decide(WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, bool isShared = false)
     {
         if (request.NeedsState && Absent(targets, states) is { } absent)
-            return Verdict.Rejected(Decision.Reject("not-found", $"'{absent}' does not exist."));
+            return Verdict.Rejected(NotFound(absent));
+        var lookup = request.HasLookups ? _lookup.Begin(targets, states, LimitOf(request)) : null;
         context.Watch.Enter(request);
         try
         {
-            var decision = request.Decide(states,
-                new CommandContext(request.Id, new DateTimeOffset(context.Now, TimeSpan.Zero), request.Options.Tenant));
-            var verdict = decision is Rejection rejection ? Verdict.Rejected(rejection) : Plan(request, decision, targets, states);
+            var given = new CommandContext(request.Id, new DateTimeOffset(context.Now, TimeSpan.Zero), request.Options.Tenant);
+            var decision = lookup is null ? request.Decide(states, given) : Judge(request, request.Decide(states, given, lookup));
+            var verdict = decision is Rejection rejection
+                ? Verdict.Rejected(rejection)
+                : Plan(request, decision, targets, states, lookup, isShared);
+            if (decision is null || (lookup is not null && request.Binding!.IsQuery))
+                return verdict;
             return context.Model.Codec.Transforms && (decision.IsRejected || verdict.Kind == VerdictKind.Accepted)
                 ? SealOutcome(verdict, request, decision, targets, states)
                 : verdict;
@@ -73,6 +83,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         finally
         {
             context.Watch.Leave();
+            lookup?.End();
         }
     }
 
@@ -134,19 +145,34 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         return verdict.Kind != VerdictKind.NeedsStreams;
     }
 
-    /// <summary>Only the last decision counts against the limit, whatever was locked for earlier ones.</summary>
-    private HashSet<StreamId> NeededWithinLimit(ReadOnlySpan<Target> targets)
+    private static Rejection NotFound(StreamId stream) => Decision.Reject("not-found", $"'{stream}' does not exist.");
+
+    private int LimitOf(WriteRequest request) =>
+        Math.Max(context.Limits.MaxStreams, request.Binding is { IsQuery: true } ? AggregateLookup.MaxQueryStreams : 0);
+
+    /// <summary>What counts of a call with lookups; null if it needs more aggregates, and does not show what it would write.</summary>
+    private Decision? Judge(WriteRequest request, Decision? decision) =>
+        _lookup.Excess is { } excess
+            ? throw new DaybookException(ErrorCode.HandlerFailed, $"The handler of '{request.Name}' failed: {excess}")
+        : _lookup.Absent is { } absent ? NotFound(absent)
+        : _lookup.IsVoid && decision is Rejection ? null
+        : decision;
+
+    /// <summary>Only the last decision counts against the limit, whatever was locked for earlier ones. A guess does not count.</summary>
+    private HashSet<StreamId> NeededWithinLimit(ReadOnlySpan<Target> targets, AggregateLookup? lookup)
     {
-        var needed = _plan.Needed(targets);
-        return needed.Count - _plan.Consulted <= context.Limits.MaxStreams ? needed : throw new DaybookException(ErrorCode.HandlerFailed,
-            $"its events belong to {needed.Count - _plan.Consulted} aggregates by their tags; at most {context.Limits.MaxStreams} are " +
-            $"allowed (option {nameof(DaybookOptions.MaxStreamsPerTransaction)}).");
+        var needed = _plan.Needed(targets, lookup);
+        return lookup is { IsVoid: true } || needed.Count - _plan.Consulted <= (lookup?.Limit ?? context.Limits.MaxStreams)
+            ? needed : throw new DaybookException(ErrorCode.HandlerFailed,
+            $"its events belong to {needed.Count - _plan.Consulted} aggregates by their {(lookup is null ? "tags" : "keys")}; at " +
+                $"most {context.Limits.MaxStreams} are allowed (option {nameof(DaybookOptions.MaxStreamsPerTransaction)}).");
     }
 
     /// <summary>An attempt keeps its locks, so a pure handler repeats its tags. One that does not would take locks without end.</summary>
-    private void Widen(WriteRequest request, HashSet<StreamId> needed)
+    private void Widen(WriteRequest request, HashSet<StreamId> needed, bool isShared)
     {
-        if (request.Extend(_plan.Missing, needed, mustRestart: _plan.HasFoldedInPlace).Abandoned > context.Limits.MaxStreams)
+        var widening = request.Extend(_plan.Missing, needed, mustRestart: _plan.HasFoldedInPlace);
+        if (!isShared && (request.HasLookups ? widening.Rounds > MaxRounds : widening.Abandoned > context.Limits.MaxStreams))
             throw new DaybookException(ErrorCode.HandlerFailed,
                 "its events have other tags or unique values each time, although the states are the same. The handler may be generating " +
                 "different ids on each call. Take new ids from the command.");
@@ -158,15 +184,16 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     }
 
     /// <summary>A decision that cannot be carried out is a fault of the handler, so the error names the command.</summary>
-    private Verdict Plan(WriteRequest request, Decision decision, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    private Verdict Plan(WriteRequest request, Decision? decision, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states,
+        AggregateLookup? lookup, bool isShared)
     {
         try
         {
-            var verdict = _plan.Make(decision, request, targets, states);
+            var verdict = _plan.Make(decision, request, targets, states, lookup, guesses: isShared || lookup is not null);
             if (verdict.Kind == VerdictKind.NeedsStreams)
-                Widen(request, NeededWithinLimit(targets));
+                Widen(request, NeededWithinLimit(targets, lookup), isShared);
             else if (verdict.Kind == VerdictKind.Accepted && targets.Length > context.Limits.MaxStreams && targets[^1].IsTag)
-                NeededWithinLimit(targets);
+                NeededWithinLimit(targets, lookup);
             return verdict;
         }
         catch (ValueRejectedException e)

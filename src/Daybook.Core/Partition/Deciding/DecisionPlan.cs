@@ -13,10 +13,12 @@ internal sealed class DecisionPlan
     private readonly List<Emission> _emissions = [];
     private readonly List<StreamWrite> _writes = [];
     private readonly object[] _fewEvents = new object[4];
+    private readonly HashSet<StreamId> _needed = [];
     private readonly EventRouting _routing;
     private readonly EventFolder _folder;
     private DecisionDraft? _draft;
     private bool _isConstrained;
+    private bool _isWholeGuess;
 
     public DecisionPlan(bool checksFolds, BookNaming naming) =>
         (_routing, _folder) = (new EventRouting(naming, Missing), new EventFolder(checksFolds));
@@ -41,38 +43,84 @@ internal sealed class DecisionPlan
         Array.Clear(_fewEvents);
         _routing.Clear();
         Missing.Clear();
-        (_draft, _isConstrained, HasFoldedInPlace) = (null, false, false);
+        (_draft, _isConstrained, _isWholeGuess, HasFoldedInPlace) = (null, false, false, false);
     }
 
-    /// <param name="decision">An accepted decision.</param>
+    /// <param name="decision">An accepted decision; null if a lookup has ended the call.</param>
     /// <param name="request">Its command.</param>
     /// <param name="targets">The aggregates that are locked; those that the command names come first.</param>
     /// <param name="states">Their states.</param>
+    /// <param name="lookup">What the handler has looked up; null if it has no lookups.</param>
+    /// <param name="guesses">Whether a decision that needs more streams is folded all the same.</param>
     /// <exception cref="DaybookException">An event is of an unknown type, needs a state that does not exist, or creates one that does; its
     /// key names none of the aggregates; it cannot be stored; or the fold fails.</exception>
-    public Verdict Make(Decision decision, WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    public Verdict Make(Decision? decision, WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states,
+        AggregateLookup? lookup, bool guesses)
     {
         Clear();
-        decision.CopyTo(_emissions);
-        if (targets.Length == 1 && targets[0].Model.Router?.Concerns(_emissions) != true)
+        decision?.CopyTo(_emissions);
+        if (lookup is null && targets.Length == 1 && targets[0].Model.Router?.Concerns(_emissions) != true)
             MakeOne(targets[0], states[0], request.Binding);
-        else if (_routing.Route(_emissions, targets, targets[..request.Named], request.Binding) is var routed && Missing.Count == 0)
-            MakeAll(routed, targets, states);
-        if (_isConstrained && ApplyConstraints(targets, states) is { } rejection)
+        else if (Route(request, targets, lookup) is var routed && Missing.Count == 0)
+            MakeAll(routed!, targets, states);
+        else if (guesses && decision is not null && routed is not null)
+            Guess(routed, targets, states);
+        if (_isConstrained && Missing.Count == 0 && ApplyConstraints(targets, states) is { } rejection)
             return Verdict.Rejected(rejection);
-        return Missing.Count == 0 ? Verdict.Accepted(_writes, request.Result) : Verdict.NeedsStreams;
+        return Missing.Count == 0 ? Verdict.Accepted(_writes, request.Result) : Verdict.NeedsStreams(_writes, _isWholeGuess);
     }
 
     /// <summary>All aggregates that the last decision needs: those that are named, get its events, or were read by a constraint.</summary>
     /// <param name="targets">The aggregates that were locked for it. Some may be left from an earlier decision.</param>
-    public HashSet<StreamId> Needed(ReadOnlySpan<Target> targets)
+    /// <param name="lookup">What its handler has looked up.</param>
+    /// <returns>A set that is valid until the next call.</returns>
+    public HashSet<StreamId> Needed(ReadOnlySpan<Target> targets, AggregateLookup? lookup)
     {
-        HashSet<StreamId> needed = [.. _draft?.Read ?? [], .. Missing.Select(static target => target.Stream)];
+        _needed.Clear();
+        _needed.UnionWith(_draft?.Read ?? Enumerable.Empty<StreamId>());
+        _needed.UnionWith(lookup?.Used ?? Enumerable.Empty<StreamId>());
+        foreach (var target in Missing)
+            _needed.Add(target.Stream);
         for (var i = 0; i < targets.Length && !targets[i].IsTag; i++)
-            needed.Add(targets[i].Stream);
+            _needed.Add(targets[i].Stream);
         foreach (var routed in _routing.Routed)
-            needed.Add(targets[routed.Target].Stream);
-        return needed;
+        {
+            if (routed.Target < targets.Length)
+                _needed.Add(targets[routed.Target].Stream);
+        }
+        return _needed;
+    }
+
+    /// <returns>Null if the decision rests on a guess, and cannot be carried out.</returns>
+    private List<RoutedEvent>? Route(WriteRequest request, ReadOnlySpan<Target> targets, AggregateLookup? lookup)
+    {
+        if (lookup is not null)
+            Missing.AddRange(lookup.Missing);
+        try
+        {
+            var routed = _routing.Route(_emissions, targets, targets[..request.Named], request.Binding, lookup);
+            if (lookup is not { IsVoid: true } || Missing.Count <= lookup.Limit)
+                return routed;
+        }
+        catch (DaybookException) when (lookup is { IsVoid: true })
+        {
+            // If the error is real, the next call repeats it.
+        }
+        Missing.RemoveRange(lookup.Missing.Count, Missing.Count - lookup.Missing.Count);
+        return null;
+    }
+
+    /// <summary>Folds the events as if the missing aggregates were absent. The next member of a batch then takes the next number.</summary>
+    private void Guess(List<RoutedEvent> routed, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    {
+        try
+        {
+            _isWholeGuess = MakeAll(routed, targets, states) && !_isConstrained;
+        }
+        catch (Exception e) when (e is DaybookException or LoadNeededException or ValueRejectedException)
+        {
+            // If the error is real, the next call repeats it.
+        }
     }
 
     private void MakeOne(Target target, StreamState state, CommandBinding? binding)
@@ -87,16 +135,24 @@ internal sealed class DecisionPlan
             Write(target, state, new(events, 0, _emissions.Count));
     }
 
-    private void MakeAll(List<RoutedEvent> routed, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    /// <returns>False if a guess has left out an aggregate that probably exists, or whose state could change in place.</returns>
+    private bool MakeAll(List<RoutedEvent> routed, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
-        var events = new object[routed.Count];
+        var (events, isWhole) = (new object[routed.Count], true);
         for (int start = 0, end = 0; start < events.Length; start = end)
         {
             var index = routed[start].Target;
             for (; end < events.Length && routed[end].Target == index; end++)
                 events[end] = routed[end].Event;
-            Write(targets[index], states[index], new(events, start, end - start));
+            var (target, state) = index < targets.Length ? (targets[index], states[index]) : (Missing[index - targets.Length], default);
+            if (Missing.Count == 0 || (index < targets.Length
+                ? target.Model.Form.IsStorable(state.State)
+                : target.Model.Creates(((events[start] as TaggedEvent)?.Event ?? events[start]).GetType())))
+                Write(target, state, new(events, start, end - start));
+            else
+                isWhole = false;
         }
+        return isWhole;
     }
 
     private Rejection? ApplyConstraints(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)

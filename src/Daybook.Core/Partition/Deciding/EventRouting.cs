@@ -13,8 +13,9 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
     private readonly List<RoutedEvent> _routed = [];
     private readonly KeySelection _keys = new();
     private int _emitted;
+    private readonly TargetIndex _index = new();
 
-    /// <summary>The events of the last decision whose aggregates are locked.</summary>
+    /// <summary>The events of the last decision.</summary>
     public IReadOnlyList<RoutedEvent> Routed => _routed;
 
     /// <summary>Forgets the last decision.</summary>
@@ -30,19 +31,27 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
     /// <param name="targets">The aggregates that are locked.</param>
     /// <param name="named">Those that the command names; they come first.</param>
     /// <param name="binding">The handler; null for an append, whose events have no keys.</param>
+    /// <param name="lookup">Names the aggregates that the handler can look up; null if it has no lookups.</param>
     /// <returns>The events by aggregate, valid until the next call.</returns>
     /// <exception cref="DaybookException">An event belongs to no aggregate, its key or a tag names none, or its key is
     /// ambiguous.</exception>
     public List<RoutedEvent> Route(
-        List<Emission> emissions, ReadOnlySpan<Target> targets, ReadOnlySpan<Target> named, CommandBinding? binding)
+        List<Emission> emissions, ReadOnlySpan<Target> targets, ReadOnlySpan<Target> named, CommandBinding? binding,
+        AggregateLookup? lookup)
     {
-        var (index, router) = (named.Length > TargetIndex.Few ? new TargetIndex(named) : null, targets[0].Model.Router);
+        var (index, router) = (named.Length > TargetIndex.Few ? _index.Of(named) : null, targets[0].Model.Router);
         foreach (var emission in emissions)
         {
-            var selected = emission.Key is null ? null : _keys.Select(emission, named, index, binding!);
+            var computed = lookup is null ? null : KeySelection.Computed(emission, binding!, lookup);
+            var selected = emission.Key is null || computed is not null ? null : _keys.Select(emission, named, index, binding!);
             var emittedFor = selected is [var only] ? only : named.Length == 1 ? 0 : -1;
+            var own = computed ?? (emittedFor < 0 ? null : named[emittedFor]);
             _owners.Clear();
-            var @event = router?.Route(emission.Event, emittedFor < 0 ? null : named[emittedFor], named, naming, _owners) ?? emission.Event;
+            var @event = router?.Route(emission.Event, own, named, naming, _owners) ?? emission.Event;
+            if (_owners.Count == 0 && computed is not null)
+                _owners.Add(computed.Value);
+            if (_owners.Count == 0 && lookup is not null && own is not null)
+                KeySelection.RuleOutLookups(emission, own.Value, binding!);
             if (selected is { Count: > 1 })
                 RequireOwners(emission, selected, named);
             if (_owners.Count > 0)
@@ -59,10 +68,10 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
     {
         foreach (var owner in _owners)
         {
-            if (Target.IndexOf(owner.Stream, targets) is var index and >= 0)
-                Add(index, @event);
-            else if (Target.IndexOf(owner.Stream, CollectionsMarshal.AsSpan(missing)) < 0)
+            var index = Target.IndexOf(owner.Stream, targets);
+            if (index < 0 && Target.IndexOf(owner.Stream, CollectionsMarshal.AsSpan(missing)) < 0)
                 missing.Add(owner);
+            Add(index >= 0 ? index : targets.Length + Target.IndexOf(owner.Stream, CollectionsMarshal.AsSpan(missing)), @event);
         }
     }
 
@@ -86,7 +95,7 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
 }
 
 /// <summary>An event of a decision and the aggregate that it belongs to.</summary>
-/// <param name="Target">The index of the aggregate among all.</param>
+/// <param name="Target">The index of the aggregate among the locked ones, which the missing ones follow.</param>
 /// <param name="Order">The index of the event among all.</param>
 /// <param name="Event">The event.</param>
 internal readonly record struct RoutedEvent(int Target, int Order, object Event) : IComparable<RoutedEvent>

@@ -20,18 +20,46 @@ internal sealed class KeySelection
     {
         (_previous, _selected) = (_selected, _previous);
         _selected.Clear();
-        var candidates = index?.Candidates(emission.Key!);
+        var text = emission.Key is StreamId ? null : KeyText.Of(emission.Key);
+        var candidates = index?.Candidates(emission.Key!, text);
         for (var next = 0; next < (candidates?.Count ?? named.Length); next++)
         {
             var i = candidates?[next] ?? next;
-            if (named[i].Matches(emission))
+            if (named[i].Matches(emission, text))
                 _selected.Add(i);
         }
         if (_selected.Count > 1)
             Narrow(emission, named, binding);
         if (_selected is [] || (_selected is [var only] && IsIdOfAnother(emission, named[only].Model, binding)))
-            throw Unnamed(emission);
+            throw Unnamed(emission, binding.Lookups is [] ? "" : " For an aggregate that it looks up, write On<TState>(key).");
         return _selected;
+    }
+
+    /// <summary>The aggregate of an event whose state type the handler can look up; null for any other event.</summary>
+    public static Target? Computed(in Emission emission, CommandBinding binding, AggregateLookup lookup)
+    {
+        foreach (var model in binding.Lookups)
+        {
+            if (model.StateType == emission.StateType && emission.Key is not StreamId)
+                return lookup.TargetOf(model, emission.Key!);
+        }
+        return null;
+    }
+
+    /// <summary>An event without a state type goes to a named aggregate. It fails if it may be meant for one that is looked up.</summary>
+    public static void RuleOutLookups(in Emission emission, in Target named, CommandBinding binding)
+    {
+        if (emission.StateType is not null || emission.Key is StreamId)
+            return;
+        var type = FoldedTypeOf(emission.Event, named.Model.Codec);
+        var isFolded = type is not null && named.Model.Knows(type);
+        foreach (var model in binding.Lookups)
+        {
+            var mayFold = type is not null && model.Knows(type);
+            if (model != named.Model && (emission.Key is null ? mayFold && !isFolded : mayFold || !isFolded))
+                throw new DaybookException(ErrorCode.HandlerFailed, $"The aggregate of '{emission.Event.GetType().Name}' is ambiguous. " +
+                    $"Name the state: On<{named.Model.StateType.Name}>(key) or On<{model.StateType.Name}>(key).");
+        }
     }
 
     /// <summary>Checks the key of an event, if it has one, against the only aggregate of a command.</summary>
@@ -42,11 +70,11 @@ internal sealed class KeySelection
     }
 
     /// <summary>The error for an event of an aggregate that the command does not name.</summary>
-    private static DaybookException Unnamed(in Emission emission)
+    private static DaybookException Unnamed(in Emission emission, string remedy = "")
     {
         var kind = emission.StateType ?? (KeyTypes.IsTypedId(emission.Key!) ? emission.Key!.GetType() : null);
         return new(ErrorCode.HandlerFailed, $"A decision emits an event for {(kind is null ? "" : $"the {kind.Name} ")}" +
-            $"'{KeyText.Of(emission.Key)}', which the command does not name.");
+            $"'{KeyText.Of(emission.Key)}', which the command does not name.{remedy}");
     }
 
     /// <summary>The error for a key that can mean several aggregates.</summary>

@@ -22,7 +22,13 @@ internal enum VerdictKind
 /// <summary>The result of an attempt to decide a command. Nothing has been recorded yet.</summary>
 internal readonly record struct Verdict(VerdictKind Kind)
 {
-    public static Verdict NeedsStreams => new(VerdictKind.NeedsStreams);
+    /// <param name="guessed">What the decision writes if the missing aggregates are absent, as far as that is known.</param>
+    /// <param name="isWhole">See <see cref="IsWholeGuess"/>.</param>
+    public static Verdict NeedsStreams(List<StreamWrite> guessed, bool isWhole) =>
+        new(VerdictKind.NeedsStreams) { Writes = guessed, IsWholeGuess = isWhole };
+
+    /// <summary>If streams are needed: whether the command is accepted with exactly these writes, should they all be absent.</summary>
+    public bool IsWholeGuess { get; private init; }
 
     /// <summary>If accepted: one write for each stream that gets events, in the order of the targets. Valid until the next attempt of any
     /// command.</summary>

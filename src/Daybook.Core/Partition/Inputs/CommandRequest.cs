@@ -39,7 +39,7 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
             targets.Clear();
         }
         Fingerprint = fingerprint ?? CommandFingerprint.Under(options, binding.FingerprintOf(command));
-        HasTwoSpellings = binding.HasTwoSpellings;
+        (HasTwoSpellings, HasLookups) = (binding.HasTwoSpellings, binding.Lookups.Length > 0);
     }
 
     public override ulong Fingerprint { get; }
@@ -64,9 +64,23 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
 
     public override void Respell(Target[] targets) => (_first, All) = (targets[0], targets.Length > 1 ? targets : null);
 
-    public override Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context)
+    public override Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context) =>
+        KeepResult(_binding.Decide(_command, states, context)!);
+
+    public override Decision? Decide(ReadOnlySpan<StreamState> states, CommandContext context, AggregateLookup lookup)
     {
-        var decision = _binding.Decide(_command, states, context);
+        try
+        {
+            return _binding.Decide(_command, states, context, lookup) is { } decision ? KeepResult(decision) : null;
+        }
+        catch (DaybookException) when (lookup.IsVoid) // a lazy result looks aggregates up while it is written
+        {
+            return null;
+        }
+    }
+
+    private Decision KeepResult(Decision decision)
+    {
         if (decision.Result is not null || _binding.Returned is not null) // it may have been decided before
             _binding = _binding.Returning(decision.Result);
         return decision;

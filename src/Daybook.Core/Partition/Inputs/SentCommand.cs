@@ -35,6 +35,8 @@ internal abstract class SentCommand
     /// <summary>Its outcome, with the result as the handler returned it.</summary>
     public abstract Outcome Open(Outcome outcome);
 
+    public static SentCommand OfQuery(BookModel model, object query) => model.Query(query.GetType()).Accept(new Binder(query));
+
     private sealed class Binder(object command) : ICommandVisitor<SentCommand>
     {
         public SentCommand Visit<TCommand>(CommandBinding<TCommand> binding)

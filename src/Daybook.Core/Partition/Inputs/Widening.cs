@@ -6,15 +6,16 @@ namespace Daybook.Core.Partition;
 /// The aggregates of an attempt that has had to lock more than it began with. An attempt cannot release single locks, so it may hold some
 /// that only an earlier decision needed. The next attempt does not inherit those.
 /// </summary>
-/// <param name="All">All that the attempt holds or is about to lock.</param>
-/// <param name="Initial">How many of them it began with; they come first.</param>
-/// <param name="Needed">Those that its last decision needs.</param>
+/// <param name="Inherited">The aggregates that its last decision needs. The next attempt begins with them.</param>
+/// <param name="Initial">How many aggregates it began with.</param>
+/// <param name="Abandoned">How many it has added and no longer needs.</param>
+/// <param name="Rounds">How often it has added some.</param>
 /// <param name="MustRestart">See <see cref="WriteRequest.MustRestart"/>.</param>
-internal sealed record Widening(Target[] All, int Initial, HashSet<StreamId> Needed, bool MustRestart)
+internal sealed record Widening(Target[] Inherited, int Initial, int Abandoned, int Rounds, bool MustRestart)
 {
-    /// <summary>How many aggregates the attempt has added and no longer needs.</summary>
-    public int Abandoned => All.Skip(Initial).Count(target => !Needed.Contains(target.Stream));
-
-    /// <summary>The aggregates that the next attempt begins with.</summary>
-    public Target[] Inherited() => Array.FindAll(All, target => Needed.Contains(target.Stream));
+    public static Widening Of(Target[] all, int initial, HashSet<StreamId> needed, int rounds, bool mustRestart) =>
+        needed.Count == all.Length
+            ? new(all, initial, 0, rounds, mustRestart)
+            : new(Array.FindAll(all, target => needed.Contains(target.Stream)), initial,
+                all.Skip(initial).Count(target => !needed.Contains(target.Stream)), rounds, mustRestart);
 }

@@ -47,6 +47,12 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>How many of its attempts have ended with <see cref="MustRestart"/>.</summary>
     public byte Refolds { get; set; }
 
+    /// <summary>How many of its attempts have ended because a further stream was not free.</summary>
+    public int Restarts { get => _extras?.Restarts ?? 0; set => (_extras ??= new()).Restarts = value; }
+
+    /// <summary>Whether its handler has <see cref="CommandBinding.Lookups"/>.</summary>
+    public bool HasLookups { get; protected init; }
+
     /// <summary>The version that the sender expects of the only aggregate.</summary>
     public virtual ExpectedVersion Expected => Options.ExpectedVersion;
 
@@ -84,7 +90,7 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     public string? SealedReceipt { get => _extras?.SealedReceipt; set => ExtrasFor(value)?.SealedReceipt = value; }
 
     /// <summary>Null unless the current attempt has added aggregates.</summary>
-    private Widening? Widened { get => _extras?.Widening; set => ExtrasFor(value)?.Widening = value; }
+    public Widening? Widened { get => _extras?.Widening; private set => ExtrasFor(value)?.Widening = value; }
 
     /// <summary>How far back its id is looked for among the permanent ones (<see cref="CommandOptions.CausedAt"/>).</summary>
     public virtual long CausedAt => Options.CausedAt;
@@ -114,22 +120,33 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <param name="missing">The aggregates to add.</param>
     /// <param name="needed">All that its last decision needs.</param>
     /// <param name="mustRestart">See <see cref="MustRestart"/>.</param>
-    public Widening Extend(IEnumerable<Target> missing, HashSet<StreamId> needed, bool mustRestart)
+    public Widening Extend(List<Target> missing, HashSet<StreamId> needed, bool mustRestart)
     {
         var initial = Widened?.Initial ?? All?.Length ?? 1;
-        All = [.. All ?? [First], .. missing.Select(tag => tag with { Required = false, IsTag = true })];
-        return Widened = new(All, initial, needed, mustRestart);
+        All = [.. All ?? [First], .. missing];
+        foreach (ref var added in All.AsSpan(^missing.Count))
+            added = added with { Required = false, IsTag = true };
+        return Widened = Widening.Of(All, initial, needed, (Widened?.Rounds ?? 0) + 1, mustRestart);
     }
 
     /// <summary>Drops what an earlier attempt has left behind. The request must hold no locks.</summary>
-    public void BeginAttempt() =>
-        (All, Widened, Wait.IsDecided, SealedReceipt) = (Widened?.Inherited() ?? All, null, false, null);
+    public void BeginAttempt()
+    {
+        (All, Widened, Wait.IsDecided, SealedReceipt) = (Widened?.Inherited ?? All, null, false, null);
+        if (HasLookups && Expected.IsAny)
+            All ??= [First]; // a transaction from the start, so that it can join a batch
+    }
 
     /// <summary>Has only those locked that it names.</summary>
     public void Shrink() => (All, Widened) = (Named == 1 ? null : All![..Named], null);
 
     /// <summary>Calls the pure handler.</summary>
     public abstract Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context);
+
+    /// <summary>The same for a handler that <see cref="HasLookups"/>.</summary>
+    /// <returns>Null if a lookup has ended the call.</returns>
+    public virtual Decision? Decide(ReadOnlySpan<StreamState> states, CommandContext context, AggregateLookup lookup) =>
+        Decide(states, context);
 
     /// <summary>Its handler did not return in time, and was left behind.</summary>
     public virtual void HasHung()
@@ -168,6 +185,8 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     private sealed class Extras
     {
         public Widening? Widening { get; set; }
+
+        public int Restarts { get; set; }
 
         public IdClearance? Clearance { get; set; }
 

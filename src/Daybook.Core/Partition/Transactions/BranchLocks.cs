@@ -34,17 +34,21 @@ internal sealed class BranchLocks(PartitionContext context)
     /// so it takes only what is free.</summary>
     /// <param name="branch">The branch, whose streams are settled.</param>
     /// <param name="targets">Its targets and the new ones, by name.</param>
+    /// <param name="holder">Who holds the first that is not free.</param>
     /// <returns>False when another holds one of them; the branch is as it was then. Else <see cref="Acquire"/> goes on.</returns>
-    public bool TryWiden(Branch branch, ReadOnlyMemory<Target> targets)
+    public bool TryWiden(Branch branch, ReadOnlyMemory<Target> targets, out LockHolder holder)
     {
+        holder = default;
         var heads = new StreamHead[targets.Length];
         var known = 0;
         for (var i = 0; i < heads.Length; i++)
         {
             if (known < branch.Targets.Length && branch.Targets.Span[known].Stream == targets.Span[i].Stream)
                 heads[i] = branch.Heads[known++];
-            else if (context.State.Streams.Find(targets.Span[i].Stream.Value) is { IsLocked: true })
-                return false;
+            if (heads[i] is not null || context.State.Streams.Find(targets.Span[i].Stream.Value) is not { IsLocked: true } taken)
+                continue;
+            holder = context.Locks.HolderOf(taken);
+            return false;
         }
         for (var i = 0; i < heads.Length; i++)
         {

@@ -67,13 +67,20 @@ internal sealed class LocalPartitionClient(
         return (version, await OpenAsync(owner, stream, model, kept, cancellationToken).ConfigureAwait(false));
     }
 
-    public async ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken)
+    /// <summary>Runs a read, and waits until the states that it has seen are durable.</summary>
+    public async ValueTask<(PartitionOwner Owner, Moment Moment)> ReadMomentAsync(MomentRequest read, CancellationToken cancellationToken)
     {
         await Pause.PassAsync(cancellationToken).ConfigureAwait(false);
-        var owner = router.OwnerOf(Map.Of(targets[0].Stream));
-        var (states, unconfirmed) = await AskAsync(owner, new MomentRequest(targets), cancellationToken).ConfigureAwait(false);
-        foreach (var (partition, epoch) in unconfirmed)
+        var owner = router.OwnerOf(Map.Of(read.Targets[0].Stream));
+        var moment = await AskAsync(owner, read, cancellationToken).ConfigureAwait(false);
+        foreach (var (partition, epoch) in moment.Unconfirmed)
             await AskAsync(router.OwnerOf(partition), new ConfirmRequest(epoch), cancellationToken).ConfigureAwait(false);
+        return (owner, moment);
+    }
+
+    public async ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken)
+    {
+        var (owner, (states, _)) = await ReadMomentAsync(new MomentRequest(targets), cancellationToken).ConfigureAwait(false);
         for (var i = 0; i < states.Length; i++)
         {
             var state = await OpenAsync(owner, targets[i].Stream, targets[i].Model, states[i].State, cancellationToken)

@@ -146,6 +146,7 @@ internal sealed class PartitionServer(
         RpcKind.Resolution => ResolutionRpc.Read(ref decoder),
         RpcKind.State => StateRpc.Read(ref decoder, model),
         RpcKind.Moment => MomentRpc.Read(ref decoder, model),
+        RpcKind.Query => new QueryRpc(WriteRpc.Read(ref decoder, model, model.QueryNames)),
         RpcKind.Events => EventsRpc.Read(ref decoder),
         RpcKind.Atomic => AtomicRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),

@@ -20,27 +20,34 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
     private readonly List<PartitionId> _participants = [];
     private readonly List<(PartitionId To, Proposal Proposal)> _proposals = [];
 
+    private BatchWidening Widening => field ??= new(context.Limits, _states);
+
     /// <summary>Sets the status of each member, and the proposals of each part.</summary>
-    public void Decide(TransactionBatch batch)
+    /// <returns>Null, or the streams with which the batch must be decided again. Nothing of this round counts then.</returns>
+    public Target[]? Decide(TransactionBatch batch)
     {
         batch.DecidedAt = context.Now;
         _states.Begin(batch);
         foreach (var member in batch.Members)
         {
-            if (member.Reads is null)
+            if (member.Request is null)
+                member.Status = MemberStatus.Read;
+            else if (member.Status != MemberStatus.NeedsOwnBatch)
                 member.Status = Decide(batch, member);
-            else
-                (member.Status, batch.HasReads) = (MemberStatus.Read, true);
+            batch.HasReads |= member.Status == MemberStatus.Read;
         }
+        var wider = Widening.Take(batch);
         foreach (ref var part in batch.Parts)
-            part.Proposals = ProposalsTo(part.Partition);
+            part.Proposals = wider is null ? ProposalsTo(part.Partition) : [];
         _states.Clear();
         _proposals.Clear();
+        return wider;
     }
 
     private MemberStatus Decide(TransactionBatch batch, BatchMember member)
     {
         var request = member.Request;
+        member.ForgetWrites();
         if (member.IsWithdrawn)
         {
             member.Error = PartitionErrors.WaitedTooLong(context.Id);
@@ -50,7 +57,7 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
         var states = _states.Of(request.All!, out var canBeShared);
         if (!canBeShared && batch.Members.Length > 1)
             return MemberStatus.NeedsOwnBatch;
-        for (var i = 0; i < states.Length; i++)
+        for (var i = 0; member.Reads is null && i < states.Length; i++)
         {
             if (context.Guard?.NeedsSearchToCreate(request, request.All![i], states[i].Version) == true)
                 return MemberStatus.NeedsClearance;
@@ -59,14 +66,14 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
             return MemberStatus.Conflicts;
         try
         {
-            member.Verdict = decider.Decide(request, request.All, states);
+            member.Verdict = Call(member, states, batch.Members.Length > 1, canBeShared);
             return member.Verdict.Kind switch
             {
+                VerdictKind.NeedsStreams => Widen(batch, member, request.All.AsSpan(states.Length)),
+                _ when member.Reads is not null => MemberStatus.Read,
+                VerdictKind.Accepted when Widening.IsNeeded => Assume(member),
                 VerdictKind.Accepted => Accept(batch, member, states[0].Version),
                 VerdictKind.Rejected => MemberStatus.Rejected,
-                // Its tags change with the states. Alone it keeps its locks while it widens, so that ends.
-                VerdictKind.NeedsStreams when batch.Members.Length > 1 && member.Targets[^1].IsTag => MemberStatus.NeedsOwnBatch,
-                VerdictKind.NeedsStreams => MemberStatus.NeedsStreams,
                 _ => MemberStatus.NeedsLoad,
             };
         }
@@ -75,6 +82,30 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
             member.Error = e;
             return MemberStatus.Failed;
         }
+    }
+
+    private Verdict Call(BatchMember member, ReadOnlySpan<StreamState> states, bool isShared, bool canBeKept)
+    {
+        var request = member.Request;
+        if (member.Last?.HoldsFor(request.All!, states) == true)
+            return Verdict.Accepted(member.Last.Writes, request.Result);
+        member.Last?.Clear();
+        var verdict = decider.Decide(request, request.All, states, isShared);
+        if (LastDecision.Suits(request) && canBeKept && request.All!.Length <= context.Limits.MaxStreams
+            && (verdict.IsWholeGuess || (isShared && verdict.Kind == VerdictKind.Accepted)))
+            (member.Last ??= new()).Keep(request.All, states, verdict.Writes);
+        return verdict;
+    }
+
+    private MemberStatus Widen(TransactionBatch batch, BatchMember member, ReadOnlySpan<Target> added) =>
+        !Widening.TryAdd(batch, member, added) ? MemberStatus.NeedsOwnBatch
+        : _states.HasAll(added) ? Decide(batch, member) // the batch has locked them for other members
+        : Assume(member);
+
+    private MemberStatus Assume(BatchMember member)
+    {
+        _states.Assume(member.Verdict.Writes);
+        return MemberStatus.Undecided;
     }
 
     /// <summary>Hands the writes of a member to their partitions, and shows them to the members after it.</summary>

@@ -4,6 +4,9 @@ namespace Daybook.Core.Partition;
 internal sealed class BatchEnding(
     PartitionContext context, BranchLocks locks, ActiveBatches active, CommandsInFlight commands, BatchScheduler scheduler)
 {
+    private const int MaxSharedRestarts = 3;
+    private const int MaxRestarts = 100;
+
     /// <summary>Ends a batch that <see cref="BatchRecorder"/> has recorded.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="prefix">How many of its members are not aborted.</param>
@@ -55,12 +58,26 @@ internal sealed class BatchEnding(
         return true;
     }
 
-    /// <summary>A batch of one cannot take its further streams. It starts again with all that it needs, in the global order.</summary>
+    /// <summary>A batch cannot take its further streams. Its members start again with all that they need, in the global order. They go
+    /// before the batch's queue, which would change the states that their keys follow from.</summary>
     public void Restart(TransactionBatch batch)
     {
+        List<BatchMember> together = [], exhausted = [];
+        foreach (var member in batch.Members)
+        {
+            var restarts = member.Request is { Widened: not null } request ? ++request.Restarts : 0;
+            if (restarts > MaxRestarts && member.Request!.HasLookups)
+                exhausted.Add(member);
+            else if (restarts > MaxSharedRestarts || member.Status == MemberStatus.NeedsOwnBatch)
+                scheduler.Schedule([member]);
+            else
+                together.Add(member);
+        }
+        scheduler.Schedule(together);
         Release(batch, prefix: 0);
-        context.PendingRedecisions.Enqueue((batch.Members[0].Request, null));
-        commands.Remove(batch.Members[0]);
+        foreach (var member in exhausted)
+            Fail(member, new DaybookException(ErrorCode.Overloaded, $"'{member.Request.Name}' looked up other busy aggregates in each " +
+                $"of {MaxRestarts} attempts; nothing was written. Try again, or name the busiest of them in the command."));
     }
 
     /// <summary>All members were withdrawn, so its locks would serve nobody.</summary>

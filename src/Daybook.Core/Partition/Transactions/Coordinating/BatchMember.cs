@@ -16,9 +16,6 @@ internal enum MemberStatus
     /// <summary>Its handler threw, or decided something that cannot be recorded.</summary>
     Failed,
 
-    /// <inheritdoc cref="VerdictKind.NeedsStreams"/>
-    NeedsStreams,
-
     /// <inheritdoc cref="VerdictKind.NeedsLoad"/>
     NeedsLoad,
 
@@ -41,14 +38,17 @@ internal sealed class BatchMember
 {
     private StreamWrite[] _ownWrites = [];
 
-    /// <summary>The command. The first aggregate that it names is in the coordinator's partition. Not set for a read.</summary>
+    /// <summary>The command. The first aggregate that it names is in the coordinator's partition. Null for a plain read.</summary>
     public WriteRequest Request { get; set; } = null!;
 
     /// <summary>The reads that it answers, which all name the same aggregates; null for a command.</summary>
     public List<MomentRequest>? Reads { get; init; }
 
     /// <summary>The aggregates that it needs now.</summary>
-    public Target[] Wanted => Reads?[0].Targets ?? Request.All!;
+    public Target[] Wanted => Request?.All ?? Reads![0].Targets;
+
+    /// <inheritdoc cref="LastDecision"/>
+    public LastDecision? Last { get; set; }
 
     /// <inheritdoc cref="CommandWait.IsWithdrawn"/>
     public bool IsWithdrawn => Reads is null && Request.Wait.IsWithdrawn;
@@ -89,8 +89,10 @@ internal sealed class BatchMember
     public void Begin(TransactionId id)
     {
         (Id, Targets, Status, Verdict, Error) = (id, Wanted, MemberStatus.Undecided, default, null);
-        (OwnWrites, OwnRanks, Participants, ResultVersion, EventCount) = ([], null, [], 0, 0);
+        ForgetWrites();
     }
+
+    public void ForgetWrites() => (OwnWrites, OwnRanks, Participants, ResultVersion, EventCount) = ([], null, [], 0, 0);
 
     /// <summary>Sizes <see cref="OwnWrites"/> for the caller to fill.</summary>
     public StreamWrite[] ReserveOwnWrites(int count) =>
@@ -116,6 +118,7 @@ internal sealed class BatchMember
     public void Clear()
     {
         Array.Clear(_ownWrites);
+        Last?.Clear();
         (Request, Retries, Id, Targets, Status, Verdict, Error) = (null!, null, default, [], default, default, null);
         (OwnWrites, Participants, ResultVersion) = ([], [], 0);
     }

@@ -17,7 +17,10 @@ internal sealed class BatchReads(PartitionContext context)
             if (member.Reads is not { } reads)
                 continue;
             foreach (var read in reads)
-                context.Outbox.ReplyFromMemory(read, new Moment(StatesOf(batch, read.Targets), unconfirmed), changedIn);
+            {
+                var moment = new Moment(StatesOf(batch, read.Targets), unconfirmed) { NotFound = member.Verdict.Rejection };
+                context.Outbox.ReplyFromMemory(read, moment, changedIn);
+            }
             member.Status = MemberStatus.Done;
         }
     }

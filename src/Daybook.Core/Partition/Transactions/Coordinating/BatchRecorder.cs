@@ -39,6 +39,10 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
                 member.Request.Shrink(); // only a command of one aggregate expects a version, and its conflict is recorded there
                 Restart(member);
                 break;
+            case MemberStatus.NeedsClearance when member.Request.HasLookups:
+                member.Request.Shrink(); // other commands take its computed keys meanwhile
+                Restart(member);
+                break;
             default:
                 Restart(member);
                 break;

@@ -37,7 +37,7 @@ internal sealed class BatchScheduler(PartitionContext context)
     public void Schedule(IEnumerable<BatchMember> members)
     {
         var group = new Queue<BatchMember>(members);
-        foreach (var member in group.Where(static member => member.Reads is null))
+        foreach (var member in group.Where(static member => member.Request is not null))
             member.Request.BeginAttempt();
         if (group.Count > 0)
             _ready.Enqueue(group);

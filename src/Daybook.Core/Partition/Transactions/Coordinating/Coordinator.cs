@@ -60,10 +60,10 @@ internal sealed class Coordinator
             Begin([member], targets);
     }
 
-    /// <summary>Takes a read of several aggregates.</summary>
+    /// <summary>Takes a read of several aggregates. A query runs alone, so that it sees no tentative state.</summary>
     public void Begin(MomentRequest read)
     {
-        if (_commands.Add(read) is { } member && !_scheduler.TryQueue(member))
+        if (_commands.Add(read) is { } member && (read.Query is not null || !_scheduler.TryQueue(member)))
             Begin([member], read.Targets);
     }
 
@@ -97,7 +97,7 @@ internal sealed class Coordinator
         _context.Locks.Transfer(held, batch);
         batch.Widen(batch.Targets, [held]);
         batch.Granted(null);
-        Widen(batch);
+        Widen(batch, request.All!);
     }
 
     /// <summary>The coordinator's own streams are settled (<see cref="BranchLocks"/>).</summary>
@@ -219,7 +219,7 @@ internal sealed class Coordinator
         part.IsAsked = true;
         if (part.Partition != _context.Id)
             SendLock(batch);
-        else if (batch.IsWidened && !_locks.TryWiden(batch, part.Targets))
+        else if (batch.IsWidened && !_locks.TryWiden(batch, part.Targets, out _))
             _ending.Restart(batch);
         else if (_locks.Acquire(batch))
             Settled(batch);
@@ -227,25 +227,24 @@ internal sealed class Coordinator
 
     private void Decide(TransactionBatch batch)
     {
-        _decider.Decide(batch);
-        if (batch.HasReads || Array.Exists(batch.Members, static member => member.Status is MemberStatus.Accepted or MemberStatus.Rejected))
+        if (_decider.Decide(batch) is { } wider)
+            Widen(batch, wider);
+        else if (batch.HasReads || Array.Exists(batch.Members, static one => one.Status is MemberStatus.Accepted or MemberStatus.Rejected))
             Prepare(batch);
-        else if (batch.Members is [{ Status: MemberStatus.NeedsStreams }])
-            Widen(batch);
         else
             Conclude(batch);
     }
 
-    /// <summary>Takes the further streams that the only member needs, then decides once more. It waits for none of them, so that no cycle
+    /// <summary>Takes the further streams that the members need, then decides once more. It waits for none of them, so that no cycle
     /// of waits can form (invariant T10).</summary>
-    private void Widen(TransactionBatch batch)
+    private void Widen(TransactionBatch batch, Target[] streams)
     {
-        if (batch.Members[0].Request.MustRestart)
+        if (batch.Members is [{ Request.MustRestart: true }])
         {
             _ending.Restart(batch);
             return;
         }
-        batch.Widen(TransactionPart.Split(batch.Members[0].Request.All!, _context.Map, []));
+        batch.Widen(TransactionPart.Split(streams, _context.Map, []));
         LockNext(batch);
     }
 

@@ -19,6 +19,12 @@ internal sealed class ReadsInFlight
     /// <returns>Null if it has joined another read.</returns>
     public BatchMember? Add(MomentRequest read)
     {
+        if (read.Query is { } query)
+        {
+            var alone = new BatchMember { Reads = [read], Request = query };
+            _members.Add(alone);
+            return alone;
+        }
         if (_newest.TryGetValue(read.Targets, out var member) && member.Status == MemberStatus.Undecided)
         {
             member.Reads!.Add(read);
@@ -31,7 +37,7 @@ internal sealed class ReadsInFlight
     public void Remove(BatchMember member)
     {
         _members.Remove(member);
-        if (_newest.Remove(member.Wanted, out var newest) && newest != member)
+        if (member.Request is null && _newest.Remove(member.Wanted, out var newest) && newest != member)
             _newest.Add(newest.Wanted, newest);
     }
 

@@ -17,6 +17,8 @@ internal sealed class TentativeStates
     private readonly List<Tentative> _streams = []; // in the order of locks
     private readonly List<StreamState> _shown = [];
 
+    public int Count => _streams.Count;
+
     /// <summary>Starts from the states in which the streams of a batch were locked.</summary>
     public void Begin(TransactionBatch batch)
     {
@@ -25,7 +27,7 @@ internal sealed class TentativeStates
         {
             var targets = parts[part].Targets.Span;
             for (var i = 0; i < targets.Length; i++)
-                _streams.Add(new() { Name = targets[i].Stream.Value, Part = part, State = batch.StateOf(parts[part], i), IsKnown = true });
+                _streams.Add(new(targets[i].Stream.Value, targets[i].Model, part) { State = batch.StateOf(parts[part], i) });
         }
         if (_streams.Count <= Few)
             return;
@@ -41,16 +43,39 @@ internal sealed class TentativeStates
         _shown.Clear();
     }
 
-    /// <summary>The index of a stream in the order of locks.</summary>
+    /// <summary>The index of a stream in the order of locks; -1 if it is not locked.</summary>
     public int PlaceOf(StreamId stream)
     {
         if (_places.Count > 0)
-            return _places[stream.Value];
+            return _places.TryGetValue(stream.Value, out var found) ? found : -1;
         var streams = CollectionsMarshal.AsSpan(_streams);
-        var place = 0;
-        while (streams[place].Name != stream.Value)
-            place++;
+        var place = streams.Length - 1;
+        while (place >= 0 && streams[place].Name != stream.Value)
+            place--;
         return place;
+    }
+
+    /// <summary>The model with which a stream is locked; null if it is not locked.</summary>
+    public AggregateModel? ModelOf(StreamId stream) => PlaceOf(stream) is var place and >= 0 ? _streams[place].Model : null;
+
+    public bool HasAll(ReadOnlySpan<Target> targets)
+    {
+        foreach (var target in targets)
+        {
+            if (PlaceOf(target.Stream) < 0)
+                return false;
+        }
+        return true;
+    }
+
+    /// <summary>Shows writes to the later members, in a round that will be decided again.</summary>
+    public void Assume(List<StreamWrite> writes)
+    {
+        foreach (var write in writes)
+        {
+            if (PlaceOf(write.Stream) is var place and >= 0 && write.StateIsKnown)
+                CollectionsMarshal.AsSpan(_streams)[place].State = new(write.State, write.LastVersion);
+        }
     }
 
     /// <summary>The index of the part that has the stream at a place.</summary>
@@ -88,11 +113,12 @@ internal sealed class TentativeStates
         (stream.State, stream.IsKnown, stream.LastWrite) = (new(write.State, write.LastVersion), write.StateIsKnown, (writes, index));
     }
 
-    private struct Tentative
+    private struct Tentative(string name, AggregateModel model, int part)
     {
-        public string Name;
-        public int Part;
-        public bool IsKnown;
+        public readonly string Name = name;
+        public readonly AggregateModel Model = model;
+        public readonly int Part = part;
+        public bool IsKnown = true;
         public StreamState State;
         public (StreamWrite[]? Writes, int Index) LastWrite;
     }

@@ -44,8 +44,10 @@ internal sealed class TransactionBatch : Branch
     /// <summary>The part whose streams are being locked, until <see cref="IsLocked"/>.</summary>
     public ref TransactionPart Locking => ref _parts[_locking];
 
-    /// <summary>Whether it takes more streams after its first locks, because events belong to other aggregates by their tags.</summary>
-    public bool IsWidened { get; private set; }
+    /// <summary>Whether it takes more streams after its first locks, because of lookups, tags or unique values.</summary>
+    public bool IsWidened => Widenings > 0;
+
+    public int Widenings { get; private set; }
 
     /// <summary>Its streams by partition, in the order in which they are locked.</summary>
     public Span<TransactionPart> Parts => _parts;
@@ -73,7 +75,7 @@ internal sealed class TransactionBatch : Branch
         base.Clear();
         Array.Clear(_parts);
         Array.Clear(Members);
-        (Queue, CountedIn, IsWidened, _locking) = (null, null, false, 0);
+        (Queue, CountedIn, Widenings, _locking) = (null, null, 0, 0);
         (DecidedAt, HasReads, Checks) = (0, false, 0);
     }
 
@@ -97,7 +99,7 @@ internal sealed class TransactionBatch : Branch
             if (TransactionPart.PlaceOf(part.Partition, _parts) is var place and >= 0)
                 part.GoOnFrom(_parts[place]);
         }
-        (_parts, _locking, IsWidened) = (wider, 0, true);
+        (_parts, _locking, Widenings) = (wider, 0, Widenings + 1);
     }
 
     /// <summary>Marks the current part as locked.</summary>

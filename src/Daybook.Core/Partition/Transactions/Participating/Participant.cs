@@ -38,13 +38,13 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
         {
             known.Resends.Reset();
             if (known.IsGranted && known.Targets.Length < message.Targets.Length)
-                Widen(known, message.Targets);
+                Widen(known, message);
             else if (known.IsGranted || known is { Error: not null, Loading: 0 })
                 Settled(known); // the grant, or the refusal, was lost
         }
         else if (message.IsWider)
         {
-            Widen(_branches.New(message.Transaction, default), message.Targets);
+            Widen(_branches.New(message.Transaction, default), message);
         }
         else
         {
@@ -177,10 +177,14 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
             Settled(branch);
     }
 
-    private void Widen(ParticipantBranch branch, ReadOnlyMemory<Target> targets)
+    /// <summary>A prepared holder takes no more locks, so waiting for it closes no cycle (invariant T10). Otherwise the aggregate that the
+    /// previous command has just written would never be free.</summary>
+    private void Widen(ParticipantBranch branch, LockMessage message)
     {
-        if (locks.TryWiden(branch, targets))
+        if (locks.TryWiden(branch, message.Targets, out var holder))
             Acquire(branch);
+        else if (holder.Branch is ParticipantBranch { IsPrepared: true } ending && !_withoutOwner.Contains(ending.Awaited))
+            (ending.Deferred ??= [])[branch.Id] = message;
         else
             context.Outbox.Send(new GrantMessage(branch.Id, context.Id, context.Epoch, default, [], null));
     }
@@ -242,6 +246,8 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
             InDoubtSince = 0;
         Queries.Responded(branch.Awaited, branch.Id);
         _branches.Release(branch);
+        foreach (var message in branch.Deferred?.Values ?? Enumerable.Empty<LockMessage>())
+            Lock(message);
     }
 
     private void Query(ParticipantBranch branch)

@@ -14,6 +14,9 @@ internal sealed class ParticipantBranch : Branch
 
     public bool IsPrepared => Unresolved.Count > 0;
 
+    /// <summary>The requests of widening batches for its streams, which are tried again when it ends; null if there are none.</summary>
+    public Dictionary<TransactionId, LockMessage>? Deferred { get; set; }
+
     /// <summary>Whether the coordinator's states were missing or unusable, so that a commit folds the events here.</summary>
     public bool FoldsEvents { get; set; }
 
@@ -39,6 +42,6 @@ internal sealed class ParticipantBranch : Branch
     {
         base.Clear();
         Unresolved.Clear();
-        (IsGranted, FoldsEvents, PreparedIn, PreparedSince) = (false, false, 0, 0);
+        (IsGranted, FoldsEvents, PreparedIn, PreparedSince, Deferred) = (false, false, 0, 0, null);
     }
 }

@@ -31,6 +31,7 @@ internal enum RpcKind : byte
     Bound = 31,
     AsOf = 41,
     DatedRecords = 42,
+    Query = 47,
 }
 
 /// <summary>A request to the owner of a partition in another process. Each kind defines its wire format and that of its response.</summary>

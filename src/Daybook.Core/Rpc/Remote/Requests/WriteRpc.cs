@@ -12,14 +12,16 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
 
     public CommandId Id => request.Id;
 
-    /// <inheritdoc cref="Request.StartedAt"/>
+    public WriteRequest Request => request;
+
+    /// <inheritdoc cref="Core.Partition.Request.StartedAt"/>
     public Instant StartedAt => request.StartedAt;
 
     /// <summary>Starts the timeout at the owner. It does not know how much of the caller's is left.</summary>
     public void Arrived(Instant now) => (request.StartedAt, request.Wait) = (now, CommandWait.Remote);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no handler is registered here for the command.</exception>
-    public static WriteRpc Read(ref RecordDecoder decoder, BookModel model)
+    public static WriteRpc Read(ref RecordDecoder decoder, BookModel model, CommandNames? names = null)
     {
         var partition = new PartitionId(decoder.ReadCount());
         var expected = decoder.ReadVarint() is var named and not 0 ? ExpectedVersion.Exactly(new StreamVersion(named - 1))
@@ -30,7 +32,7 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
             return new WriteRpc(partition, RetryProbe.Read(ref decoder, header), model);
         var request = name.Length == 0
             ? ReadAppend(ref decoder, model, header, expected)
-            : model.Names.Find(name).Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer))
+            : (names ?? model.Names).Find(name).Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer))
                 .Request(header.CommandId, header.Options with { ExpectedVersion = expected }, header.Fingerprint);
         if (name.Length > 0 && !decoder.AtEnd)
             request.Respell(ReadSpellings(ref decoder, request.All ?? [request.First]));
