@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Daybook.Analyzers.Models;
 using Microsoft.CodeAnalysis;
 
 namespace Daybook.Analyzers;
@@ -7,6 +8,8 @@ namespace Daybook.Analyzers;
 /// FoldCompiler and EventTypes in Daybook.Core.</summary>
 internal sealed class Conventions
 {
+    private const string Category = "AggregateAttribute";
+
     private readonly Compilation _compilation;
     private readonly INamedTypeSymbol _decision;
     private readonly INamedTypeSymbol? _decisionWithResult;
@@ -23,7 +26,8 @@ internal sealed class Conventions
         _eventType = compilation.GetTypeByMetadataName("Daybook.EventTypeAttribute");
         _eventData = compilation.GetTypeByMetadataName("Daybook.EventData");
         _prepared = compilation.GetTypeByMetadataName("Daybook.PreparedAttribute");
-        _handled = new(() => compilation.GetSymbolsWithName("Handle", SymbolFilter.Member).OfType<IMethodSymbol>().Where(IsHandler)
+        _handled = new(() => compilation.GetSymbolsWithName(name => name is "Handle" or "Read", SymbolFilter.Member)
+            .OfType<IMethodSymbol>().Where(IsHandler)
             .SelectMany(handler => handler.Parameters.Skip(1)).Select(StateOf).OfType<ISymbol>()
             .ToImmutableHashSet(SymbolEqualityComparer.Default));
     }
@@ -35,6 +39,8 @@ internal sealed class Conventions
     /// <summary>Whether a method decides commands, as a static handler or as one of MediatR.</summary>
     public bool IsHandler(IMethodSymbol method)
     {
+        if (IsQuery(method) || ReturnsEvents(method))
+            return true;
         if (method is not { Name: "Handle", IsGenericMethod: false, DeclaredAccessibility: Accessibility.Public, Parameters.Length: > 0 })
             return false;
         return method.IsStatic
@@ -42,6 +48,32 @@ internal sealed class Conventions
             : method.ContainingType.AllInterfaces.Any(
                 i => i is { Name: "IRequestHandler", TypeArguments.Length: 2 } && IsDecision(i.TypeArguments[1]));
     }
+
+    public static bool IsQuery(IMethodSymbol method) =>
+        method is { Name: "Read", IsStatic: true, DeclaredAccessibility: Accessibility.Public }
+        && method.Parameters.Skip(1).Any(parameter => LookedUpBy(parameter) is not null);
+
+    /// <summary>Whether a method takes a command and a state, and returns events instead of a decision.</summary>
+    public static bool ReturnsEvents(IMethodSymbol method) =>
+        method is { Name: "Handle", IsStatic: true, DeclaredAccessibility: Accessibility.Public, Arity: 0, Parameters.Length: > 1 }
+        && method.ReturnType.Name != "Decision" && AreEvents(method.ReturnType) && !EventWriter.IsEvent(method.Parameters[0].Type)
+        && method.Parameters.Skip(1).Select(each => each.Type is INamedTypeSymbol { TypeArguments: [_, var state] } ? state : each.Type)
+            .OfType<INamedTypeSymbol>().Any(type => new FoldSymbols(type).IsState);
+
+    /// <summary>The state of an <c>IAggregates</c> parameter; null for any other parameter.</summary>
+    public static INamedTypeSymbol? LookedUpBy(IParameterSymbol parameter) =>
+        parameter.Type is INamedTypeSymbol { Name: "IAggregates", ContainingNamespace.Name: "Daybook", TypeArguments: [var state] }
+            ? state as INamedTypeSymbol
+            : null;
+
+    /// <summary>The property that holds a parameter's key, in any case: that of its name, or else with <c>Id</c> appended.</summary>
+    public static string KeyNameOf(ITypeSymbol command, IParameterSymbol parameter) => new[] { parameter.Name, parameter.Name + "Id" }
+        .FirstOrDefault(name => Symbols.PropertiesOf(command).Any(each => each.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
+        ?? parameter.Name;
+
+    private static bool AreEvents(ITypeSymbol type) => EventWriter.IsFolded(Symbols.UnderlyingOf(type) ?? type)
+        || (type is INamedTypeSymbol { IsTupleType: true } tuple && tuple.TupleElements.All(part => EventWriter.IsFolded(part.Type)))
+        || (Symbols.ItemOf(type) is { } item && (item.SpecialType == SpecialType.System_Object || EventWriter.IsFolded(item)));
 
     /// <summary>Whether a command's handler takes several aggregates. It is looked for here and in the command's assembly.</summary>
     public bool IsTransaction(ITypeSymbol command) => new[] { _compilation.Assembly, command.ContainingAssembly }.OfType<IAssemblySymbol>()
@@ -51,7 +83,10 @@ internal sealed class Conventions
         .Any(states => states.Count > 1 || states.Exists(each => each.Type.Name == "IReadOnlyDictionary"));
 
     /// <summary>Whether a method folds events into a state.</summary>
-    public bool IsFold(IMethodSymbol method) => HasFormOfFold(method) && IsState(method.ContainingType);
+    public bool IsFold(IMethodSymbol method) => (HasFormOfFold(method) && IsState(method.ContainingType))
+        || (method.Name is "Apply" or ".ctor" && (_handled.Value.Contains(method.ContainingType) || method.ContainingType.Has(Category))
+            && new FoldSymbols(method.ContainingType) is var folds
+            && folds.Creates.Concat(folds.Applies).Contains(method, SymbolEqualityComparer.Default));
 
     /// <summary>Whether handlers ask for a type, or it folds an event with a stable name.</summary>
     public bool IsState(INamedTypeSymbol type) => _handled.Value.Contains(type.OriginalDefinition)
@@ -82,7 +117,7 @@ internal sealed class Conventions
         if (parameter.GetAttributes().Any(attribute => SymbolEqualityComparer.Default.Equals(attribute.AttributeClass, _prepared)))
             return null;
         var type = parameter.Type is INamedTypeSymbol { Name: "IReadOnlyDictionary", TypeArguments.Length: 2 } many ? many.TypeArguments[1]
-            : parameter.Type;
+            : LookedUpBy(parameter) ?? parameter.Type;
         return type is INamedTypeSymbol { TypeKind: TypeKind.Class, SpecialType: SpecialType.None } named ? named.OriginalDefinition : null;
     }
 

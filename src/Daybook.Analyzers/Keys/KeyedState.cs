@@ -16,7 +16,7 @@ internal sealed class KeyedState
         FixedKey = parameter.Marks("FixedKeyAttribute").FirstOrDefault()?.ConstructorArguments.FirstOrDefault().Value as string;
         var names = parameter.Marks("KeyedByAttribute").SelectMany(mark => mark.ConstructorArguments).Where(argument => !argument.IsNull)
             .SelectMany(argument => argument.Kind == TypedConstantKind.Array ? argument.Values : ImmutableArray.Create(argument))
-            .Select(argument => argument.Value as string).DefaultIfEmpty(parameter.Name);
+            .Select(argument => argument.Value as string).DefaultIfEmpty(Conventions.KeyNameOf(command, parameter));
         _properties = FixedKey is not null ? [] : [.. names.SelectMany(name => Symbols.PropertiesOf(command)
             .Where(each => each.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).OrderBy(each => each.Name != name).Take(1))];
         _keyTypes = parameter.Type is INamedTypeSymbol { Name: "IReadOnlyDictionary", TypeArguments: [var key, _] } ? [key]
@@ -34,7 +34,7 @@ internal sealed class KeyedState
         .. from parameter in handler.IsStatic ? handler.Parameters.Skip(1)
                : handler.ContainingType.InstanceConstructors.SelectMany(constructor => constructor.Parameters)
            let state = conventions.StateOf(parameter)
-           where state is { Name: not "CommandContext" }
+           where state is { Name: not "CommandContext" } && Conventions.LookedUpBy(parameter) is null
            select new KeyedState(handler.Parameters[0].Type, parameter, state),
     ];
 
@@ -61,10 +61,11 @@ internal sealed class KeyedState
     /// <summary>Whether some event has a method in both states.</summary>
     public bool SharesEventsWith(KeyedState other) => Events().Any(other.Folds) || other.Events().Any(Folds);
 
-    private IEnumerable<ITypeSymbol> Events() => State.GetMembers("Create")
-        .Concat(Symbols.Inherited(State).SelectMany(each => each.GetMembers("Apply"))).OfType<IMethodSymbol>()
-        .Where(method => method is { DeclaredAccessibility: Accessibility.Public, Parameters.Length: 1 })
-        .Select(method => method.Parameters[0].Type);
+    private IEnumerable<ITypeSymbol> Events()
+    {
+        var folds = new FoldSymbols(State);
+        return folds.Creates.Concat(folds.Applies).Select(fold => FoldSymbols.EventOf(fold).Type);
+    }
 
     private bool CanHold(KeyedState other) => (_keyTypes, other.FixedKey) switch
     {

@@ -18,7 +18,7 @@ internal sealed class SymbolRoles
         {
             if (!type.IsAbstract && type.Has("EventTypeAttribute"))
                 Add(type, MarkRole.Event);
-            if (Symbols.CreatesItself(type) && (conventions.IsState(type) || type.Has("AggregateAttribute")))
+            if (Symbols.CreatesItself(type) ? conventions.IsState(type) || type.Has("AggregateAttribute") : new FoldSymbols(type).IsState)
                 Add(type, MarkRole.State);
             if (!type.IsAbstract && Symbols.OwnersOf(type).Skip(1).Any(IsContract))
                 Use(type, MarkRole.Service);

@@ -22,6 +22,10 @@ internal sealed class ContentWriter(Findings findings)
             Add(underlying, where);
             findings.Write($"{Adder}.AddNullable<{Symbols.CodeOf(underlying)}>();");
         }
+        else if (type is INamedTypeSymbol { IsTupleType: true })
+        {
+            findings.Refuse(where, "JSON does not store a tuple; use a positional record, or compute the tuple from other properties");
+        }
         else if (ElementOf(type) is { } element)
         {
             AddElements(type, element, where);

@@ -16,10 +16,14 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
     /// <summary>The methods that were written as handlers, without the helpers that only share their name.</summary>
     public static IEnumerable<IMethodSymbol> HandlersIn(IEnumerable<INamedTypeSymbol> types)
     {
-        var named = types.SelectMany(type => type.GetMembers().OfType<IMethodSymbol>()).Where(LooksLikeHandler).ToArray();
-        return named.Where(method => method.DeclaredAccessibility == Accessibility.Public
-            || !named.Any(other => other.DeclaredAccessibility == Accessibility.Public
-                && SymbolEqualityComparer.Default.Equals(other.ContainingType, method.ContainingType)));
+        var all = types.SelectMany(type => type.GetMembers().OfType<IMethodSymbol>()).ToArray();
+        var named = Array.FindAll(all, LooksLikeHandler);
+        var direct = all.Where(method => Conventions.ReturnsEvents(method) && !named.Any(other =>
+            SymbolEqualityComparer.Default.Equals(other.Parameters.FirstOrDefault()?.Type, method.Parameters[0].Type)));
+        return named.Where(method => method.DeclaredAccessibility == Accessibility.Public || !named.Any(other =>
+            other.DeclaredAccessibility == Accessibility.Public
+            && SymbolEqualityComparer.Default.Equals(other.ContainingType, method.ContainingType)))
+            .Concat(direct).Concat(all.Where(Conventions.IsQuery));
     }
 
     private static bool LooksLikeHandler(IMethodSymbol method) => method.Name is "Handle" or "HandleAsync"
@@ -45,19 +49,28 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
         var arguments = string.Concat(
             method.Parameters.Skip(1).Select((parameter, i) => IsContext(parameter) ? ", context"
                 : $", ({Symbols.CodeOf(parameter.Type)})given[{i}]"));
-        var call = $"{Symbols.CodeOf(method.ContainingType)}.Handle(command{arguments})";
-        var result = "";
-        if (method.ReturnType is INamedTypeSymbol { TypeArguments: [var returned] })
-        {
-            Written.Add(returned);
-            result = $".Returns<{Symbols.CodeOf(returned)}>(isIdentity: {(stored.AreIdentical(returned) ? "true" : "false")})";
-            call = $"global::Daybook.Generated.ModelRegistration.Whole({call})";
-        }
+        var (call, result) = ToDecision(method, $"{Symbols.CodeOf(method.ContainingType)}.{method.Name}(command{arguments})");
         findings.Write($"""
             model.AddHandler<{Symbols.CodeOf(command)}>("{DeclarationOf(method)}",
                 static handler => handler{string.Concat(slots)}{result},
                 static (command, given, context) => {call});
             """);
+    }
+
+    /// <returns>The call as a decision, and the registration of what it returns.</returns>
+    private (string Call, string Result) ToDecision(IMethodSymbol method, string call)
+    {
+        const string Converter = "global::Daybook.Generated.ModelRegistration";
+        return Conventions.IsQuery(method) ? ($"{Converter}.Answer({call})", $"{Returns(method.ReturnType)}.AsQuery()")
+            : !IsDecision(method.ReturnType) ? ($"{Converter}.Emitting({call})", ".ReturnsEvents()")
+            : method.ReturnType is INamedTypeSymbol { TypeArguments: [var returned] } ? ($"{Converter}.Whole({call})", Returns(returned))
+            : (call, "");
+    }
+
+    private string Returns(ITypeSymbol result)
+    {
+        Written.Add(result);
+        return $".Returns<{Symbols.CodeOf(result)}>(isIdentity: {(stored.AreIdentical(result) ? "true" : "false")})";
     }
 
     private string? SlotOf(ITypeSymbol command, IParameterSymbol parameter)
@@ -71,11 +84,16 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
             Written.Add(parameter.Type);
             return $".Prepared<{Symbols.CodeOf(parameter.Type)}>()";
         }
+        if (Conventions.LookedUpBy(parameter) is { } looked)
+        {
+            states.Add(looked);
+            return $".Lookup<{Symbols.CodeOf(looked)}>()";
+        }
         var marked = parameter.Marks("KeyedByAttribute").FirstOrDefault()?.ConstructorArguments
             .SelectMany(argument => argument.Kind == TypedConstantKind.Array ? argument.Values : ImmutableArray.Create(argument))
             .Select(value => (string)value.Value!).ToArray();
-        var properties = (marked ?? [parameter.Name]).Select(name => KeyProperty(command, parameter, name)).OfType<IPropertySymbol>()
-            .ToArray();
+        var properties = (marked ?? [Conventions.KeyNameOf(command, parameter)]).Select(name => KeyProperty(command, parameter, name))
+            .OfType<IPropertySymbol>().ToArray();
         if (properties.Length < (marked?.Length ?? 1))
             return null;
         if (parameter.Type is INamedTypeSymbol { Name: "IReadOnlyDictionary", TypeArguments: [var key, INamedTypeSymbol each] } many)
@@ -132,9 +150,9 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
 
     private static string? WhyUnusable(IMethodSymbol method)
     {
-        if (!IsDecision(method.ReturnType))
+        if (!IsDecision(method.ReturnType) && LooksLikeHandler(method))
             return $"it is asynchronous; a handler decides from its command and states alone, so return Decision, and {Preparing}";
-        if (method.Name != "Handle")
+        if (method.Name == "HandleAsync")
             return "it is not asynchronous; rename it to Handle";
         if (!method.IsStatic)
             return $"it is an instance method; make it static, and {Preparing}";

@@ -8,7 +8,7 @@ namespace Daybook.Analyzers.Models;
 internal sealed class KeyWriter(Findings findings, bool needsProof)
 {
     private const int MaxNesting = 8;
-    private const string Cure = "use a string, a Guid, a number, an enum, a date or time, or a record with one such property";
+    private const string Cure = "use a string, a Guid, a number, an enum, a date or time, or a tuple or positional record of those";
 
     /// <summary>The key of a command or event, made of one property or several.</summary>
     public string Of(ITypeSymbol owner, IReadOnlyList<IPropertySymbol> properties) => properties.Count == 1
@@ -51,13 +51,34 @@ internal sealed class KeyWriter(Findings findings, bool needsProof)
                 findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' does not implement IParsable<TSelf>; {Cure}");
             return;
         }
+        if (depth < MaxNesting && PartsOf(type) is { Length: > 1 } parts)
+        {
+            foreach (var (_, part) in parts)
+                Examine(where, Symbols.UnderlyingOf(part) ?? part, depth + 1);
+            var readers = string.Join(", ", parts.Select(part => $"static x => x.@{part.Name}"));
+            findings.Write($"model.AddCompositeKey<{Symbols.CodeOf(type)}>({readers});");
+            return;
+        }
         if (depth == MaxNesting || OnlyProperty(type) is not { } only)
         {
-            findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' is not a record with exactly one property; {Cure}");
+            findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' does not consist of plain values; {Cure}");
             return;
         }
         Examine(where, Symbols.UnderlyingOf(only.Type) ?? only.Type, depth + 1);
         findings.Write($"model.AddKey<{Symbols.CodeOf(type)}, {Symbols.CodeOf(only.Type)}>(\"{only.Name}\", static x => x.@{only.Name});");
+    }
+
+    /// <summary>The values of a tuple, or of a positional record that has nothing else: see KeyInspector in Daybook.Core.</summary>
+    private static (string Name, ITypeSymbol Type)[] PartsOf(ITypeSymbol type)
+    {
+        if (type is INamedTypeSymbol { IsTupleType: true, TupleElements.Length: < 8 } tuple)
+            return [.. tuple.TupleElements.Select(part => (part.Name, part.Type))];
+        var methods = type.GetMembers().OfType<IMethodSymbol>()
+            .ToLookup(method => method.IsImplicitlyDeclared || method.Has("CompilerGeneratedAttribute"));
+        return !type.IsAbstract && methods[true].FirstOrDefault(method => method.Name == "Deconstruct") is { } all
+            && Symbols.FieldsOf(type).Count() <= all.Parameters.Length && !methods[false].Any(method => method.Name == "Equals")
+            ? [.. all.Parameters.Select(part => (part.Name, part.Type))]
+            : [];
     }
 
     /// <summary>The only public property of a type. As a proof, the type must have no other state and no Equals of its own.</summary>

@@ -47,7 +47,9 @@ internal static class ModelReader
             return;
         var found = Array.FindAll(types, type => type.TypeKind == TypeKind.Class && StateWriter.CategoryOf(type) == category
             && type.GetMembers("Create").Length > 0);
-        if (found.Length > 1)
+        if (found.Length == 0)
+            found = Array.FindAll(types, type => StateWriter.CategoryOf(type) == category && new FoldSymbols(type).IsState);
+        else if (found.Length > 1)
             found = Array.FindAll(found, type => type.GetMembers("Create").OfType<IMethodSymbol>()
                 .Any(create => create.Parameters is [var only] && EventWriter.IsFolded(only.Type)));
         if (found is [var tagged])

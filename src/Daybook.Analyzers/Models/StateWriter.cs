@@ -23,25 +23,48 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
     {
         if (!_seen.Add(state))
             return;
-        var creates = Folds(state, "Create", state.GetMembers("Create"));
-        var applies = Folds(state, "Apply", Symbols.Inherited(state).SelectMany(type => type.GetMembers("Apply")));
+        var folds = new FoldSymbols(state);
+        var (creates, applies) = (folds.StartsEmpty ? folds.Applies : folds.Creates, folds.Applies);
+        foreach (var (method, why) in folds.Unusable)
+            findings.Refuse(method, why);
         if (creates.Length == 0)
             findings.Refuse(state, $"it has no 'public static {state.Name} Create(TEvent)', so no event can create it");
         foreach (var fold in creates.Concat(applies))
-            events.AddFolded(fold.Parameters[0].Type);
-        foreach (var shape in ShapeOf(state, new(SymbolEqualityComparer.Default)))
+            events.AddFolded(FoldSymbols.EventOf(fold).Type);
+        var isPlainClass = folds.IsPlainClass || stored.NeedsPrivateSetters(state);
+        var shapes = ShapeOf(state, new(SymbolEqualityComparer.Default));
+        foreach (var shape in isPlainClass ? shapes.Append(state).SelectMany(Symbols.Inherited).Where(IsOwn) : shapes)
             findings.Write($"model.KeepShape<{Symbols.CodeOf(shape)}>();");
-        var (type, isIdentity) = (Symbols.CodeOf(state), stored.AreIdentical(state) ? "true" : "false");
+        var (type, isIdentity) = (Symbols.CodeOf(state), stored.AreIdentical(state, isPlainClass) ? "true" : "false");
         findings.Write($$"""
             model.AddState<{{type}}>("{{CategoryOf(state)}}", isIdentity: {{isIdentity}},
-                new() { {{string.Join(", ", creates.Select(fold => $"[{Key(fold)}] = static e => {type}.Create({Event(fold)})"))}} },
-                new() { {{string.Join(", ", applies.Select(fold => $"[{Key(fold)}] = static (s, e) => (({type})s).Apply({Event(fold)})"))}} }{{Unique(state)}});
+                new() { {{string.Join(", ", creates.Select(fold => $"[{Key(fold)}] = static e => {Create(fold, type)}"))}} },
+                new() { {{string.Join(", ", applies.Select(fold => $"[{Key(fold)}] = static (s, e) => {Apply(fold, type, "")}"))}} }{{Unique(state)}});
             """);
+        if (isPlainClass)
+            findings.Write($"model.AsPlainClass<{type}>();");
     }
 
-    private static string Key(IMethodSymbol fold) => $"typeof({Symbols.CodeOf(fold.Parameters[0].Type)})";
+    private static bool IsOwn(ITypeSymbol type) => !PlainTypes.IsOfFramework(type);
 
-    private static string Event(IMethodSymbol fold) => $"({Symbols.CodeOf(fold.Parameters[0].Type)})e";
+    private static string Key(IMethodSymbol fold) => $"typeof({Symbols.CodeOf(FoldSymbols.EventOf(fold).Type)})";
+
+    private static string Event(IMethodSymbol fold) => $"({Symbols.CodeOf(FoldSymbols.EventOf(fold).Type)})e";
+
+    private static string Create(IMethodSymbol fold, string type) => fold.Name switch
+    {
+        "Create" => $"{type}.Create({Event(fold)})",
+        "Apply" => Apply(fold, type, $"var s = global::Daybook.Generated.ModelRegistration.Empty<{type}>(); "),
+        _ => $"new {type}({Event(fold)})",
+    };
+
+    private static string Apply(IMethodSymbol fold, string type, string before)
+    {
+        var call = !fold.IsStatic ? $"(({type})s).Apply({Event(fold)})"
+            : FoldSymbols.EventOf(fold).Ordinal == 0 ? $"{type}.Apply({Event(fold)}, ({type})s)"
+            : $"{type}.Apply(({type})s, {Event(fold)})";
+        return fold.ReturnsVoid ? $"{{ {before}{call}; return s; }}" : before.Length > 0 ? $"{{ {before}return {call}; }}" : call;
+    }
 
     private string Unique(INamedTypeSymbol state) => string.Concat(
         from type in Symbols.VariantsOf(state).Prepend(state)
@@ -60,44 +83,6 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
         return $", new global::Daybook.Generated.ModelUnique<{Symbols.CodeOf(type)}>(\"{property.Name}\", new " +
             $"global::Daybook.UniqueAttribute(\"{reason}\"){(name is null ? "" : $" {{ Name = \"{name}\" }}")}, " +
             $"{keys.Of(type, [property])})";
-    }
-
-    private IMethodSymbol[] Folds(INamedTypeSymbol state, string name, IEnumerable<ISymbol> members)
-    {
-        var usable = new List<IMethodSymbol>();
-        foreach (var method in members.OfType<IMethodSymbol>())
-        {
-            if (WhyUnusable(method, state) is not { } why)
-                usable.Add(method);
-            else if (method.Parameters.Length > 0 && ((EventWriter.IsFolded(method.Parameters[0].Type) && !IsHelper(method, state))
-                || method is { Name: "Apply", IsStatic: false, DeclaredAccessibility: Accessibility.Public, IsGenericMethod: false,
-                    Parameters.Length: 1 }))
-                findings.Refuse(method, why);
-        }
-        return [.. usable.GroupBy(method => Symbols.CodeOf(method.Parameters[0].Type)).Select(same => same.First())];
-    }
-
-    /// <summary>Whether the state folds the method's event with another method.</summary>
-    private static bool IsHelper(IMethodSymbol method, INamedTypeSymbol state) =>
-        Symbols.Inherited(state).SelectMany(type => type.GetMembers()).OfType<IMethodSymbol>().Any(other =>
-            other.Name is "Create" or "Apply" && WhyUnusable(other, state) is null
-            && SymbolEqualityComparer.Default.Equals(other.Parameters[0].Type, method.Parameters[0].Type));
-
-    private static string? WhyUnusable(IMethodSymbol method, INamedTypeSymbol state)
-    {
-        if (method.IsStatic != (method.Name == "Create"))
-            return method.IsStatic ? "it must not be static, since it changes a state"
-                : "it must be static, since it creates the initial state";
-        if (method.DeclaredAccessibility != Accessibility.Public)
-            return "it is not public; make it public";
-        if (method.IsGenericMethod)
-            return "it is generic; write one method for each event type, or for a base type of them";
-        if (method.Parameters.Length != 1 || method.Parameters[0].RefKind != RefKind.None || method.Parameters[0].Type.IsRefLikeType)
-            return "it must take one event by value, and nothing else";
-        return Symbols.Inherited(method.ReturnType).Any(type => SymbolEqualityComparer.Default.Equals(type, state))
-            ? null
-            : $"it must return the new {state.Name}, not {Symbols.NameOf(method.ReturnType)}; states are immutable values and are " +
-                "created synchronously";
     }
 
     /// <summary>The types of the application that a state is made of, beside itself.</summary>

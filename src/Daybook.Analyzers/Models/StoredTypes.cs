@@ -23,10 +23,21 @@ internal sealed class StoredTypes(Findings findings, Compilation compilation)
 
     private readonly HashSet<ITypeSymbol> _seen = new(SymbolEqualityComparer.Default);
     private bool _isIdentity;
+    private bool _withPrivate;
+
+    /// <summary>Whether a state has a private setter, and loses something unless such members are restored.</summary>
+    public bool NeedsPrivateSetters(ITypeSymbol state)
+    {
+        var trial = new Findings();
+        if (Symbols.PropertiesOf(state).Any(property => property.SetMethod is { DeclaredAccessibility: not Accessibility.Public }))
+            new StoredTypes(trial, compilation).AreIdentical(state);
+        return trial.Problems.Count > 0;
+    }
 
     /// <summary>Whether values are equal to what is read back, for ever. Refuses a type that loses something.</summary>
-    public bool AreIdentical(ITypeSymbol type)
+    public bool AreIdentical(ITypeSymbol type, bool withPrivate = false)
     {
+        _withPrivate = withPrivate;
         _seen.Clear();
         _isIdentity = true;
         Visit(type, type, isExact: true);
@@ -97,7 +108,9 @@ internal sealed class StoredTypes(Findings findings, Compilation compilation)
             _isIdentity = false; // which of them JSON calls depends on more than is looked at here
         var parameters = constructors.SelectMany(constructor => constructor.Parameters).Select(parameter => parameter.Name).ToArray();
         var properties = Symbols.Inherited(type).SelectMany(t => t.GetMembers().OfType<IPropertySymbol>()).Where(IsStored).ToArray();
-        var restored = properties.Where(property => IsSet(property) || Contains(parameters, property.Name)).ToArray();
+        var restored = properties.Where(property => IsSet(property) || Contains(parameters, property.Name)
+            || (_withPrivate && (property.SetMethod is not null || Symbols.FieldOf(property)?.AssociatedSymbol is not null))).ToArray();
+        _isIdentity &= !_withPrivate || parameters.All(name => Contains(properties.Select(property => property.Name), name));
         foreach (var property in restored)
             Member(property);
         foreach (var field in Symbols.FieldsOf(type))

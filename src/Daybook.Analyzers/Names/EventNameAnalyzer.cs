@@ -43,8 +43,8 @@ internal sealed class EventNameAnalyzer : DiagnosticAnalyzer
     private static void Folded(SymbolAnalysisContext context, Conventions conventions)
     {
         var method = (IMethodSymbol)context.Symbol;
-        if (conventions.IsFold(method) && conventions.LacksName(method.Parameters[0].Type))
-            context.ReportDiagnostic(Of(method.Parameters[0].Type, method.Parameters[0].Locations[0], conventions));
+        if (conventions.IsFold(method) && FoldSymbols.EventOf(method) is var @event && conventions.LacksName(@event.Type))
+            context.ReportDiagnostic(Of(@event.Type, @event.Locations[0], conventions));
     }
 
     private static Diagnostic Of(ITypeSymbol type, Location location, Conventions conventions)

@@ -6,11 +6,11 @@ namespace Daybook.Analyzers.Purity;
 internal static class Cures
 {
     /// <summary>Whether a method may ask for a <c>CommandContext</c>: handlers that are static methods may.</summary>
-    public static bool HasContext(IMethodSymbol method) => method is { Name: "Handle", IsStatic: true };
+    public static bool HasContext(IMethodSymbol method) => method is { Name: "Handle" or "Read", IsStatic: true };
 
     public static string Of(Impurity impurity, IMethodSymbol method) => impurity.IsZone
         ? "it uses the time zone of the machine, so state the offset or zone, as in new DateTimeOffset(time, TimeSpan.Zero)"
-        : method.Name == "Handle" ? OfHandler(impurity.Rule) : OfFold(impurity.Rule);
+        : method.Name is "Handle" or "Read" ? OfHandler(impurity.Rule) : OfFold(impurity.Rule);
 
     private static string OfHandler(DiagnosticDescriptor rule) => rule.Id switch
     {

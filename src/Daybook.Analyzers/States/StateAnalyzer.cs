@@ -28,7 +28,8 @@ internal sealed class StateAnalyzer : DiagnosticAnalyzer
     private static void Examine(SymbolAnalysisContext context, Conventions conventions)
     {
         var property = (IPropertySymbol)context.Symbol;
-        if (IsStored(property) && CureOf(property) is { } cure && conventions.IsState(property.ContainingType))
+        if (IsStored(property) && CureOf(property) is { } cure && conventions.IsState(property.ContainingType)
+            && new FoldSymbols(property.ContainingType) is not { IsPlainClass: true, IsState: true })
             context.ReportDiagnostic(
                 Diagnostic.Create(Rules.Copied, property.Locations[0], property.Name, property.ContainingType.Name, cure));
     }

@@ -102,6 +102,13 @@ public sealed class ModelRegistration
     public static Decision? Whole<TResult>(Decision<TResult> decision)
         where TResult : notnull => decision.Whole;
 
+    /// <summary>Declares that a registered state is stored with its private members.</summary>
+    public void AsPlainClass<TState>() => _model.AggregateOf(typeof(TState))!.IsPlainClass = true;
+
+    /// <summary>Calls the parameterless constructor of a state, which may be private.</summary>
+    public static TState Empty<[DynamicallyAccessedMembers(Shape)] TState>() =>
+        (TState)Activator.CreateInstance(typeof(TState), nonPublic: true)!;
+
     /// <summary>Converts the result of a query to the form that <see cref="AddHandler"/> takes.</summary>
     public static Decision Answer(object? result) => CommandBinding.Answer(result);
 

@@ -34,11 +34,12 @@ internal static class TagInspector
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there are several.</exception>
     public static Type? StateOf(Type @event, string category)
     {
-        var found = @event.Assembly.GetTypes().Where(type =>
-            type is { IsClass: true, ContainsGenericParameters: false } && EventTypes.IsVisible(type)
-                && AggregateModel.CategoryOf(type) == category
-            && type.GetMethods(BindingFlags.Public | BindingFlags.Static)
-                .Any(method => method.Name == "Create" && method.ReturnType == type)).ToArray();
+        var named = Array.FindAll(@event.Assembly.GetTypes(), type => type is { IsClass: true, ContainsGenericParameters: false }
+            && EventTypes.IsVisible(type) && AggregateModel.CategoryOf(type) == category);
+        var found = Array.FindAll(named, type => type.GetMethods(BindingFlags.Public | BindingFlags.Static)
+            .Any(method => method.Name == "Create" && method.ReturnType == type));
+        if (found is [])
+            found = Array.FindAll(named, type => new FoldForms(type).IsState);
         return found.Length < 2
             ? found.FirstOrDefault()
             : throw DeclaredTag.Wrong(@event,

@@ -25,7 +25,8 @@ internal sealed class AggregateModel
         IsOverwritten = stateType.GetCustomAttribute<OverwrittenAttribute>() is not null;
         if (_creates.Parameters.Count == 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"'{stateType}' has no 'public static {stateType.Name} Create(TEvent)', so no event can create it.");
+                $"'{stateType}' has no 'public static {stateType.Name} Create(TEvent)' and no public constructor that takes an " +
+                "event with [EventType], so no event can create it.");
     }
 
     public Type StateType { get; }
@@ -34,6 +35,9 @@ internal sealed class AggregateModel
 
     /// <inheritdoc cref="OverwrittenAttribute"/>
     public bool IsOverwritten { get; }
+
+    /// <summary>Whether it is stored with its private members (<see cref="PrivateMembers"/>), and every use of it gets a copy.</summary>
+    public bool IsPlainClass { get; set; }
 
     /// <summary>The types of the keys by which commands and tags name it; several in one entry where they form a key together.</summary>
     public List<Type[]> KeyTypes { get; } = [];
@@ -72,7 +76,7 @@ internal sealed class AggregateModel
     public long RecordedFingerprint => ShapeFingerprint ^ (Fold.Unverified ?? Fold.Written);
 
     /// <summary>Identifies the shape alone. 0.1.0 and 0.2.0 wrote it into snapshots, so their fold is 0.</summary>
-    public long ShapeFingerprint => field != 0 ? field : field = StateFingerprint.Of(StateType);
+    public long ShapeFingerprint => field != 0 ? field : field = StateFingerprint.Of(StateType, IsPlainClass);
 
     /// <summary>The fingerprint that 0.1.0-preview wrote into snapshots of this shape.</summary>
     public long PreviewFingerprint => field != 0 ? field : field = StateFingerprint.OfPreview(StateType);

@@ -21,7 +21,8 @@ internal static class FoldCode
                       where method.IsStatic ? method.Name == "Create" && type == aggregate.StateType : method.Name == "Apply"
                       where method.GetParameters() is [var only] && aggregate.Parameters.Contains(only.ParameterType)
                       select method;
-        return Of(methods, events);
+        var forms = new FoldForms(aggregate.StateType);
+        return Of(methods.Union(forms.Creates).Union(forms.Applies), events, aggregate.StateType, forms.Empty);
     }
 
     /// <summary>A text that is never the same twice if the code uses a value that cannot be compared.</summary>
@@ -29,16 +30,21 @@ internal static class FoldCode
     /// <param name="events">How the book reads events.</param>
     public static string Describe(IEnumerable<MethodInfo> methods, RegisteredEvents events) => Of(methods, events).ForThisRun();
 
-    private static FoldText Of(IEnumerable<MethodInfo> methods, RegisteredEvents events)
+    private static FoldText Of(IEnumerable<MethodBase> methods, RegisteredEvents events, Type? state = null, ConstructorInfo? empty = null)
     {
+        Type EventOf(MethodBase method) => FoldForms.EventOf(method, state);
+
         var (digest, taken) = (new CodeDigest(), new HashSet<Type>());
         foreach (var method in methods.Where(method => method.GetParameters().Length > 0)
             .OrderBy(method => $"{method.Name} {digest.Members.NameOf(EventOf(method))}", StringComparer.Ordinal))
         {
             taken.Add(EventOf(method));
-            digest.Calls.AddVirtual(method);
+            if (method is MethodInfo overridable)
+                digest.Calls.AddVirtual(overridable);
             digest.Add($"{method.Name} {digest.Members.NameOf(EventOf(method))}", method);
         }
+        if (empty is not null)
+            digest.Add(empty.Name, empty);
         var upcasts = events.Upcasts.Where(upcast => Concerns(upcast, taken, events))
             .OrderBy(upcast => digest.Members.NameOf(upcast.From), StringComparer.Ordinal).ToArray();
         foreach (var upcast in upcasts)
@@ -49,8 +55,6 @@ internal static class FoldCode
         digest.Captured.Complete();
         return new(digest.Finish(), former, [.. digest.Captured.Uncomparable]);
     }
-
-    private static Type EventOf(MethodInfo method) => method.GetParameters()[^1].ParameterType;
 
     /// <summary>An upcast that is declared to return a base type may return any type that derives from it.</summary>
     private static bool Concerns(EventUpcast upcast, HashSet<Type> taken, RegisteredEvents events) =>

@@ -17,10 +17,17 @@ internal static class StateFingerprint
 {
     private const BindingFlags Instance = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
-    public static long Of(Type state)
+    /// <param name="state">The type.</param>
+    /// <param name="withFields">Whether its private members are stored too.</param>
+    public static long Of(Type state, bool withFields = false)
     {
-        var text = new StringBuilder("2:");
-        Describe(state, text, []);
+        var (text, seen) = (new StringBuilder("2:"), new HashSet<Type>());
+        Describe(state, text, seen);
+        for (HashSet<Type> done = []; withFields && seen.FirstOrDefault(done.Add) is { } type;)
+        {
+            foreach (var field in PrivateMembers.FieldsOf(type).OrderBy(field => field.Name, StringComparer.Ordinal))
+                Describe(field.FieldType, text.Append(field.Name).Append(':'), seen);
+        }
         return HashOf(text);
     }
 

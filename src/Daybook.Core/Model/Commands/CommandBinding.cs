@@ -16,6 +16,9 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>Whether it is a <c>Read</c> method, whose decision has only a result and is not recorded.</summary>
     public bool IsQuery { get; init; }
 
+    /// <summary>Whether the method returns its events directly. If another returns a decision, this one is only its helper.</summary>
+    public bool ReturnsEvents { get; init; }
+
     /// <summary>The decision that carries the result of a query.</summary>
     public static Decision Answer(object? result) => result is null ? Decision.Nothing : Decision.Nothing.Return(result).Whole!;
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections;
 
 namespace Daybook.Core.Model;
 
@@ -28,7 +29,10 @@ internal sealed class ResultForm(Type type)
         var bytes = new ArrayBufferWriter<byte>();
         try
         {
-            _form.Write(_form.Keep(result)!, bytes);
+            if (type.IsInterface && KnownTypes.IsOfFramework(type) && result is IEnumerable && !IsList(result)) // it is read back as a list
+                bytes.Write(_form.Serialized(result));
+            else
+                _form.Write(_form.Keep(result)!, bytes);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -38,6 +42,8 @@ internal sealed class ResultForm(Type type)
     }
 
     public object Read(ReadOnlySpan<byte> stored) => _form.Read(stored);
+
+    private static bool IsList(object result) => result.GetType() is { Namespace: "System.Collections.Generic", IsPublic: true };
 
     /// <summary>The outcome for the sender. A result that cannot be read any more stays in its stored form: the command took effect all the
     /// same.</summary>

@@ -126,6 +126,13 @@ internal sealed class BookModelBuilder
     /// <exception cref="DaybookException">Another handler takes the same commands.</exception>
     public void AddHandler(CommandBinding binding, object handler)
     {
+        if (_commands.TryGetValue(binding.CommandType, out var rival) && rival.ReturnsEvents != binding.ReturnsEvents)
+        {
+            if (binding.ReturnsEvents)
+                return;
+            _handlers.Remove(binding.CommandType);
+            _commands.Remove(binding.CommandType);
+        }
         if (_handlers.TryGetValue(binding.CommandType, out var other))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Two handlers take commands of type '{binding.CommandType}': {other} and {handler}. Remove one of them.");
@@ -230,14 +237,14 @@ internal sealed class BookModelBuilder
         var forms = new StoredForms(Serializer, Types.IsIdentity, WritesSnapshots, Warnings.Add);
         var results = _commands.Values.Concat(_queries.Values).Select(command => command.Result).OfType<ResultForm>().ToArray();
         if (TypeReflection.IsSupported)
-            forms.Check(Types.Without(_events.Values), Types.Without(_aggregates.Keys),
+            forms.Check(Types.Without(_events.Values), Types.Without(_aggregates.Keys).Select(type => _aggregates[type]),
                 Types.Without(results.Select(result => result.Type)));
         var codec = CodecOf(forms);
         _preparations.Bind(_commands);
         foreach (var feature in _features)
             feature.Compile(this, codec);
         foreach (var aggregate in _aggregates.Values.Concat(_engineAggregates))
-            aggregate.Complete(forms.OfState(aggregate.StateType), codec);
+            aggregate.Complete(forms.OfState(aggregate), codec);
         foreach (var aggregate in _aggregates.Values)
             aggregate.Fold = FoldIdentity.Of(aggregate, codec.Registered, Warnings.Add);
         foreach (var result in results)

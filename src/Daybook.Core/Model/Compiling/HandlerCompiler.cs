@@ -43,6 +43,7 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
         {
             Result = result is null ? null : new ResultForm(result),
             IsQuery = HandlerFinder.IsQuery(method),
+            ReturnsEvents = method is MethodInfo own && HandlerFinder.ReturnsEvents(own),
         };
     }
 

@@ -21,7 +21,8 @@ internal static class HandlerFinder
     /// <exception cref="DaybookException">A handler cannot be used, or no method that looks like one can.</exception>
     public static FoundHandlers In(Assembly assembly) => Sort(
         [.. assembly.GetTypes().Where(EventTypes.IsVisible)
-            .SelectMany(type => type.GetMethods(All).Where(method => method.Name is "Handle" or "HandleAsync" && Decides(method)))],
+            .SelectMany(type => type.GetMethods(All))
+            .Where(method => method.Name is "Handle" or "HandleAsync" && (Decides(method) || ReturnsEvents(method)))],
         type => type is { IsVisible: true, IsClass: true });
 
     /// <summary>The handlers of one class, inherited ones included.</summary>
@@ -48,6 +49,14 @@ internal static class HandlerFinder
                 : method),
     ];
 
+    /// <summary>Whether a method takes a command and a state, and returns events instead of a decision.</summary>
+    public static bool ReturnsEvents(MethodInfo method) =>
+        method is { Name: "Handle", IsPublic: true, IsStatic: true, ContainsGenericParameters: false }
+        && !Decides(method) && HandlerReturn.AreEvents(method.ReturnType)
+        && method.GetParameters() is [var command, .. var others] && !EventTypes.IsNamed(command.ParameterType)
+        && others.Select(each => each.ParameterType).Any(type =>
+            new FoldForms(type.IsInterface ? type.GenericTypeArguments.LastOrDefault(type) : type).IsState);
+
     public static bool IsQuery(MethodBase method) => method is { Name: "Read", IsPublic: true, IsStatic: true }
         && method.GetParameters().Skip(1).Any(parameter => LookedUpBy(parameter) is not null);
 
@@ -71,13 +80,17 @@ internal static class HandlerFinder
     /// <param name="isPrimary">Whether a type is one whose public static <c>Handle</c> methods are certainly meant as handlers.</param>
     private static FoundHandlers Sort(MethodInfo[] methods, Func<Type, bool> isPrimary)
     {
+        var direct = Array.FindAll(methods, ReturnsEvents);
+        methods = [.. methods.Except(direct)];
         var certain = Array.FindAll(methods, method => method is { Name: "Handle", IsPublic: true, IsStatic: true }
             && IsDecision(method.ReturnType) && isPrimary(method.DeclaringType!));
         if (certain.Length == 0)
-            certain = Array.FindAll(methods, method => WhyUnusable(method) is null) is not [] and var usable ? usable : methods;
+            certain = Array.FindAll(methods, method => WhyUnusable(method) is null) is var usable && usable.Length + direct.Length > 0
+                ? usable
+                : methods;
         if (certain.Select(Refusal).FirstOrDefault(refusal => refusal is not null) is { } refused)
             throw new DaybookException(ErrorCode.InvalidArgument, refused);
-        return new(certain, [.. methods.Except(certain).Select(method => (method, Refusal(method)))]);
+        return new(certain, [.. methods.Except(certain).Concat(direct).Select(method => (method, Refusal(method)))]);
     }
 
     private static string? Refusal(MethodInfo method) =>
@@ -85,7 +98,7 @@ internal static class HandlerFinder
 
     private static string? WhyUnusable(MethodInfo method)
     {
-        if (!IsDecision(method.ReturnType))
+        if (!IsDecision(method.ReturnType) && !ReturnsEvents(method))
             return Decides(method) || method.ReturnType.Name.StartsWith("Task", StringComparison.Ordinal)
                 || method.ReturnType.Name.StartsWith("ValueTask", StringComparison.Ordinal)
                 ? $"it is asynchronous; a handler decides from its command and states alone, so return Decision. {Preparing}, or rename " +

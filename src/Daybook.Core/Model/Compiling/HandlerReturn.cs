@@ -21,7 +21,7 @@ internal static class HandlerReturn
         || type.GetInterfaces().Append(type).Any(face => face is { Name: "IEnumerable`1", GenericTypeArguments: [var item] }
             && (item == typeof(object) || IsEvent(item)));
 
-    private static bool IsEvent(Type type) => EventTypes.IsEvent(type) || EventTypes.DerivedFrom(type).Any();
+    private static bool IsEvent(Type type) => FoldForms.IsFolded(Nullable.GetUnderlyingType(type) ?? type);
 
     private static MethodCallExpression Through(string method, Expression call) =>
         Expression.Call(typeof(CommandBinding), method, null, Expression.Convert(call, typeof(object)));

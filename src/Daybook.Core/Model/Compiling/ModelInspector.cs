@@ -25,7 +25,7 @@ internal static class ModelInspector
         var found = HandlerFinder.In(handlers);
         var queries = HandlerFinder.QueriesIn(StoredMembers.Hierarchy(handlers));
         Array.ForEach(queries, model.AddHandler);
-        if (found.Certain.Length + queries.Length == 0)
+        if (found.Certain.Length + found.Possible.Length + queries.Length == 0)
             model.Warnings.Add(HandlerFinder.NoneIn(handlers));
         AddHandlers(model, found);
     }

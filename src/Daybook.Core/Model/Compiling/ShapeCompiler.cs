@@ -17,7 +17,8 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
             Add(StoredKind.Event, name, type);
         foreach (var aggregate in aggregates)
         {
-            if (Add(StoredKind.State, aggregate.Category, aggregate.StateType, aggregate.RecordedFingerprint) is { } shape)
+            if (Add(StoredKind.State, aggregate.Category, aggregate.StateType, aggregate.RecordedFingerprint,
+                own: aggregate.Form.Serializer) is { } shape)
                 aggregate.Form.Shapes = (shape, known);
         }
         foreach (var results in commands.Select(command => command.Result).OfType<ResultForm>().GroupBy(result => result.Type))
@@ -39,9 +40,10 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
 
     private static bool IsOfDaybook(Type type) => type.Assembly == typeof(Decision).Assembly || type.Assembly == typeof(BookModel).Assembly;
 
-    private TypeShape? Add(StoredKind kind, string name, Type type, long? fingerprint = null, bool hasNamesake = false)
+    private TypeShape? Add(StoredKind kind, string name, Type type, long? fingerprint = null, bool hasNamesake = false,
+        IEventSerializer? own = null)
     {
-        if (serializer is not JsonEventSerializer json)
+        if ((own ?? serializer) is not JsonEventSerializer json)
             return null;
         _types.Add(new TypeShape(kind, name, type, json.Options)
         {

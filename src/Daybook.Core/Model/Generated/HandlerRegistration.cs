@@ -16,6 +16,7 @@ public sealed class HandlerRegistration<TCommand>
     private readonly List<AggregateModel> _aggregates = [];
     private ResultForm? _result;
     private bool _isQuery;
+    private bool _returnsEvents;
 
     internal HandlerRegistration(BookModelBuilder model, JsonEventSerializer json) => (_model, _json) = (model, json);
 
@@ -81,6 +82,13 @@ public sealed class HandlerRegistration<TCommand>
         return this;
     }
 
+    /// <summary>Declares that the method returns its events directly.</summary>
+    public HandlerRegistration<TCommand> ReturnsEvents()
+    {
+        _returnsEvents = true;
+        return this;
+    }
+
     internal CommandBinding<TCommand> Bind(Func<TCommand, object?[], CommandContext, Decision?> decide) =>
-        new(_slots, _aggregates, decide, new()) { Result = _result, IsQuery = _isQuery };
+        new(_slots, _aggregates, decide, new()) { Result = _result, IsQuery = _isQuery, ReturnsEvents = _returnsEvents };
 }

@@ -34,6 +34,16 @@ public sealed class JsonEventSerializer : IEventSerializer
         RuntimeTypes = new(_options);
     }
 
+    private JsonEventSerializer(JsonSerializerOptions options)
+    {
+        (_options = options).MakeReadOnly();
+        RuntimeTypes = new(_options);
+    }
+
+    /// <summary>The same codec for states that are stored with their private members.</summary>
+    internal JsonEventSerializer WithPrivateMembers => field ??= new(
+        new JsonSerializerOptions(_options) { TypeInfoResolver = _options.TypeInfoResolver!.WithAddedModifier(PrivateMembers.Restore) });
+
     internal JsonSerializerOptions Options => _options;
 
     internal RuntimeTypeCheck RuntimeTypes { get; }

@@ -27,7 +27,29 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     /// <summary>The shape of the type, and those of earlier releases; null with a custom serializer.</summary>
     public (TypeShape Own, KnownShapes Known)? Shapes { get; set; }
 
+    /// <summary>Writes and reads its states.</summary>
+    public IEventSerializer? Serializer => serializer;
+
     private ComparerSearch? Comparers { get; init; }
+
+    /// <summary>Whether a state that cannot be copied is an error, because its fold would change the cached one.</summary>
+    private bool MustCopy { get; init; }
+
+    /// <summary>Finds the private members that a custom serializer loses.</summary>
+    private ValueCheck? Check { get; init; }
+
+    /// <summary>Replaces the round trip between events; null if nothing can.</summary>
+    private Func<object, object>? Copy { get; init; }
+
+    /// <summary>The form of a state that <see cref="AggregateModel.IsPlainClass"/>.</summary>
+    public static StateForm OfPlainClass(Type type, IEventSerializer serializer, Func<object, object>? copy, bool verifies = false) =>
+        new(type, serializer, isIdentity: false)
+        {
+            MustCopy = true,
+            Copy = copy,
+            Comparers = new(),
+            Check = verifies ? new ValueCheck(type, serializer) : null,
+        };
 
     /// <summary>
     /// This form for a book that 0.1.0-preview created. That release folded objects, so a state whose collections have comparers that its
@@ -47,19 +69,20 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             return state;
         try
         {
-            return Store(state);
+            return TryCopy(state) ?? (object)Store(state);
         }
-        catch (Exception e) when (e is not DaybookException { Code: ErrorCode.InvalidArgument })
+        catch (Exception e) when (!MustCopy && e is not DaybookException { Code: ErrorCode.InvalidArgument })
         {
             return state; // it comes of its events alone: no snapshot of it is written either
         }
     }
 
     /// <summary>Whether a kept state holds nothing but what its stored form has.</summary>
-    public bool IsStorable(object? kept) => kept is null or StoredState || isIdentity;
+    public bool IsStorable(object? kept) => isIdentity || kept is null or StoredState or CopiedState;
 
     /// <summary>A state to be used: one that nothing else refers to, unless it cannot be changed.</summary>
-    public object? Open(object? kept) => kept is StoredState stored ? stored.Take(this) : kept;
+    public object? Open(object? kept) =>
+        kept is StoredState stored ? stored.Take(this) : kept is CopiedState copied ? Copy!(copied.Value) : kept;
 
     /// <summary>Writes a kept state in its stored form.</summary>
     /// <exception cref="DaybookException">It cannot be written and read back.</exception>
@@ -67,6 +90,8 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     {
         if (kept is StoredState stored)
             destination.Write(stored.Bytes.Span);
+        else if (kept is CopiedState copied)
+            serializer!.SerializeAs(copied.Value, type, destination);
         else if (isIdentity)
             serializer!.SerializeAs(kept, type, destination);
         else
@@ -80,6 +105,7 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             return 0;
         if (kept is null or StoredState)
             return 0;
+        kept = (kept as CopiedState)?.Value ?? kept;
         var extent = kept.GetType() == type ? _extent ??= ObjectLayout.Of(type).Extent : ObjectLayout.Of(kept.GetType()).Extent;
         return int.CreateSaturating(extent(kept, ObjectExtent.Depth));
     }
@@ -112,7 +138,7 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     public object ReadKept(ReadOnlyMemory<byte> bytes)
     {
         var state = Read(bytes.Span);
-        return isIdentity && state.GetType() == type ? state : new StoredState(bytes, state);
+        return isIdentity && state.GetType() == type ? state : TryCopy(state) ?? (object)new StoredState(bytes, state);
     }
 
     /// <summary>Whether a snapshot that another release wrote can replace events that were deleted.</summary>
@@ -161,11 +187,23 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
 
     private ValueChanges? ChangesSince(long fingerprint) => Shapes is var (own, known) ? known.ChangesSince(fingerprint, own) : null;
 
+    private CopiedState? TryCopy(object state)
+    {
+        try
+        {
+            return Copy is null ? null : new CopiedState(Copy(state));
+        }
+        catch (NotSupportedException)
+        {
+            return null;
+        }
+    }
+
     private StoredState Store(object state)
     {
         if (!IsStored)
             throw new DaybookException(ErrorCode.HandlerFailed, $"A state of type '{type}' cannot be stored. {WhyUnstored}");
-        var bytes = Serialized(state);
+        var bytes = Check is null ? Serialized(state) : Check.Write(state);
         var read = Read(bytes);
         if (read.GetType() != state.GetType())
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -178,6 +216,12 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
                 $"A state of type '{type}' cannot be stored: a collection in it would lose its comparer '{comparer}'. Set the comparer " +
                 "in the constructor of the state, or normalize the values before adding them.");
         return new StoredState(bytes.ToArray(), read);
+    }
+
+    /// <summary>A mutable state that no code of the application ever gets.</summary>
+    private sealed class CopiedState(object value)
+    {
+        public object Value => value;
     }
 
     /// <summary>A state in its stored form, with one value of it for the first use.</summary>

@@ -18,14 +18,22 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the member and the cure.</exception>
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    public void Check(IReadOnlyCollection<Type> events, IReadOnlyCollection<Type> states, IReadOnlyCollection<Type> results)
+    public void Check(IReadOnlyCollection<Type> events, IEnumerable<AggregateModel> states, IReadOnlyCollection<Type> results)
     {
         if (_json is null)
             return;
         foreach (var type in events)
             Check("event", type, RoundTrip.Of(type, _json, isExact: true));
-        foreach (var type in states)
-            CheckState(type, RoundTrip.Of(type, _json, isExact: false));
+        foreach (var state in states)
+        {
+            var (type, roundTrip) = (state.StateType, RoundTrip.Of(state.StateType, _json, isExact: false));
+            state.IsPlainClass |= writesSnapshots && roundTrip.LosesOnReading
+                && StoredMembers.Fields(type).Any(field => StoredMembers.PropertyOf(field) is { SetMethod.IsPublic: false });
+            if (state.IsPlainClass)
+                Check("state", type, RoundTrip.Of(type, ((JsonEventSerializer)serializer).WithPrivateMembers.Options, isExact: false));
+            else
+                CheckState(type, roundTrip);
+        }
         foreach (var type in results)
             Check("result", type, RoundTrip.Of(type, _json, isExact: false));
     }
@@ -42,6 +50,16 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
 
     public StateForm OfState(Type state) =>
         new(state, serializer, IsIdentity(state)) { WhyUnstored = _unstored.GetValueOrDefault(state) };
+
+    public StateForm OfState(AggregateModel aggregate)
+    {
+        var type = aggregate.StateType;
+        if (!aggregate.IsPlainClass || IsIdentity(type))
+            return OfState(type);
+        return serializer is JsonEventSerializer { WithPrivateMembers: var whole }
+            ? StateForm.OfPlainClass(type, whole, TypeReflection.IsSupported ? new StateCopier(_json!, whole.Options).Compile(type) : null)
+            : StateForm.OfPlainClass(type, serializer, null, verifies: true);
+    }
 
     /// <summary>Refuses a type that loses something.</summary>
     public static void Check(string what, Type type, RoundTrip roundTrip, string alternative = "")
