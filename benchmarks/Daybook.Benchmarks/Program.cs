@@ -1,4 +1,7 @@
 using Daybook.Benchmarks;
+#if !WITHOUT_LOOKUPS
+using Daybook.Benchmarks.OrderEntry;
+#endif
 using Daybook.Benchmarks.Pages;
 using Daybook.Benchmarks.Scale;
 using Daybook.Benchmarks.Scenarios;
@@ -62,6 +65,12 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["outbox"] = new OutboxScenario(),
 #endif
     ["tags"] = new TagsScenario(),
+#if !WITHOUT_LOOKUPS
+    ["command-mutable"] = new MutableScenario(),
+    ["order-entry"] = new OrderEntryScenario(OrderHost.Folder),
+    ["postgres-order-entry"] = new OrderEntryScenario(OrderHost.Postgres),
+    ["silo-order-entry"] = new OrderEntryScenario(OrderHost.Silos),
+#endif
     ["dashboard"] = new DashboardScenario(),
     ["rebuild"] = new RebuildScenario(),
     ["postgres-append"] = new PostgresPeerScenario("postgres-append", transfers: false),

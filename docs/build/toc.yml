@@ -5,6 +5,8 @@
   href: programming-model.md
 - name: Tags and unique values
   href: tags.md
+- name: Keys that follow from state
+  href: lookups.md
 - name: Money
   href: money.md
 - name: Reading

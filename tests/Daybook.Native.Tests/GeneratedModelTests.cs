@@ -42,7 +42,7 @@ public sealed class GeneratedModelTests
     [Fact]
     public void States_have_the_same_streams_bytes_and_shape()
     {
-        object[] states = [new Item("pen", Size.Small, 3), new Order([s_line], s_noon), new Customer(2)];
+        object[] states = [new Item("pen", Size.Small, 3), new Order([s_line], s_noon), new Customer(2), new Basket(new("b"))];
         Assert.Equal(s_reflected.Aggregates.Count(), s_generated.Aggregates.Count());
         foreach (var state in states)
         {
@@ -57,6 +57,18 @@ public sealed class GeneratedModelTests
     [MemberData(nameof(Commands))]
     public void Commands_have_the_same_fingerprint(object command) =>
         Assert.Equal(ContentInspector.Boxed(command.GetType())(command, 0), ContentHash.OfAny(command, 0));
+
+    [Fact]
+    public async Task Generated_model_has_mutable_states_composite_keys_and_queries()
+    {
+        await using var book = await new DaybookBuilder().UseMemory().AddModel<ShopModel>().AddTimers().OpenAsync();
+        await book.SendAsync(new NameItem(s_pen, "pen", Size.Large), new CommandId(Guid.NewGuid()));
+        await book.SendAsync(new Pick(new("a,b", 1), s_pen), new CommandId(Guid.NewGuid()));
+        var (form, basket) = (s_generated.Aggregate(typeof(Basket)).Form, (await book.ReadAsync<Basket>(("a,b", 1))).State!);
+
+        Assert.Equal("wishes: pen", await book.QueryAsync<string>(new BasketContent(new("a,b", 1))));
+        Assert.Equivalent(basket, form.Read(form.Serialized(basket)), strict: true);
+    }
 
     [Fact]
     public void Handlers_are_called_alike()

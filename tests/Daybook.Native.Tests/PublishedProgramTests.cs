@@ -35,6 +35,8 @@ public sealed class PublishedProgramTests : IDisposable
         name brush: rejected name-taken
         stock pens: accepted
         order {{orders - 1}}: accepted 1.50
+        pick: accepted
+        wishes: pen
         Item { Name = pen, Size = Small, InStock = {{10 - orders}} }
         Customer { Orders = {{orders}} }
         1.50

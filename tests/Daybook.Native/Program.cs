@@ -16,6 +16,8 @@ await SendAsync("stock pens", new Stock(pen, 10));
 var orders = (await book.ReadAsync<Customer>("ann")).State?.Orders ?? 0;
 await SendAsync($"order {orders}", new PlaceOrder($"order-{orders}", "ann", [pen], new Dictionary<string, int> { ["bag"] = 1 }));
 
+await SendAsync("pick", new Pick(new("ann", 1), pen));
+Console.WriteLine(await book.QueryAsync<string>(new BasketContent(new("ann", 1))));
 Console.WriteLine((await book.ReadAsync<Item>(pen)).State);
 Console.WriteLine((await book.ReadAsync<Customer>("ann")).State);
 Console.WriteLine((await book.ReadAsync<Order>("order-0")).State?.Total);

@@ -18,4 +18,10 @@ namespace Daybook.Native;
 [JsonSerializable(typeof(Customer))]
 [JsonSerializable(typeof(Sales))]
 [JsonSerializable(typeof(decimal))]
+[JsonSerializable(typeof(string))]
+[JsonSerializable(typeof(Pick))]
+[JsonSerializable(typeof(BasketContent))]
+[JsonSerializable(typeof(BasketOpened))]
+[JsonSerializable(typeof(Picked))]
+[JsonSerializable(typeof(Basket))]
 public sealed partial class ShopModel : JsonSerializerContext;

@@ -32,7 +32,7 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
             : null;
 
     /// <summary>Selects the key, the document and the text of each sort value.</summary>
-    internal void Find(QueryPosition? after, int limit)
+    internal void Find(QueryPosition? after, int limit, long offset = 0)
     {
         var split = IndexUse.Split(plan, Indexes);
         var uses = split.Select(Best).ToList();
@@ -40,15 +40,16 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
         // A range on a property does not help a tenant's page in key order, which the primary key serves.
         var usesTenantIndex = uses.TrueForAll(use => use is not null && (use.Equal > 0 || plan.Order.Count > 0));
         var pages = isSplit
-            ? uses.SelectMany(use => Pages(use!.Plan, use, usesTenantIndex, after, limit))
-            : Pages(plan, Best(plan), usesTenantIndex, after, limit);
+            ? uses.SelectMany(use => Pages(use!.Plan, use, usesTenantIndex, after, offset + limit))
+            : Pages(plan, Best(plan), usesTenantIndex, after, offset + limit);
         var values = string.Concat(plan.Order.Select(sort => $", document #>> {DocumentProperty.PathOf(sort.Property.Path)}"));
         var all = string.Join(isSplit ? " union " : " union all ", pages);
-        command.CommandText = Invariant($"select key, document{values} from ({all}) as page {By(plan.Order)} limit {limit}");
+        command.CommandText = Invariant($"select key, document{values} from ({all}) as page {By(plan.Order)} limit {limit}")
+            + (offset > 0 ? Invariant($" offset {offset}") : "");
     }
 
     /// <summary>One statement for each range. Joined by "or", they would make the server read an index from its beginning.</summary>
-    private IEnumerable<string> Pages(QueryPlan part, IndexUse? use, bool usesTenantIndex, QueryPosition? after, int limit)
+    private IEnumerable<string> Pages(QueryPlan part, IndexUse? use, bool usesTenantIndex, QueryPosition? after, long limit)
     {
         var (conditions, isSorted) = (_conditions.Of(part, usesTenantIndex), use is { Sorts: true });
         string[] ranges = after is null ? ["true"] : _conditions.RangesAfter(part.Order, after, splitsTies: isSorted);

@@ -73,6 +73,16 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
             .ToListAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>?> FindAtAsync(
+        QueryPlan plan, long offset, int limit, CancellationToken cancellationToken = default)
+    {
+        if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
+            return null;
+        var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
+        return await ReadAsync(command => statement(command).Find(null, limit, offset), RowOf, cancellationToken)
+            .ToListAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     public async ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default)
     {
         if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))

@@ -154,6 +154,13 @@ public abstract partial class ProjectionCompliance
             cursor = page.Next;
         }
         Expect.True(all.Next is null && cursor is null, $"no cursor on the last page of {what}", statement);
+        for (var number = 1; number <= (all.Items.Count / 2) + 2; number++)
+        {
+            var page = await query.NumberedPageAsync(number, 2);
+            Expect.Equal(string.Join(' ', all.Items.Skip(2 * (number - 1)).Take(2).Select(item => item.Key)),
+                string.Join(' ', page.Items.Select(item => item.Key)), $"page {number} of {what}", statement);
+            Expect.Equal<long>(all.Items.Count, page.TotalCount, $"the total count on page {number} of {what}", statement);
+        }
     }
 
     private static Task ExpectInvalidAsync(

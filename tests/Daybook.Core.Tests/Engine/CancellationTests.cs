@@ -16,6 +16,7 @@ public sealed class CancellationTests
         ["IDaybook.ReadAsync"] = new((b, t) => b.Book.ReadAsync<Wallet>("a", null, t).AsTask()),
         ["IDaybook.ReadTogetherAsync"] = new((b, t) => b.Book.ReadTogetherAsync<Wallet>(["a", "b"], t).AsTask()),
         ["IDaybook.ReadTogetherAsOfAsync"] = new((b, t) => b.Book.ReadAsOfAsync<Wallet>("a", DateTimeOffset.MaxValue, t).AsTask()),
+        ["IDaybook.QueryAsync"] = new((b, t) => b.Book.QueryAsync<bool>(new Peek("a"), t).AsTask()),
         ["IDaybook.TruncateAsync"] = new((b, t) => b.Book.TruncateAsync(b.Partition, default, t).AsTask()),
         ["IEventStore.AppendAsync"] = new(
             (b, t) => b.Book.Streams.AppendAsync(
@@ -106,6 +107,11 @@ public sealed class CancellationTests
     private sealed record Case(Func<Bed, CancellationToken, Task> Call, bool EndsEarly = true, bool Waits = true);
 
     /// <summary>A book of two partitions with a transaction over both; wallet a lives in the one that is going to be blocked.</summary>
+    private sealed record Peek(string Wallet)
+    {
+        public static bool Read(Peek query, Wallet wallet, IAggregates<Wallet> others) => others.Find("b") == wallet;
+    }
+
     private sealed class Bed : IAsyncDisposable
     {
         private readonly MemoryLedgerStore _ledgers = new();
@@ -137,7 +143,8 @@ public sealed class CancellationTests
         }
 
         public DaybookBuilder Builder() => new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
-            .AddHandlers(typeof(WalletHandlers)).AddHandlers(typeof(BlockHandler)).AddProjection<Amounts, Amount>()
+            .AddHandlers(typeof(WalletHandlers)).AddHandlers(typeof(BlockHandler)).AddHandlers(typeof(Peek))
+            .AddProjection<Amounts, Amount>()
             .Configure(o => o.Partitions = 2);
 
         public async ValueTask DisposeAsync()

@@ -72,6 +72,21 @@ public sealed class RecoveryPointWriterTests
         Assert.Equal(["stop VersionMismatch"], _reports);
     }
 
+    [Fact]
+    public async Task Recovery_point_that_a_stopping_owner_cuts_short_is_no_failure()
+    {
+        var writer = new RecoveryPointWriter(await TakeOverAsync(), new PartitionLimits { RecoveryPointEvery = Every },
+            input => ((Request)input).Fail(new DaybookException(ErrorCode.Closed, "closed")), _ => { }, Jobs, NullLogger.Instance, default)
+        {
+            FlushHeads = () => default,
+            IsStopping = () => true,
+        };
+
+        EndTurn(writer, Every);
+
+        Assert.Equal(JobState.Idle, Assert.Single(Jobs.Status()).State);
+    }
+
     private async Task<Journal> TakeOverAsync() =>
         await new JournalTakeover(_ledgers, _coordinator, new JournalIdentity(default, 1, default), _scheduler)
             .RunAsync(new Epoch(1), default);

@@ -52,6 +52,12 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     public void F4_O2_seeded_bug_is_found_by_reads_of_a_book_spread_over_silos(string name) =>
         Find(name, ByClients, null, book => book.AddHandlers(typeof(RegisterHandlers)), Registers.RunAsync, isSpread: true);
 
+    [Theory]
+    [InlineData(nameof(ClusterBug.StaleGrant))]
+    [InlineData(nameof(ClusterBug.EarlyUnlock))]
+    public void T13_seeded_bug_is_found_with_dependent_keys_and_mutable_states(string name) =>
+        Find(name, ByClients, null, Trails.Register, Trails.RunAsync);
+
     [Fact]
     public void Seeded_bug_of_the_resend_protocol_is_found_on_a_lossy_network() => Find(
         nameof(ClusterBug.NoInquiry), "route: ", null, RouteTests.Register, RouteTests.WriteOnceAsync, isSpread: true,

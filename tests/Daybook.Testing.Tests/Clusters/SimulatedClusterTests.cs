@@ -26,6 +26,12 @@ public sealed class SimulatedClusterTests
         SimulatedCluster.Explore(s_seeds / 3, Register, Short,
             new ClusterSettings { FaultEvery = TimeSpan.FromSeconds(1), IsSpread = true });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void T13_histories_with_dependent_keys_and_mutable_states_are_strictly_serializable(bool isSpread) => SimulatedCluster.Explore(
+        s_seeds / 5, Trails.Register, Trails.RunAsync, new ClusterSettings { FaultEvery = TimeSpan.FromSeconds(1), IsSpread = isSpread });
+
     /// <summary>Some transactions stay within a group, and the others cross groups.</summary>
     [Theory]
     [InlineData(false)]

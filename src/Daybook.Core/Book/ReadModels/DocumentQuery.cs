@@ -67,8 +67,7 @@ public sealed class DocumentQuery<TDocument>
     public async ValueTask<DocumentPage<TDocument>> PageAsync(
         int size, string? cursor = null, CancellationToken cancellationToken = default)
     {
-        if (size is < 1 or > MaxPageSize)
-            throw new DaybookException(ErrorCode.InvalidArgument, $"The page size must be from 1 to {MaxPageSize}, but is {size}.");
+        CheckSize(size);
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
         var query = Prepare(model);
         var cursors = new QueryCursor(typeof(TDocument), query.Declared, query.RunsInSink, ScopeOf(model).Prefix);
@@ -81,6 +80,33 @@ public sealed class DocumentQuery<TDocument>
             rows.Count > size
                 ? cursors.Write(CursorPosition.Between(rows[size - 1].Position, rows[size].Position, query.Declared.Order))
                 : null);
+    }
+
+    /// <summary>
+    /// Reads a page by its number, and counts all matching documents. Pages shift when documents change between the calls, and later pages
+    /// cost more. To visit every document once, use <see cref="PageAsync"/>.
+    /// </summary>
+    /// <param name="number">The page number, from 1.</param>
+    /// <param name="size">The maximum number of documents, from 1 to 1,000.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the number or size is out of range. Otherwise as for
+    /// <see cref="CountAsync"/>.</exception>
+    /// <exception cref="ArgumentException">A lambda is not supported.</exception>
+    public async ValueTask<NumberedPage<TDocument>> NumberedPageAsync(int number, int size, CancellationToken cancellationToken = default)
+    {
+        CheckSize(size);
+        if (number < 1)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"Page numbers start at 1, but the number is {number}.");
+        var (query, offset) = (Prepare(await ModelAsync(cancellationToken).ConfigureAwait(false)), (number - 1L) * size);
+        var rows = await query.FindAtAsync(offset, size + 1, cancellationToken).ConfigureAwait(false);
+        var total = offset + rows.Count;
+        if (rows.Count > size || (rows.Count == 0 && offset > 0))
+        {
+            // The count is a second read, and must not contradict the page.
+            var counted = await query.CountAsync(cancellationToken).ConfigureAwait(false);
+            total = rows.Count == 0 ? Math.Min(counted, total) : Math.Max(counted, total);
+        }
+        return new([.. rows.Take(size).Select(row => KeyValuePair.Create(row.Position.Key, row.Document))], number, size, total);
     }
 
     /// <summary>Counts the documents that meet the conditions.</summary>
@@ -126,6 +152,12 @@ public sealed class DocumentQuery<TDocument>
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
         var unsorted = new DocumentQuery<TDocument>(_model, _keyPrefix, _conditions, []);
         return (unsorted.Prepare(model), new QueryLambda(property, model.Json).ToSum());
+    }
+
+    private static void CheckSize(int size)
+    {
+        if (size is < 1 or > MaxPageSize)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The page size must be from 1 to {MaxPageSize}, but is {size}.");
     }
 
     private DocumentQuery<TDocument> Sorted(

@@ -27,6 +27,12 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
         QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default) =>
         new QueryScan<TDocument>(this, Json, plan).FindAsync(after, limit, cancellationToken);
 
+    /// <summary>Returns the matching documents that follow the first <paramref name="offset"/>, in the plan's order.</summary>
+    /// <returns>Null to let the caller skip them with <see cref="FindAsync"/>.</returns>
+    [Experimental("DAYBOOK900")]
+    ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>?> FindAtAsync(
+        QueryPlan plan, long offset, int limit, CancellationToken cancellationToken = default) => default;
+
     /// <summary>Counts the matching documents.</summary>
     ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         new QueryScan<TDocument>(this, Json, plan).CountAsync(cancellationToken);

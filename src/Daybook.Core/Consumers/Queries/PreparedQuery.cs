@@ -45,6 +45,11 @@ internal sealed class PreparedQuery<TDocument>
         return await scan.FindAsync(after, limit, cancellationToken).ConfigureAwait(false);
     }
 
+    public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAtAsync(
+        long offset, int limit, CancellationToken cancellationToken) =>
+        (RunsInSink ? await _model.FindAtAsync(_stored, offset, limit, cancellationToken).ConfigureAwait(false) : null)
+        ?? await QueryOffset.FindAsync((after, most) => FindAsync(after, most, cancellationToken), offset, limit).ConfigureAwait(false);
+
     public async ValueTask<long> CountAsync(CancellationToken cancellationToken)
     {
         if (_tests.Length == 0)

@@ -69,6 +69,14 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
         return [.. rows.Select(row => (row.Position with { Key = row.Position.Key[hidden.Length..] }, row.Document))];
     }
 
+    public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>?> FindAtAsync(
+        QueryPlan plan, long offset, int limit, CancellationToken cancellationToken = default)
+    {
+        var hidden = PrefixFor(plan.KeyPrefix);
+        var rows = await _queried.FindAtAsync(Limited(plan), offset, limit, cancellationToken).ConfigureAwait(false);
+        return rows?.Select(row => (row.Position with { Key = row.Position.Key[hidden.Length..] }, row.Document)).ToList();
+    }
+
     public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         _queried.CountAsync(Limited(plan), cancellationToken);
 

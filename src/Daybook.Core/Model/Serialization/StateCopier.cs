@@ -34,7 +34,9 @@ internal sealed class StateCopier(JsonSerializerOptions plain, JsonSerializerOpt
             return value;
         if (type.IsValueType || !_outer.Add(type))
             return null;
-        var copy = type.IsArray || KnownTypes.IsOfFramework(type) ? OfCollection(value) : OfObject(value, options.GetTypeInfo(type));
+        Expression? copy = type.IsArray || KnownTypes.IsOfFramework(type)
+            ? OfCollection(value)
+            : OfObject(value, options.GetTypeInfo(type));
         _outer.Remove(type);
         return copy is null ? null : Expression.Condition(Expression.ReferenceEqual(value, Expression.Constant(null)), value, copy, type);
     }

@@ -69,7 +69,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _recoveryPoints = new RecoveryPointWriter(
             journal, services.Limits, Post, Stop, services.Jobs, services.Logging.CreateLogger(LogCategories.Partitions), Ended)
         {
-            Partition = id, FlushHeads = heads.FlushAsync,
+            Partition = id, IsStopping = () => _failure is not null,
+            FlushHeads = heads.FlushAsync,
         };
         _drain = new TransactionDrain(services);
         Sequencer = new JournalSequencer(services.Sequencer, journal, Feed, services.Scheduler);

@@ -44,6 +44,9 @@ internal sealed partial class RecoveryPointWriter(
     /// <inheritdoc cref="HeadWorker.FlushAsync()"/>
     public required Func<ValueTask<JournalOffset>> FlushHeads { private get; init; }
 
+    /// <summary>Whether the owner is stopping. It fails its requests before it cancels its jobs, and logs its own reason.</summary>
+    public Func<bool> IsStopping { private get; init; } = () => false;
+
     private Job Job => field ??= jobs.Start(
         new("recovery-point")
         {
@@ -97,6 +100,10 @@ internal sealed partial class RecoveryPointWriter(
         {
             _running = true;
             await journal.TakeRecoveryPointAsync(WriteAsync, CancellationToken.None).ConfigureAwait(false);
+            return NextRun.WhenWoken;
+        }
+        catch (Exception) when (IsStopping())
+        {
             return NextRun.WhenWoken;
         }
         catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch)

@@ -55,6 +55,13 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
         return await _queried.FindAsync(plan, after, limit, cancellationToken).ConfigureAwait(false);
     }
 
+    public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>?> FindAtAsync(
+        QueryPlan plan, long offset, int limit, CancellationToken cancellationToken = default)
+    {
+        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        return await _queried.FindAtAsync(plan, offset, limit, cancellationToken).ConfigureAwait(false);
+    }
+
     public async ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default)
     {
         await gate.PassAsync(cancellationToken).ConfigureAwait(false);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using Daybook.Coordination;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
