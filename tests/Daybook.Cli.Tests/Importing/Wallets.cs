@@ -42,6 +42,20 @@ public sealed class MartenWallet
     public void Apply(WalletChanged e) => (Balance, Notes) = (Balance + e.Amount, $"{Notes}{e.Reason}{e.Note}");
 }
 
+/// <summary>One class for both, with nothing of either library in it.</summary>
+public sealed class SharedWallet
+{
+    public SharedWallet(WalletOpened e) => Owner = e.Owner;
+
+    public Guid Id { get; set; }
+
+    public string Owner { get; private set; }
+
+    public List<decimal> Amounts { get; private set; } = [];
+
+    public void Apply(WalletChanged e) => Amounts.Add(e.Amount);
+}
+
 /// <summary>A wallet as a book folds it.</summary>
 [Aggregate("wallet")]
 public sealed record Wallet(string Owner, decimal Balance, string Notes)

@@ -1,5 +1,6 @@
 using Daybook.Core.Tests.Engine;
 using Daybook.Projections;
+using Daybook.Servers;
 using static Daybook.Core.Tests.Designs.Carts;
 
 namespace Daybook.Core.Tests.Designs;
@@ -10,7 +11,7 @@ public sealed class NumberedPageTests
     public async Task Deep_pages_have_their_documents_and_the_count_of_their_tenant()
     {
         await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers<Immutable>))
-            .AddProjection(new Rows()).OpenAsync();
+            .AddProjection<Rows, Row>().OpenAsync();
         await book.Send(new Start(1));
         await book.ForTenant("north").SendAsync(new Start(1), CommandId.From("north", "1"));
         await book.IdleAsync();
@@ -27,7 +28,7 @@ public sealed class NumberedPageTests
 
     private sealed record Row(string Name);
 
-    [Projection("numbered-rows")]
+    [Projection("numbered_rows")]
     private sealed class Rows : IDocumentProjection<Row>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => Enumerable.Range(0, 10_025).Select(i => $"{i:D5}");

@@ -62,7 +62,7 @@ public sealed class KeyTextTests
 
     public static TheoryData<Type> Unusable =>
     [
-        typeof(Two), typeof((string, string)), typeof(byte[]), typeof(List<int>), typeof(Node), typeof(Nothing),
+        typeof(Two), typeof(Tuple<string, string>), typeof(byte[]), typeof(List<int>), typeof(Node), typeof(Nothing),
         typeof(KeyValuePair<int, int>),
     ];
 
@@ -147,7 +147,10 @@ public sealed class KeyTextTests
 
     public sealed record Outer(Inner Inner);
 
-    public sealed record Two(string A, string B);
+    public sealed record Two(string A, string B)
+    {
+        public int Third { get; init; }
+    }
 
     public sealed class Node(Node? next)
     {

@@ -58,7 +58,7 @@ public sealed class NamedAggregateTests
         Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
         Assert.Contains("Reserve", refused.Message, StringComparison.Ordinal);
         Assert.Contains("List`1", refused.Message, StringComparison.Ordinal);
-        await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync(typeof(BookHandler<(string, string)>)));
+        await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync(typeof(BookHandler<(string, List<int>)>)));
     }
 
     [Fact]

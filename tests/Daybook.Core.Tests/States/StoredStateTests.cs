@@ -46,7 +46,7 @@ public sealed class StoredStateTests
     {
         var message = (await Refused.OpeningAsync(typeof(LossyHandlers))).Message;
         Assert.Contains("Lossy.Total", message, StringComparison.Ordinal);
-        Assert.Contains("setter is not public", message, StringComparison.Ordinal);
+        Assert.Contains("no public setter", message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -102,9 +102,9 @@ public sealed class StoredStateTests
 
     public sealed class Lossy
     {
-        public decimal Total { get; private set; }
+        public decimal Total { get; } = Environment.ProcessId;
 
-        public static Lossy Create(Happened e) => new() { Total = 1 };
+        public static Lossy Create(Happened e) => new();
     }
 
     public sealed record Act(string Lossy);

@@ -69,6 +69,8 @@ public sealed record OpenFirm(string Firm, Method Method, string? Desk);
 
 public sealed record OpenPatron(string Patron, Method Method, string? Desk, string? Who, [PersonalData] string? Name);
 
+public sealed record ShowBoth(string Firm, string Patron);
+
 public sealed record AskFirms(string First, string Second, Step Step);
 
 public sealed record AskPatrons(string First, string Second, Step Step);
@@ -91,6 +93,8 @@ public static class MarkedHandlers
 {
     public const decimal Fee = 25;
     public const string Plan = "creditCardPlus";
+
+    public static string Read(ShowBoth query, Firm? firm, IAggregates<Patron> patrons) => $"{firm} {patrons.Find(query.Patron)}";
 
     public static Decision Handle(OpenFirm c, Firm? firm) => Decision.Emit(Note(c.Method, c.Desk));
 

@@ -63,7 +63,8 @@ internal sealed class PublicReaders(MarkedBook book)
     private async Task CallAsync(MethodInfo open, object target, Population population)
     {
         var method = !open.IsGenericMethodDefinition ? open : open.MakeGenericMethod(
-            [.. open.GetGenericArguments().Select(each => each.Name == "TDocument" ? typeof(Level) : population.State)]);
+            [.. open.GetGenericArguments().Select(each => each.Name == "TDocument" ? typeof(Level)
+                : each.Name == "TResult" ? typeof(object) : population.State)]);
         IEnumerable<object?[]> calls = [method.IsStatic ? [target] : []];
         foreach (var parameter in method.GetParameters().Skip(method.IsStatic ? 1 : 0))
         {
@@ -102,6 +103,7 @@ internal sealed class PublicReaders(MarkedBook book)
             (List<CommandId>, _) => [.. population.Commands.Select(each => (object)each.Id)],
             (List<StreamId>, _) => [.. population.Streams.Append(population.Subject).Select(each => (object)each)],
             (List<object>, "key" or "first") => [.. population.Keys],
+            (List<object>, "query") => [.. population.Keys.Select(key => new ShowBoth(key, key))],
             (List<object>, _) => [population.Keys[^1]],
             (List<IEnumerable> or List<IEnumerable<object>> or List<IReadOnlyCollection<string>>, _) => [population.Keys],
             (List<IReadOnlyList<(Type, object)>>, _) => [population.Keys.Select(key => (population.State, (object)key)).ToList()],

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Text.Json.Serialization;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
@@ -107,7 +108,9 @@ public sealed class ModelRegistration
 
     /// <summary>Calls the parameterless constructor of a state, which may be private.</summary>
     public static TState Empty<[DynamicallyAccessedMembers(Shape)] TState>() =>
-        (TState)Activator.CreateInstance(typeof(TState), nonPublic: true)!;
+        (TState?)typeof(TState).GetConstructor(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance, Type.EmptyTypes)
+            ?.Invoke(BindingFlags.DoNotWrapExceptions, null, null, null)
+        ?? throw new DaybookException(ErrorCode.InvalidArgument, $"'{typeof(TState)}' has no parameterless constructor.");
 
     /// <summary>Converts the result of a query to the form that <see cref="AddHandler"/> takes.</summary>
     public static Decision Answer(object? result) => CommandBinding.Answer(result);
