@@ -4,7 +4,7 @@ using Daybook.Benchmarks.Scenarios;
 using Daybook.Benchmarks.Silos;
 using Daybook.Embedded;
 using Daybook.Postgres;
-using Daybook.Servers;
+using Daybook.Servers.Postgres;
 
 namespace Daybook.Benchmarks.OrderEntry;
 
@@ -33,8 +33,9 @@ internal sealed class OrderEntryScenario(OrderHost host) : IScenario
     public async Task RunAsync(BenchmarkArguments arguments, string folder)
     {
         var ours = await (host == OrderHost.Silos ? OnSilosAsync(arguments) : InProcessAsync(arguments, folder));
-        var best = await BaselineAsync(arguments);
-        ours.Add("sql_connections", best["connections"]).Add("of_peer", ours["new_orders_per_s"] / best["new_orders_per_s"]).Print();
+        if (arguments.Peers is [] or ["sql"] && await BaselineAsync(arguments) is var best)
+            ours.Add("sql_connections", best["connections"]).Add("of_peer", ours["new_orders_per_s"] / best["new_orders_per_s"]);
+        ours.Print();
     }
 
     private async Task<Report> InProcessAsync(BenchmarkArguments arguments, string folder)
@@ -57,7 +58,9 @@ internal sealed class OrderEntryScenario(OrderHost host) : IScenario
         var system = new OrdersInBook(book);
         var run = await WarmAsync(system, arguments);
         var before = system.Retries;
+        using var sampler = arguments.Allocations ? new AllocationSampler() : null; // the program's own also sees the loading
         var report = await run.MeasureAsync(NewReport(arguments, "daybook"), arguments.Seconds);
+        sampler?.Print();
         await run.CheckAsync();
         return report.Add("client_retries", system.Retries - before);
     }

@@ -46,7 +46,7 @@ public sealed class StoredStateTests
     {
         var message = (await Refused.OpeningAsync(typeof(LossyHandlers))).Message;
         Assert.Contains("Lossy.Total", message, StringComparison.Ordinal);
-        Assert.Contains("no public setter", message, StringComparison.Ordinal);
+        Assert.All(["no public setter", "SnapshotEvery"], cure => Assert.Contains(cure, message, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -66,11 +66,8 @@ public sealed class PreviewModelTests
     }
 
     [Fact]
-    public async Task State_that_JSON_loses_is_refused_with_snapshots()
-    {
-        var refused = await States.Refused.OpeningAsync(BookOf<Private>(builder => builder).Builder());
-        Assert.All(["[JsonInclude]", "SnapshotEvery"], cure => Assert.Contains(cure, refused.Message, StringComparison.Ordinal));
-    }
+    public async Task State_with_a_private_setter_works_with_snapshots() =>
+        Assert.Equal(3, (await AfterRestartAsync<Private>(builder => builder, new Added(1), new Added(2))).State!.Sum);
 
     [Fact]
     public async Task State_that_JSON_cannot_write_is_folded_from_its_events() =>
