@@ -44,19 +44,19 @@ internal sealed class OrderEntryScenario(OrderHost host) : IScenario
         using var log = new ProblemLog();
         var builder = server is null ? Domain().UseEmbedded(Path.Combine(folder, "book")) : Domain().UsePostgres(server.ConnectionString);
         await using var book = await builder.Configure(options => options.Partitions = arguments.Partitions).OpenAsync(logging: log);
-        return await MeasureAsync(book, arguments);
+        return await MeasureAsync(book, arguments, server);
     }
 
     private static async Task<Report> OnSilosAsync(BenchmarkArguments arguments)
     {
         await using var bench = await SiloBench.StartAsync(arguments);
-        return await MeasureAsync(bench.Book, arguments);
+        return await MeasureAsync(bench.Book, arguments, null);
     }
 
-    private static async Task<Report> MeasureAsync(IDaybook book, BenchmarkArguments arguments)
+    private static async Task<Report> MeasureAsync(IDaybook book, BenchmarkArguments arguments, PostgresServer? server)
     {
         var system = new OrdersInBook(book);
-        var run = await WarmAsync(system, arguments);
+        var run = await WarmAsync(system, arguments, server);
         var before = system.Retries;
         using var sampler = arguments.Allocations ? new AllocationSampler() : null; // the program's own also sees the loading
         var report = await run.MeasureAsync(NewReport(arguments, "daybook"), arguments.Seconds);
@@ -70,7 +70,7 @@ internal sealed class OrderEntryScenario(OrderHost host) : IScenario
     {
         await using var server = await PostgresServer.StartAsync(s_server);
         await using var system = new OrdersInSql(server.ConnectionString);
-        var (run, reports) = (await WarmAsync(system, arguments), new List<Report>());
+        var (run, reports) = (await WarmAsync(system, arguments, server), new List<Report>());
         foreach (var connections in s_poolSizes)
         {
             await system.ResizeAsync(connections);
@@ -82,9 +82,9 @@ internal sealed class OrderEntryScenario(OrderHost host) : IScenario
         return reports.MaxBy(report => report["new_orders_per_s"])!;
     }
 
-    private static async Task<OrderRun> WarmAsync(IOrderSystem system, BenchmarkArguments arguments)
+    private static async Task<OrderRun> WarmAsync(IOrderSystem system, BenchmarkArguments arguments, PostgresServer? server)
     {
-        var run = new OrderRun(system, new DataScale(), arguments.InFlight ?? Clients);
+        var run = new OrderRun(system, new DataScale(), arguments.InFlight ?? Clients) { Server = server?.Id };
         await run.LoadAsync();
         await run.MeasureAsync(NewReport(arguments, ""), WarmUpSeconds);
         return run;

@@ -137,7 +137,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         where TState : class
     {
         private readonly KeyFormat<TKey> _format = KeyText.For<TKey>();
-        private Func<TCommand, IEnumerable<TKey>> _keys = DistinctKeys(keys, isOptional);
+        private TKey[]? _kept;
 
         public override bool IsOfCommand => true;
 
@@ -148,9 +148,8 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         {
             try
             {
-                TKey[] keys = [.. _keys(command)];
                 var slot = (ManySlot<TKey, TState>)MemberwiseClone();
-                slot._keys = _ => keys;
+                slot._kept = KeysOf(command);
                 return slot;
             }
             catch (Exception e)
@@ -161,7 +160,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
 
         protected override void Add(TCommand command, List<Target> targets, KeyNaming naming)
         {
-            foreach (var key in _keys(command))
+            foreach (var key in KeysOf(command))
             {
                 var text = key is null ? throw Null() : _format.TextOf(key, naming);
                 targets.Add(new Target(model.StreamOf(text), model, required) { Naming = naming });
@@ -170,20 +169,32 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
 
         public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next)
         {
-            var bound = new Dictionary<TKey, TState?>();
-            foreach (var key in _keys(command))
+            var all = KeysOf(command);
+            var bound = new Dictionary<TKey, TState?>(all.Length);
+            foreach (var key in all)
                 bound.Add(key, (TState?)model.Form.Open(states[next++].State));
             return bound;
         }
 
         /// <summary>No list holds no keys, if the property may be null.</summary>
-        private static Func<TCommand, IEnumerable<TKey>> DistinctKeys(Func<TCommand, IEnumerable<TKey>?> keys, bool isOptional) =>
-            command => keys(command) switch
+        private TKey[] KeysOf(TCommand command) => _kept ?? keys(command) switch
         {
             null when isOptional => [],
-            null or ImmutableArray<TKey> { IsDefault: true } => throw new DaybookException(ErrorCode.InvalidArgument,
-                "it has no list; pass an empty list for no aggregates."),
-            var all => all.Distinct(),
+            null or ImmutableArray<TKey> { IsDefault: true } =>
+                throw new DaybookException(ErrorCode.InvalidArgument, "it has no list; pass an empty list for no aggregates."),
+            var all => Distinct(all.ToArray()),
         };
+
+        /// <summary>A short list without repetitions needs no hash set.</summary>
+        private static TKey[] Distinct(TKey[] all)
+        {
+            const int Few = 16;
+            for (var i = 1; i < all.Length; i++)
+            {
+                if (i == Few || Array.IndexOf(all, all[i], 0, i) >= 0)
+                    return [.. all.Distinct()];
+            }
+            return all;
+        }
     }
 }

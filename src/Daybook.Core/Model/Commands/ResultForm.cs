@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections;
+using Daybook.Core.Common;
 
 namespace Daybook.Core.Model;
 
@@ -26,7 +27,7 @@ internal sealed class ResultForm(Type type)
     /// <exception cref="DaybookException"><see cref="ErrorCode.HandlerFailed"/>: it cannot be written and read back.</exception>
     public EventData Write(object result)
     {
-        var bytes = new ArrayBufferWriter<byte>();
+        var bytes = EncoderPool.Take();
         try
         {
             if (type.IsInterface && KnownTypes.IsOfFramework(type) && result is IEnumerable && !IsList(result)) // it is read back as a list
@@ -38,7 +39,9 @@ internal sealed class ResultForm(Type type)
         {
             throw new DaybookException(ErrorCode.HandlerFailed, $"The result of type '{type}' cannot be stored: {ExceptionText.Of(e)}", e);
         }
-        return new EventData(Name, bytes.WrittenMemory);
+        var stored = new EventData(Name, bytes.WrittenSpan.ToArray());
+        EncoderPool.Return(bytes);
+        return stored;
     }
 
     public object Read(ReadOnlySpan<byte> stored) => _form.Read(stored);

@@ -9,6 +9,7 @@ internal static class RequestCheck
 {
     private const int MaxText = 200;
     private const int MaxHeader = 4000;
+    private const int FewTargets = 32;
 
     /// <returns>The options with the activity that the caller is in, and the reaction or timer.</returns>
     public static CommandOptions Command(CommandId id, CommandOptions? options)
@@ -84,9 +85,16 @@ internal static class RequestCheck
     /// <summary>A stream that is named twice; null if there is none.</summary>
     public static StreamId? Doubled(Target[] targets)
     {
-        if (targets.Length == 2)
-            return targets[0].Stream == targets[1].Stream ? targets[0].Stream : null;
-        var seen = new HashSet<StreamId>();
+        if (targets.Length <= FewTargets)
+        {
+            for (var i = 1; i < targets.Length; i++)
+            {
+                if (Target.IndexOf(targets[i].Stream, targets.AsSpan(0, i)) >= 0)
+                    return targets[i].Stream;
+            }
+            return null;
+        }
+        var seen = new HashSet<StreamId>(targets.Length);
         foreach (var target in targets)
         {
             if (!seen.Add(target.Stream))

@@ -24,7 +24,7 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
     private BatchWidening Widening => field ??= new(context.Limits, _states);
 
     /// <summary>Sets the status of each member, and the proposals of each part.</summary>
-    /// <returns>Null, or the streams with which the batch must be decided again. Nothing of this round counts then.</returns>
+    /// <returns>Null, or the further streams with which the batch must be decided again. Nothing of this round counts then.</returns>
     public Target[]? Decide(TransactionBatch batch)
     {
         batch.DecidedAt = context.Now;
@@ -37,7 +37,7 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
                 member.Status = Decide(batch, member);
             batch.HasReads |= member.Status == MemberStatus.Read;
         }
-        var wider = Widening.Take(batch);
+        var wider = Widening.Take();
         foreach (ref var part in batch.Parts)
             part.Proposals = wider is null ? ProposalsTo(part.Partition) : [];
         _states.Clear();

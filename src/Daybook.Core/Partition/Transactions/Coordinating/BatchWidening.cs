@@ -27,20 +27,12 @@ internal sealed class BatchWidening(PartitionLimits limits, TentativeStates stat
     }
 
     /// <summary>Ends the round.</summary>
-    /// <returns>The locked streams and the further ones; null if there are no further ones.</returns>
-    public Target[]? Take(TransactionBatch batch)
+    /// <returns>The further streams; null if there are none.</returns>
+    public Target[]? Take()
     {
-        if (!IsNeeded)
-            return null;
-        var (all, next) = (new Target[states.Count + _wanted.Count], 0);
-        foreach (ref readonly var part in batch.Parts)
-        {
-            part.Targets.CopyTo(all.AsMemory(next));
-            next += part.Targets.Length;
-        }
-        _wanted.Values.CopyTo(all, next);
+        var added = IsNeeded ? _wanted.Values.ToArray() : null;
         _wanted.Clear();
-        return all;
+        return added;
     }
 
     private bool CanShare(TransactionBatch batch, BatchMember member, ReadOnlySpan<Target> added)

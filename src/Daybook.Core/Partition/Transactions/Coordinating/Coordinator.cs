@@ -97,7 +97,7 @@ internal sealed class Coordinator
         _context.Locks.Transfer(held, batch);
         batch.Widen(batch.Targets, [held]);
         batch.Granted(null);
-        Widen(batch, request.All!);
+        Widen(batch, request.All![1..]);
     }
 
     /// <summary>The coordinator's own streams are settled (<see cref="BranchLocks"/>).</summary>

@@ -92,13 +92,17 @@ internal sealed class TransactionBatch : Branch
     }
 
     /// <summary>Continues with more aggregates; those that are locked stay so.</summary>
-    public void Widen(TransactionPart[] wider)
+    public void Widen(TransactionPart[] added)
     {
-        foreach (ref var part in wider.AsSpan())
+        var wider = _parts;
+        foreach (ref readonly var part in added.AsSpan())
         {
-            if (TransactionPart.PlaceOf(part.Partition, _parts) is var place and >= 0)
-                part.GoOnFrom(_parts[place]);
+            if (TransactionPart.PlaceOf(part.Partition, wider) is var place and >= 0)
+                wider[place] = wider[place].With(part.Targets.Span);
+            else
+                wider = [.. wider, part];
         }
+        Array.Sort(wider, static (x, y) => x.Partition.CompareTo(y.Partition));
         (_parts, _locking, Widenings) = (wider, 0, Widenings + 1);
     }
 

@@ -66,12 +66,14 @@ internal struct TransactionPart(PartitionId partition, ReadOnlyMemory<Target> ta
         return place;
     }
 
-    /// <summary>Takes over how far the same partition's part was before the transaction got more aggregates.</summary>
-    public void GoOnFrom(TransactionPart before)
+    /// <summary>This part with more streams, which are sorted by name too. Its partition must be asked again.</summary>
+    public readonly TransactionPart With(ReadOnlySpan<Target> added)
     {
-        IsAsked = before.IsAsked;
-        if (Targets.Length == before.Targets.Length)
-            (IsLocked, Grant) = (before.IsLocked, before.Grant);
+        var all = new Target[Targets.Length + added.Length];
+        var held = Targets.Span;
+        for (int i = 0, j = 0; i + j < all.Length;)
+            all[i + j] = j == added.Length || (i < held.Length && held[i].Stream < added[j].Stream) ? held[i++] : added[j++];
+        return new(Partition, all) { IsAsked = IsAsked };
     }
 
     private static TransactionPart First(ReadOnlySpan<Place> places, Target[] all)
