@@ -11,7 +11,7 @@ internal static class Desks
         var key = new TicketKey(c.Desk, desk?.Drawn ?? 0);
         return tickets.Find(key) is not null
             ? Decision.Reject("taken")
-            : Decision.Emit(new Drawn()).On<Ticket>(key).Emit(new Printed(c.Guest)).Return(key.Number);
+            : Decision.On<Ticket>(key).Emit(new Printed(c.Guest)).On(c.Desk).Emit(new Drawn()).Return(key.Number);
     }
 
     public static Decision<int> Handle(DrawByTag c, Desk? desk, Guest guest)

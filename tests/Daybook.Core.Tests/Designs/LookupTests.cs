@@ -45,6 +45,9 @@ public sealed class LookupTests(ITestOutputHelper output) : IAsyncLifetime
         output.WriteLine($"{calls.Count / 1920.0:F2} calls each");
         Assert.Equal(Enumerable.Range(0, 1920), numbers.SelectMany(own => own).Order());
         Assert.InRange(calls.Count / 1920.0, 1, byTag ? 2.5 : 1.5);
+        await ManyAsync(1920, number => _book.ReadAsync<Ticket>(("d", number))); // returns when the participants have resolved
+        Assert.All(await _book.Streams.ReadTransactionsAsync().Skip(1).ToListAsync(),
+            each => Assert.IsType<Drawn>(each.Events[^1].Deserialize()));
     }
 
     [Fact]

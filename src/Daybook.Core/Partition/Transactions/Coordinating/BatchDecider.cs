@@ -94,7 +94,7 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
         var verdict = decider.Decide(request, request.All, states, isShared);
         if (LastDecision.Suits(request) && canBeKept && request.All!.Length <= context.Limits.MaxStreams
             && (verdict.IsWholeGuess || (isShared && verdict.Kind == VerdictKind.Accepted)))
-            (member.Last ??= new()).Keep(request.All, states, verdict.Writes);
+            (member.Last ??= new()).Keep(request.All, states, verdict.Writes, decider.Routed);
         return verdict;
     }
 
@@ -137,7 +137,8 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
     /// <summary>Without ranks, readers get the coordinator's events first, and then those of each participant.</summary>
     private void CompareOrder(TransactionBatch batch, BatchMember member)
     {
-        _emitted.Begin(member.Verdict.Writes, context.Batches.Level < BookLevels.V05 ? [] : decider.Routed, member.Request.All);
+        var routed = member.Last is { Routed: [_, ..] kept } ? kept : decider.Routed;
+        _emitted.Begin(member.Verdict.Writes, context.Batches.Level < BookLevels.V05 ? [] : routed, member.Request.All);
         foreach (var isOwn in (ReadOnlySpan<bool>)[true, false])
         {
             foreach (var (place, write) in _order)

@@ -14,16 +14,20 @@ internal sealed class LastDecision
 
     public List<StreamWrite> Writes { get; } = [];
 
+    /// <summary>Its events with their emitted order; empty if no decision is kept.</summary>
+    public List<RoutedEvent> Routed { get; } = [];
+
     /// <summary>The time differs between rounds, and sealed values depend on keys that may be erased meanwhile.</summary>
     public static bool Suits(WriteRequest request) =>
         request is { HasLookups: true, Binding.TakesContext: false, First.Model.Codec.Transforms: false };
 
     /// <summary>Keeps a decision. The targets that have no state were guessed to be absent.</summary>
-    public void Keep(Target[] targets, ReadOnlySpan<StreamState> states, List<StreamWrite> writes)
+    public void Keep(Target[] targets, ReadOnlySpan<StreamState> states, List<StreamWrite> writes, IReadOnlyList<RoutedEvent> routed)
     {
         _targets = targets;
         _states.AddRange(states);
         Writes.AddRange(writes);
+        Routed.AddRange(routed);
     }
 
     public bool HoldsFor(Target[] targets, ReadOnlySpan<StreamState> states)
@@ -42,5 +46,6 @@ internal sealed class LastDecision
         _targets = null;
         _states.Clear();
         Writes.Clear();
+        Routed.Clear();
     }
 }
