@@ -14,6 +14,8 @@
   href: projections.md
 - name: Queries
   href: queries.md
+- name: Looking up other documents
+  href: document-lookups.md
 - name: Entity Framework Core
   href: ef-core.md
 - name: Reading and subscriptions

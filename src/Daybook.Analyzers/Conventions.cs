@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Daybook.Analyzers.Models;
 using Microsoft.CodeAnalysis;
 
 namespace Daybook.Analyzers;
@@ -56,7 +55,7 @@ internal sealed class Conventions
     /// <summary>Whether a method takes a command and a state, and returns events instead of a decision.</summary>
     public static bool ReturnsEvents(IMethodSymbol method) =>
         method is { Name: "Handle", IsStatic: true, DeclaredAccessibility: Accessibility.Public, Arity: 0, Parameters.Length: > 1 }
-        && method.ReturnType.Name != "Decision" && AreEvents(method.ReturnType) && !EventWriter.IsEvent(method.Parameters[0].Type)
+        && method.ReturnType.Name != "Decision" && AreEvents(method.ReturnType) && !EventSymbols.IsEvent(method.Parameters[0].Type)
         && method.Parameters.Skip(1).Select(each => each.Type is INamedTypeSymbol { TypeArguments: [_, var state] } ? state : each.Type)
             .OfType<INamedTypeSymbol>().Any(type => new FoldSymbols(type).IsState);
 
@@ -71,9 +70,9 @@ internal sealed class Conventions
         .FirstOrDefault(name => Symbols.PropertiesOf(command).Any(each => each.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
         ?? parameter.Name;
 
-    private static bool AreEvents(ITypeSymbol type) => EventWriter.IsFolded(Symbols.UnderlyingOf(type) ?? type)
-        || (type is INamedTypeSymbol { IsTupleType: true } tuple && tuple.TupleElements.All(part => EventWriter.IsFolded(part.Type)))
-        || (Symbols.ItemOf(type) is { } item && (item.SpecialType == SpecialType.System_Object || EventWriter.IsFolded(item)));
+    private static bool AreEvents(ITypeSymbol type) => EventSymbols.IsFolded(Symbols.UnderlyingOf(type) ?? type)
+        || (type is INamedTypeSymbol { IsTupleType: true } tuple && tuple.TupleElements.All(part => EventSymbols.IsFolded(part.Type)))
+        || (Symbols.ItemOf(type) is { } item && (item.SpecialType == SpecialType.System_Object || EventSymbols.IsFolded(item)));
 
     /// <summary>Whether a command's handler takes several aggregates. It is looked for here and in the command's assembly.</summary>
     public bool IsTransaction(ITypeSymbol command) => new[] { _compilation.Assembly, command.ContainingAssembly }.OfType<IAssemblySymbol>()

@@ -1,4 +1,3 @@
-using Daybook.Analyzers.Models;
 using Microsoft.CodeAnalysis;
 
 namespace Daybook.Analyzers;
@@ -21,7 +20,7 @@ internal sealed class FoldSymbols
         IsPlainClass |= Applies.Any(method => method.ReturnsVoid);
         var constructors = IsPlainClass && !state.IsAbstract ? state.InstanceConstructors.ToArray() : [];
         Creates = OnePerEvent(usable["Create"].Concat(constructors.Where(each =>
-            each is { DeclaredAccessibility: Accessibility.Public, Parameters: [var only] } && EventWriter.IsFolded(only.Type))));
+            each is { DeclaredAccessibility: Accessibility.Public, Parameters: [var only] } && EventSymbols.IsFolded(only.Type))));
         StartsEmpty = Creates.Length == 0 && Applies.Any(method => method.IsStatic || method.ReturnsVoid)
             && constructors.Any(each => each.Parameters.IsEmpty);
     }
@@ -36,14 +35,14 @@ internal sealed class FoldSymbols
     public bool StartsEmpty { get; }
 
     /// <summary>Whether an event with a stable name creates the state.</summary>
-    public bool IsState => (StartsEmpty ? Applies : Creates).Any(member => EventWriter.IsFolded(EventOf(member).Type));
+    public bool IsState => (StartsEmpty ? Applies : Creates).Any(member => EventSymbols.IsFolded(EventOf(member).Type));
 
     /// <summary>The methods that look like folds and cannot be called.</summary>
     public IEnumerable<(IMethodSymbol Method, string Why)> Unusable =>
         from method in _named
         let why = WhyUnusable(method, _state)
         where why is not null && method.Parameters.Length > 0 && !IsStaticApply(method)
-        where (EventWriter.IsFolded(method.Parameters[0].Type) && !IsHelper(method)) || method is
+        where (EventSymbols.IsFolded(method.Parameters[0].Type) && !IsHelper(method)) || method is
         { Name: "Apply", IsStatic: false, DeclaredAccessibility: Accessibility.Public, IsGenericMethod: false, Parameters.Length: 1 }
         select (method, why);
 
@@ -58,7 +57,7 @@ internal sealed class FoldSymbols
 
     private bool IsStaticApply(IMethodSymbol method) =>
         method is { Name: "Apply", IsStatic: true, DeclaredAccessibility: Accessibility.Public, Arity: 0, Parameters: [var one, var two] }
-        && IsOwn(one) != IsOwn(two) && EventWriter.IsFolded(EventOf(method).Type)
+        && IsOwn(one) != IsOwn(two) && EventSymbols.IsFolded(EventOf(method).Type)
         && (method.ReturnsVoid || Symbols.Inherited(method.ReturnType).Contains(_state, SymbolEqualityComparer.Default));
 
     /// <summary>Whether the state folds the method's event with another method.</summary>

@@ -43,6 +43,14 @@ public sealed class ModelTests
         var code = Code.Of(With("""
             public readonly record struct Iban(string Value);
             public abstract record Moved;
+            public sealed class Tray { private Tray() { } public int Count { get; private set; } public void Apply(Sent e) => Count++; }
+            public sealed record Pile(int Count)
+            {
+                public static Pile Create(Opened e) => new(0);
+                public static Pile Apply(Sent e, Pile pile) => new(pile.Count + 1);
+            }
+            public sealed record Fill(int Row, int Column) { public (int, int) TrayId => (Row, Column); }
+            public static class Trays { public static object[] Handle(Fill c, Tray? tray, IAggregates<Pile> piles) => []; }
             [EventType("bank.sent.v1")] public sealed record Sent(decimal Amount, int[] Parts) : Moved;
             [EventType("bank.linked.v1")] public sealed record Linked([Tag("holder")] IReadOnlyList<Guid> Holders, [Tag] string? Branch);
             [EventType("bank.rated.v1")] [Tag("rate", "From", "To")] public sealed record Rated(string From, string To);

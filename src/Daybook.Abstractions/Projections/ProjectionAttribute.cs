@@ -42,5 +42,6 @@ public sealed class ProjectionAttribute(string name) : Attribute
         GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute { ServePreviousVersion: true };
 
     internal static bool IsAtomic(Type projection) => GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute
-        { Atomic: true };
+        { Atomic: true }
+        || DocumentLookups.AreUsedBy(projection);
 }

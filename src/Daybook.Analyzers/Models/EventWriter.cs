@@ -14,18 +14,11 @@ internal sealed class EventWriter(Findings findings, StoredTypes stored, KeyWrit
     /// <summary>The events that were written.</summary>
     public IEnumerable<INamedTypeSymbol> All => _seen.OfType<INamedTypeSymbol>();
 
-    /// <summary>Whether a type has a stable name, and there can be values of it.</summary>
-    public static bool IsEvent(ITypeSymbol type) => type is INamedTypeSymbol { IsAbstract: false, IsUnboundGenericType: false } named
-        && !(named.IsGenericType && SymbolEqualityComparer.Default.Equals(named, named.OriginalDefinition))
-            && type.Has("EventTypeAttribute");
-
-    /// <summary>Whether methods with such a parameter fold events.</summary>
-    public static bool IsFolded(ITypeSymbol parameter) => IsEvent(parameter) || DerivedFrom(parameter).Any();
-
     /// <summary>Writes the event type that a method takes, and those that derive from it.</summary>
     public void AddFolded(ITypeSymbol parameter)
     {
-        foreach (var type in DerivedFrom(parameter).Concat(IsEvent(parameter) ? [(INamedTypeSymbol)parameter] : []))
+        foreach (var type in EventSymbols.DerivedFrom(parameter)
+            .Concat(EventSymbols.IsEvent(parameter) ? [(INamedTypeSymbol)parameter] : []))
             Add(type);
     }
 
@@ -105,16 +98,6 @@ internal sealed class EventWriter(Findings findings, StoredTypes stored, KeyWrit
             ? keys.List(type, properties[0], item, "object")
             : keys.Of(type, properties);
         return $"new global::Daybook.Generated.ModelTag<{Symbols.CodeOf(type)}>(\"{category}\", {key}, isRequired: {Text(isRequired)})";
-    }
-
-    private static IEnumerable<INamedTypeSymbol> DerivedFrom(ITypeSymbol type)
-    {
-        if (type.IsSealed || type.SpecialType != SpecialType.None || type.ContainingAssembly is not { } assembly
-            || PlainTypes.IsOfFramework(type))
-            return [];
-        return Symbols.In(assembly.GlobalNamespace).Where(other => IsEvent(other) && Symbols.IsVisible(other)
-            && Symbols.Inherited(other).Skip(1).Concat(other.AllInterfaces)
-                .Any(above => SymbolEqualityComparer.Default.Equals(above, type)));
     }
 
     private static string Text(bool value) => value ? "true" : "false";

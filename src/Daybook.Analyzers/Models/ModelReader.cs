@@ -24,7 +24,7 @@ internal static class ModelReader
         var events = new EventWriter(findings, stored, keys);
         var states = new StateWriter(findings, stored, keys, events);
         var handlers = new HandlerWriter(findings, new ContentWriter(findings), new KeyWriter(findings, needsProof: false), states, stored);
-        foreach (var type in types.Where(EventWriter.IsEvent))
+        foreach (var type in types.Where(EventSymbols.IsEvent))
             events.Add(type);
         foreach (var handler in HandlerWriter.HandlersIn(types))
         {
@@ -51,7 +51,7 @@ internal static class ModelReader
             found = Array.FindAll(types, type => StateWriter.CategoryOf(type) == category && new FoldSymbols(type).IsState);
         else if (found.Length > 1)
             found = Array.FindAll(found, type => type.GetMembers("Create").OfType<IMethodSymbol>()
-                .Any(create => create.Parameters is [var only] && EventWriter.IsFolded(only.Type)));
+                .Any(create => create.Parameters is [var only] && EventSymbols.IsFolded(only.Type)));
         if (found is [var tagged])
             states.Add(tagged);
         else if (found.Length > 1)

@@ -36,10 +36,11 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
         foreach (var shape in isPlainClass ? shapes.Append(state).SelectMany(Symbols.Inherited).Where(IsOwn) : shapes)
             findings.Write($"model.KeepShape<{Symbols.CodeOf(shape)}>();");
         var (type, isIdentity) = (Symbols.CodeOf(state), stored.AreIdentical(state, isPlainClass) ? "true" : "false");
+        var applied = applies.Select(fold => $"[{Key(fold)}] = static (s, e) => {Apply(fold, type, "")}");
         findings.Write($$"""
             model.AddState<{{type}}>("{{CategoryOf(state)}}", isIdentity: {{isIdentity}},
                 new() { {{string.Join(", ", creates.Select(fold => $"[{Key(fold)}] = static e => {Create(fold, type)}"))}} },
-                new() { {{string.Join(", ", applies.Select(fold => $"[{Key(fold)}] = static (s, e) => {Apply(fold, type, "")}"))}} }{{Unique(state)}});
+                new() { {{string.Join(", ", applied)}} }{{Unique(state)}});
             """);
         if (isPlainClass)
             findings.Write($"model.AsPlainClass<{type}>();");

@@ -6,7 +6,7 @@ using Daybook.Projections.Queries;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>The documents of one version of a projection: planned, loaded, folded in memory and written, by one caller at a time.
-/// Unless a batch is wide, only planning and folding run the projection's code.</summary>
+/// Unless a batch is wide or has lookups, only planning and folding run the projection's code.</summary>
 internal sealed class SqliteDocuments<TDocument>
     where TDocument : class
 {
@@ -65,7 +65,7 @@ internal sealed class SqliteDocuments<TDocument>
     internal void Load(SqliteSession session)
     {
         _stored.Clear();
-        if (_fold.IsWide)
+        if (_fold.IsWide || _fold.HasLookups)
             return;
         _stored.EnsureCapacity(_fold.Slots.Count);
         var select = session[_select];
@@ -76,7 +76,7 @@ internal sealed class SqliteDocuments<TDocument>
     /// <summary>Applies the planned events to the loaded documents.</summary>
     internal void Fold()
     {
-        if (_fold.IsWide)
+        if (_fold.IsWide || _fold.HasLookups)
             return;
         foreach (var slot in _fold.Slots)
         {
@@ -94,7 +94,7 @@ internal sealed class SqliteDocuments<TDocument>
     {
         var (documents, sum) = (0L, 0L);
         var indexes = LiveIndexes(session);
-        foreach (var (key, json) in _fold.IsWide ? FoldOneByOne(session) : _folded)
+        foreach (var (key, json) in _fold.HasLookups ? FoldInSteps(session) : _fold.IsWide ? FoldOneByOne(session) : _folded)
         {
             var existed = _stored.TryGetValue(key, out var stored);
             if (existed)
@@ -192,6 +192,29 @@ internal sealed class SqliteDocuments<TDocument>
             yield return (slot.Key, json);
         }
         Weight.Note(sizes.Count, sizes);
+    }
+
+    private IEnumerable<(string Key, byte[]? Json)> FoldInSteps(SqliteSession session)
+    {
+        var largest = 0;
+        foreach (var (slots, isWrite) in _fold.Steps(() => largest))
+        {
+            foreach (var slot in slots)
+            {
+                if (!isWrite)
+                    Load(session[_select], slot.Key);
+                var stored = _stored.GetValueOrDefault(slot.Key);
+                var json = !isWrite ? stored.Json : slot.Document is null ? null : Json(slot).ToArray();
+                largest = Math.Max(largest, json?.Length ?? 0);
+                if (isWrite)
+                    yield return (slot.Key, json);
+                else if (json is not null)
+                    slot.Load(Parse(json, stored.Checksum, slot.Key));
+            }
+            if (isWrite)
+                _stored.Clear();
+        }
+        Weight.Note(1, [largest]);
     }
 
     private SqliteIndex[] LiveIndexes(SqliteSession session) =>

@@ -26,7 +26,7 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
     private int _largestLoaded;
     private int _largestWritten;
 
-    public bool IsWide => fold.IsWide;
+    public bool IsWide => fold.HasLookups || fold.IsWide;
 
     public void Plan(ProjectionBatch batch, JournalOffset from)
     {
@@ -53,6 +53,8 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
 
     public ValueTask FoldAsync(NpgsqlTransaction transaction, CancellationToken cancellationToken)
     {
+        if (fold.HasLookups)
+            return FoldInStepsAsync(transaction.Connection!, cancellationToken);
         if (IsWide)
             return FoldInPartsAsync(transaction.Connection!, cancellationToken);
         fold.Apply();
@@ -68,14 +70,28 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
         for (var (done, size) = (0, 16); done < slots.Length;)
         {
             var part = slots[done..Math.Min(slots.Length, done + size)];
-            await using (var load = new NpgsqlBatch(connection) { BatchCommands = { Keyed(_load, [.. part.Select(slot => slot.Key)]) } })
-            await using (var rows = await load.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false))
-                await LoadedAsync(rows, cancellationToken).ConfigureAwait(false);
+            await LoadPartAsync(connection, part, cancellationToken).ConfigureAwait(false);
             Array.ForEach(part, fold.ApplyTo);
             await WritePartAsync(connection, part, cancellationToken).ConfigureAwait(false);
             Array.ForEach(part, static slot => slot.Load(null));
             (done, size) = (done + size, Math.Clamp(PartBytes / (1 + Math.Max(_largestLoaded, _largestWritten)), 1, 512));
         }
+    }
+
+    private async ValueTask FoldInStepsAsync(NpgsqlConnection connection, CancellationToken token)
+    {
+        foreach (var (slots, isWrite) in fold.Steps(() => Math.Max(_largestLoaded, _largestWritten)))
+            await (isWrite ? WritePartAsync(connection, [.. slots], token) : LoadPartAsync(connection, slots, token)).ConfigureAwait(false);
+    }
+
+    private async ValueTask LoadPartAsync(NpgsqlConnection connection, IEnumerable<DocumentSlot<TDocument>> part, CancellationToken token)
+    {
+        _loading.Clear();
+        foreach (var slot in part)
+            _loading.Add(slot.Key, slot);
+        await using var load = new NpgsqlBatch(connection) { BatchCommands = { Keyed(_load, [.. _loading.Keys]) } };
+        await using var rows = await load.ExecuteReaderAsync(token).ConfigureAwait(false);
+        await LoadedAsync(rows, token).ConfigureAwait(false);
     }
 
     private async ValueTask WritePartAsync(NpgsqlConnection connection, DocumentSlot<TDocument>[] part, CancellationToken token)

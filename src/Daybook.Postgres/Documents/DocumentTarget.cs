@@ -70,7 +70,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
         }
     }
 
-    public bool IsPure => true;
+    public bool IsPure => _code is not ILookupProjection<TDocument>;
 
     public DocumentWeight Weight { get; } = new();
 
@@ -114,8 +114,11 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
         return options;
     }
 
-    private DocumentFold<TDocument> Fold() =>
-        new(Build.Projection, Build.Sample is { } percent and < 100 ? new SampledProjection<TDocument>(_code, percent) : _code, _form);
+    /// <summary>A document of a sample may look up any other, so such a projection is folded whole.</summary>
+    private DocumentFold<TDocument> Fold() => new(Build.Projection,
+        Build.Sample is { } percent and < 100 && _code is not ILookupProjection<TDocument>
+            ? new SampledProjection<TDocument>(_code, percent)
+            : _code, _form);
 
     private DaybookException BadDocument(string key, Exception? error) =>
         PostgresErrors.BadDocument(_database, Table, key, typeof(TDocument), error);

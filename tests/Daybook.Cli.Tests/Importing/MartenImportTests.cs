@@ -21,32 +21,12 @@ public sealed class SharedPostgres()
 
 /// <summary>Event stores that the real Marten has made, copied by the tool.</summary>
 [Integration]
-public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IDisposable
+public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IDisposable
 {
     private static readonly DateTimeOffset s_day = new(2026, 12, 21, 10, 11, 12, TimeSpan.FromHours(1));
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
-
-    [SkippableFact(typeof(MissingToolException))]
-    public async Task One_aggregate_class_has_the_same_state_in_Marten_and_after_the_import()
-    {
-        await using var marten = await StoreAsync("shared", _ => { });
-        await using var session = marten.LightweightSession();
-        var id = session.Events.StartStream<SharedWallet>(
-            new WalletOpened("amy", s_day), new WalletChanged(0.5m, Reason.Gift), new WalletChanged(3, Reason.Sale)).Id;
-        await session.SaveChangesAsync();
-        await NameAsync("wallet_opened", "wallet_changed", "shared_wallet", "shared-wallet/{id}");
-
-        Assert.Equal(0, (await ImportAsync("shared")).Code);
-        await using var book = await new DaybookBuilder().UseEmbedded(_folder["book"]).AddAggregate<SharedWallet>()
-            .Configure(o => o.Partitions = 2).OpenAsync();
-        SharedWallet?[] both =
-            [await session.Events.AggregateStreamAsync<SharedWallet>(id), (await book.ReadAsync<SharedWallet>(id)).State];
-
-        Assert.All(both, wallet => Assert.Equal("amy", wallet!.Owner));
-        Assert.All(both, wallet => Assert.Equal([0.5m, 3], wallet!.Amounts));
-    }
 
     [SkippableFact(typeof(MissingToolException))]
     public async Task Guid_streams_of_rich_appends_fold_to_the_same_states_and_keep_their_metadata()

@@ -69,7 +69,7 @@ internal sealed partial class ProjectionRegistrations
             var (writer, model) = (Checked(sink.Writer(projection), projection, sink), sink.ReadModel(projection));
             return new OpenProjection(writer, typeof(TDocument), model)
             {
-                Audience = AudienceOf(projection.GetType(), each => projection.KeysOf(TenantEvents.Open(each).Local).Any())
+                Audience = AudienceOf(projection.GetType(), each => LookupCall<TDocument>.Concerns(projection, each))
                     with { KeepsDocuments = true },
                 Gated = gate => GatedReadModel<TDocument>.Of(model, gate),
                 RepliesWait = ProjectionAttribute.HoldsReplies(projection.GetType()),

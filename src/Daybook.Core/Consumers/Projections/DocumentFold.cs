@@ -15,7 +15,7 @@ public sealed partial class DocumentFold<TDocument>(
     where TDocument : class
 {
     /// <summary>Beyond it, an enumeration of keys is taken for one that does not end.</summary>
-    private const int MaxKeysPerEvent = 100_000;
+    internal const int MaxKeysPerEvent = 100_000;
 
     /// <summary>Collections that have grown beyond this are released after the batch.</summary>
     private const int KeptCapacity = 256;
@@ -25,6 +25,7 @@ public sealed partial class DocumentFold<TDocument>(
     private readonly List<DocumentSlot<TDocument>> _touches = [];
     private readonly bool _separatesTenants = id.Name != TimerLedger.Table; // one queue holds the timers of all tenants
     private readonly List<string> _deleted = [];
+    private readonly List<ProjectedEvent>? _unplanned = projection is ILookupProjection<TDocument> ? [] : null;
     private ILookup<DocumentSlot<TDocument>, int>? _eventsBySlot;
     private int _mostKeys;
     private int _planned;
@@ -42,6 +43,21 @@ public sealed partial class DocumentFold<TDocument>(
     [Experimental("DAYBOOK900")]
     public bool IsWide => _slots.Count > KeptCapacity && (_mostKeys > KeptCapacity || _slots.Count > 4 * _events.Count);
 
+    /// <summary>Whether the projection looks up documents. If so, <see cref="Plan"/> returns no slots, and <see cref="Steps"/> follows.
+    /// </summary>
+    [Experimental("DAYBOOK900")]
+    public bool HasLookups => _unplanned is not null;
+
+    /// <summary>Applies the planned events of a projection with lookups. Carry out each step before taking the next.</summary>
+    /// <param name="largestBytes">The size of the largest document loaded or written so far. It bounds how many are in memory.</param>
+    /// <inheritdoc cref="Apply" path="/exception"/>
+    [Experimental("DAYBOOK900")]
+    public IEnumerable<DocumentStep<TDocument>> Steps(Func<int> largestBytes)
+    {
+        _slots.Clear();
+        return new LookupFold<TDocument>(id.Name, (ILookupProjection<TDocument>)projection, form, _slots, _unplanned!).Steps(largestBytes);
+    }
+
     /// <summary>Asks the projection which documents a batch changes.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="checkpoint">Events before it were applied already and are left out.</param>
@@ -50,6 +66,7 @@ public sealed partial class DocumentFold<TDocument>(
     public IReadOnlyList<DocumentSlot<TDocument>> Plan(ProjectionBatch batch, JournalOffset checkpoint)
     {
         ArgumentNullException.ThrowIfNull(batch?.Events, nameof(batch));
+        _unplanned?.Clear();
         _events.Clear();
         _touches.Clear();
         (_eventsBySlot, _mostKeys) = (null, 0);
@@ -64,8 +81,12 @@ public sealed partial class DocumentFold<TDocument>(
             var prefix = DeletedBy(projected);
             if (prefix is not null)
                 _deleted.Add(prefix);
-            if (prefix is null || projected.IsHandledDeletion)
+            if (prefix is not null && !projected.IsHandledDeletion)
+                continue;
+            if (_unplanned is null)
                 PlanEvent(projected, added);
+            else
+                _unplanned.Add(projected);
         }
         return added;
     }
@@ -74,6 +95,8 @@ public sealed partial class DocumentFold<TDocument>(
     /// <exception cref="PoisonEventException">The projection threw, or returned a document that cannot be stored.</exception>
     public void Apply()
     {
+        if (HasLookups)
+            throw DocumentLookups.Unsupported();
         for (var (index, touch) = (0, 0); index < _events.Count; index++)
         {
             for (; touch < _events[index].End; touch++)
@@ -102,6 +125,7 @@ public sealed partial class DocumentFold<TDocument>(
         _lastSlots = _slots.Count > 0 ? _slots.Count : _lastSlots;
         _slots.Clear();
         _deleted.Clear();
+        _unplanned?.Clear();
         _eventsBySlot = null;
         _events.Clear();
         _touches.Clear();
@@ -117,7 +141,7 @@ public sealed partial class DocumentFold<TDocument>(
         ArgumentNullException.ThrowIfNull(projection);
         ArgumentNullException.ThrowIfNull(projected.Recorded, nameof(projected));
         return DeletedBy(projected) is not null
-            || projection.KeysOf(_separatesTenants ? TenantEvents.Open(projected).Local : projected).Any();
+            || (_separatesTenants ? LookupCall<TDocument>.Concerns(projection, projected) : projection.KeysOf(projected).Any());
     }
 
     /// <summary>Only the engine's own notice counts: any stream can hold an event of that type.</summary>
@@ -126,7 +150,7 @@ public sealed partial class DocumentFold<TDocument>(
         && TenantScope.IsName(tenant) ? TenantScope.Named(tenant).Prefix : null;
 
     /// <summary>A key from outside a scope must not name a tenant's document. It is escaped, since an error would park everyone.</summary>
-    private static string? StoredKey(string? key, TenantScope scope, ReservedKeys reserved) =>
+    internal static string? StoredKey(string? key, TenantScope scope, ReservedKeys reserved) =>
         string.IsNullOrEmpty(key) ? key : scope.IsNone && reserved.Contains(key) ? $"@{key}" : scope.Prefix + key;
 
     private void ApplyEvent(int index, DocumentSlot<TDocument> slot)
@@ -179,7 +203,7 @@ public sealed partial class DocumentFold<TDocument>(
         return slot;
     }
 
-    private static string Checked(string? key)
+    internal static string Checked(string? key)
     {
         if (string.IsNullOrEmpty(key))
             throw BadKey("the key of a document is null or empty");

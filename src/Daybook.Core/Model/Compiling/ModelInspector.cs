@@ -64,6 +64,8 @@ internal static class ModelInspector
         {
             if (method.GetParameters() is not [{ ParameterType: var command }, _, ..] || handled.Contains(command))
                 continue;
+            if (HandlerFinder.ReturnsEvents(method) && model.Bindings.Any(other => other.CommandType == command && !other.ReturnsEvents))
+                continue;
             if ((refusal ?? TryAddHandler(model, method, command)) is { } why)
                 model.Warnings.LeaveOut(command, why);
         }

@@ -139,20 +139,37 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
         }
     }
 
+    private void Load(ImmutableSortedDictionary<string, TDocument>.Builder documents, IEnumerable<DocumentSlot<TDocument>> slots)
+    {
+        foreach (var slot in slots)
+            slot.Load(documents.TryGetValue(slot.Key, out var document) ? _form.Restore(document) : null);
+    }
+
+    private static void Write(ImmutableSortedDictionary<string, TDocument>.Builder documents, IEnumerable<DocumentSlot<TDocument>> slots)
+    {
+        foreach (var slot in slots)
+        {
+            if (slot.Document is null)
+                documents.Remove(slot.Key);
+            else
+                documents[slot.Key] = slot.Document;
+        }
+    }
+
     private void Fold(ProjectionBatch batch, JournalOffset checkpoint)
     {
         try
         {
-            foreach (var slot in _fold.Plan(batch, checkpoint))
-                slot.Load(_documents.GetValueOrDefault(slot.Key) is { } document ? _form.Restore(document) : null);
-            _fold.Apply();
             var changed = _documents.ToBuilder();
-            foreach (var slot in _fold.Slots)
+            Load(changed, _fold.Plan(batch, checkpoint));
+            if (!_fold.HasLookups)
+                _fold.Apply();
+            foreach (var (slots, isWrite) in _fold.HasLookups ? _fold.Steps(static () => 0) : [new([.. _fold.Slots], IsWrite: true)])
             {
-                if (slot.Document is null)
-                    changed.Remove(slot.Key);
+                if (isWrite)
+                    Write(changed, slots);
                 else
-                    changed[slot.Key] = slot.Document;
+                    Load(changed, slots);
             }
             foreach (var prefix in _fold.DeletedPrefixes)
                 changed.RemoveRange([.. changed.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal))]);
