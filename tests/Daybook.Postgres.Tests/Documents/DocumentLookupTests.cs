@@ -5,6 +5,7 @@ using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
+using Daybook.Testing;
 using static Daybook.Postgres.Tests.Documents.Folders;
 
 namespace Daybook.Postgres.Tests.Documents;
@@ -81,7 +82,7 @@ public sealed class DocumentLookupTests(SharedPostgres postgres) : IDisposable
 
     private static async Task<string> AllAsync(Book book)
     {
-        await book.IdleAsync();
+        await book.WaitUntilSettledAsync();
         return JsonSerializer.Serialize(await book.ReadModel<Page>().QueryAsync().ToListAsync());
     }
 
