@@ -80,8 +80,8 @@ internal sealed class MartenTables
     public string Select(string where) =>
         $"""
         select e.seq_id, e.id, e.tenant_id, e.stream_id::text, coalesce(s.type, ''), e.version::bigint, e.type, {(_columns.Contains("bdata") ? "e.bdata is not null" : "false")},
-            convert_to(e.data::text, 'UTF8'), e.timestamp, {Text("causation_id")}, {Text("correlation_id")}, {Text("user_name")}, {Text("headers")},
-            coalesce(e.is_archived, false)
+            convert_to(e.data::text, 'UTF8'), e.timestamp, {Text("causation_id")}, {Text("correlation_id")},
+            {Text("user_name")}, {Text("headers")}, coalesce(e.is_archived, false)
         from {Events} e left join {Streams} s on {_sameStream} where {where} order by e.seq_id, e.tenant_id
         """;
 

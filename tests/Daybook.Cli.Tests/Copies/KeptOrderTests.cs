@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Servers;
 using Daybook.Tiering;
@@ -56,6 +57,36 @@ public sealed class KeptOrderTests
         await Task.WhenAll(reading, trading);
         await using var copy = await books.OpenAsync("new", 3);
         Assert.Equal(seen, await copy.Streams.ReadTransactionsAsync().Select(each => each.CommandId).Take(seen.Count).ToListAsync());
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Commands_that_were_repartitioned_without_numbers_keep_their_order_in_the_next_copy(bool imports)
+    {
+        using var books = new TradingBooks(isStopped: false);
+        await using (var first = await books.CreateOldAsync("first", 2))
+            await first.RepartitionAsync(books.At("second", 4), 4);
+        List<CommandId> before;
+        await using (var second = await books.OpenAsync("second", 4))
+        {
+            await second.Admin.FinalizeUpgradeAsync();
+            before = await second.Streams.ReadTransactionsAsync().Select(each => each.CommandId).ToListAsync();
+            if (!imports)
+                await second.RepartitionAsync(books.At("third", 3), 3);
+        }
+        if (imports)
+            await books.ExportAndImportAsync("second", "third", 3);
+
+        await using var third = await books.OpenAsync("third", 3);
+        Assert.Equal(before, await third.Streams.ReadTransactionsAsync().Select(each => each.CommandId).ToListAsync());
+    }
+
+    [Fact]
+    public void Copied_journals_of_several_owners_get_one_ceiling_and_old_ones_get_none()
+    {
+        JournalManifest[] journals = [new() { Ceiling = new(2, 5) }, new() { Ceiling = new(3, 9) }, new()];
+
+        Assert.All(journals.Select(NewBook.CeilingOver(journals)), each => Assert.Equal(new(3, long.MaxValue), each.Ceiling));
+        Assert.Null(NewBook.CeilingOver(journals[2..])(journals[2]).Ceiling);
     }
 
     [Fact]

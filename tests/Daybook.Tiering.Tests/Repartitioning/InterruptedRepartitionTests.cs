@@ -87,10 +87,10 @@ public sealed class InterruptedRepartitionTests : IDisposable
         await using (var book = await builder.UseLedgers(_ => new(ledgers)).OpenAsync())
         {
             await JarBooks.FillAsync(book);
-            ledgers.ThrowFromReads = ledger => failures++ is >= 10 and < 13 ? new DaybookException(ErrorCode.NoSuchLedger, "gone") : null;
+            ledgers.ThrowFromReads = ledger => failures++ is >= 14 and < 17 ? new DaybookException(ErrorCode.NoSuchLedger, "gone") : null;
             await book.RepartitionAsync(_books.Book("new"), 3);
         }
-        Assert.InRange(failures, 13, int.MaxValue);
+        Assert.InRange(failures, 17, int.MaxValue);
         Assert.Equal(JarBooks.Jars * JarBooks.Each, await JarBooks.SumAsync(New()));
     }
 

@@ -65,8 +65,10 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to, Func<Task> f
             await incoming.RecordAsync(partitions.ToMap(), cancellationToken).ConfigureAwait(false);
         var carried = await from.ReadCarriedAsync(CopyKind.Promotion, cancellationToken).ConfigureAwait(false);
         await book.CarryAsync(carried, move: null, cancellationToken).ConfigureAwait(false);
+        var withCeiling = NewBook.CeilingOver(journals.Values);
         foreach (var (key, journal) in journals)
-            await book.WriteManifestAsync(BookKeys.PartitionOf(key), Unsealed(journal), cancellationToken).ConfigureAwait(false);
+            await book.WriteManifestAsync(BookKeys.PartitionOf(key), withCeiling(Unsealed(journal)), cancellationToken)
+                .ConfigureAwait(false);
         await finish().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         await book.ReplaceAsync(succession).ConfigureAwait(false);

@@ -51,9 +51,10 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
         await _book.CarryAsync(carried, static subscription => subscription, cancellationToken).ConfigureAwait(false);
         if (former is not null)
             await former.UpTo(cut.Ends).WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
+        var withCeiling = NewBook.CeilingOver(cut.Journals.Values);
         foreach (var (partition, journal) in cut.Journals)
         {
-            var raised = journal with { Epoch = new Epoch(journal.Epoch.Value + NewBook.EpochGap) };
+            var raised = withCeiling(journal) with { Epoch = new Epoch(journal.Epoch.Value + NewBook.EpochGap) };
             await _book.WriteManifestAsync(partition, raised, cancellationToken).ConfigureAwait(false);
         }
         if (TurnsSideEffectsOff)

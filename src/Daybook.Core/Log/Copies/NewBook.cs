@@ -68,6 +68,14 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
             await ClearAsync(id, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Gives a copied journal a ceiling above the numbers of all, so that new commands come last whatever the clocks say. Where
+    /// several processes own a book, each ceiling covers only its own journal.</summary>
+    public static Func<JournalManifest, JournalManifest> CeilingOver(IEnumerable<JournalManifest> journals)
+    {
+        var era = journals.Max(each => each.Ceiling?.Era ?? (each.WritesAt >= BookLevels.V05 ? SequenceNumber.First.Era : default(int?)));
+        return journal => journal with { Ceiling = SequenceCeiling.Covering(journal.Ceiling, SequenceNumber.EndOf(era ?? 0)) };
+    }
+
     /// <summary>Creates a record.</summary>
     public async ValueTask WriteAsync(string key, byte[] value, CancellationToken cancellationToken) =>
         await SettledWrite.WriteAsync(_coordinator, key, value, null, cancellationToken).ConfigureAwait(false);
