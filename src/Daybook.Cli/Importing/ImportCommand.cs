@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
-using Daybook.Cli.Reports;
 using Daybook.Core.Log;
 using Npgsql;
 

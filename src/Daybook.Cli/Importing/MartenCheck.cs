@@ -1,5 +1,4 @@
 using System.Globalization;
-using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Reports;
 
