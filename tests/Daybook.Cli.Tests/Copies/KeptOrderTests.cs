@@ -60,10 +60,10 @@ public sealed class KeptOrderTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task Commands_that_were_repartitioned_without_numbers_keep_their_order_in_the_next_copy(bool imports)
+    public async Task Consecutive_commands_that_were_repartitioned_without_numbers_keep_their_order(bool imports)
     {
         using var books = new TradingBooks(isStopped: false);
-        await using (var first = await books.CreateOldAsync("first", 2))
+        await using (var first = await books.CreateOldAsync("first", 2, clients: 1))
             await first.RepartitionAsync(books.At("second", 4), 4);
         List<CommandId> before;
         await using (var second = await books.OpenAsync("second", 4))

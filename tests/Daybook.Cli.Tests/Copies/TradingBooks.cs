@@ -40,17 +40,17 @@ internal sealed class TradingBooks(bool isStopped) : TimeProvider, IDisposable
     }
 
     /// <summary>A book with trades, at level 0.4.0.</summary>
-    public async Task<Book> CreateOldAsync(string name, int partitions)
+    public async Task<Book> CreateOldAsync(string name, int partitions, int clients = 12)
     {
         await using (var records = await LocalCoordinator.OpenAsync(Path.Combine(_folder[name], "coordination")))
             await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(new Version("0.4.0"))));
         var book = await OpenAsync(name, partitions);
-        await TradeAsync(book);
+        await TradeAsync(book, 96 / clients, clients);
         return book;
     }
 
     /// <summary>Some trades are rejected, and others leave their first desk, or all but one, unchanged.</summary>
-    public Task TradeAsync(IDaybook book, int rounds = 8) => Task.WhenAll(Enumerable.Range(0, 12).Select(async _ =>
+    public Task TradeAsync(IDaybook book, int rounds = 8, int clients = 12) => Task.WhenAll(Enumerable.Range(0, clients).Select(async _ =>
     {
         var (random, desks) = (new Random(_random.Next()), "abcdefghijklmnopqrstuvwx".ToCharArray());
         for (var round = 0; round < rounds; round++)
