@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Daybook.Embedded;
 using Daybook.Projections;
 using Daybook.Reactions;
 using static Daybook.Cli.Tests.InProcessTool;
@@ -30,6 +31,23 @@ public sealed class ToolStatusTests
         Assert.Equal(1, (await ToolAsync("reactions", "list", "--book", $"{shop.Address}")).Code);
         Assert.Equal(0, (await ToolAsync([.. status, "levels"])).Code);
         Assert.Equal("No plugins are loaded.", (await ToolAsync("plugins", "list", "--book", $"{shop.Address}")).Output.Trim());
+    }
+
+    [Fact]
+    public async Task Subscription_is_listed_and_retired_in_a_folder()
+    {
+        using var folder = new TemporaryFolder();
+        await using (var book = await new DaybookBuilder().UseEmbedded(folder.Path).OpenAsync())
+        {
+            await book.Streams.AppendAsync(
+                new StreamId("log/a"), ExpectedVersion.Any, new[] { new EventData("noted", "{}"u8.ToArray()) }, new(Guid.NewGuid()));
+            await book.Streams.SubscribeAsync("exports").FirstAsync();
+        }
+
+        Assert.Matches("exports +0 +1 +0", (await ToolAsync("subscriptions", "list", "--book", folder.Path)).Output);
+        Assert.NotEqual(0, (await ToolAsync("subscriptions", "retire", "export", "--book", folder.Path)).Code);
+        Assert.Equal(0, (await ToolAsync("subscriptions", "retire", "exports", "--book", folder.Path)).Code);
+        Assert.Equal("No subscriptions found.", (await ToolAsync("subscriptions", "list", "--book", folder.Path)).Output.Trim());
     }
 
     [Reaction("mail")]
