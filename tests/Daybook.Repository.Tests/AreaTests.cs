@@ -12,8 +12,7 @@ public sealed partial class AreaTests
         .ToLookup(arrow => arrow.Groups["from"].Value, arrow => arrow.Groups["to"].Value);
 
     public static TheoryData<string> Features =>
-        [.. Repository.Files($"{Core}/Addons", ".cs").Select(file => file.Split('/')).Where(path => path.Length > 4)
-            .Select(path => path[3]).Distinct()];
+        [.. Repository.Files($"{Core}/Features/Optional", ".cs").Select(file => file.Split('/')[4]).Distinct()];
 
     [Fact]
     public void The_diagram_shows_exactly_the_folders_of_Core()
@@ -68,12 +67,12 @@ public sealed partial class AreaTests
 
     [Fact]
     public void A_remaining_use_of_a_feature_is_found() =>
-        Assert.Equal([$"{Core}/Addons/FeatureList.cs: AsOfFeature"], FeatureFolders.UsesOf("AsOf", keepsList: true));
+        Assert.Equal([$"{Core}/Features/FeatureList.cs: AsOfFeature"], FeatureFolders.UsesOf("AsOf", keepsList: true));
 
     [Theory, Soak]
     [MemberData(nameof(Features))]
     public void Core_compiles_without_a_feature(string folder) =>
-        Repository.ExpectNone(FeatureFolders.ErrorsWithout(folder), $"Core needs something from Addons/{folder}.");
+        Repository.ExpectNone(FeatureFolders.ErrorsWithout(folder), $"Core needs something from Features/Optional/{folder}.");
 
     [GeneratedRegex(@"(closed|suspended|deleted) ?tenant|tenant( is | was )?(closed|suspended|deleted|record|stat)|\.Tenants\b|offboard",
         RegexOptions.IgnoreCase)]

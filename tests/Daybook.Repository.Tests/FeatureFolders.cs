@@ -7,10 +7,10 @@ namespace Daybook.Repository.Tests;
 /// <summary>Finds out what Core would lack without the folder of a feature.</summary>
 internal static class FeatureFolders
 {
-    private const string Addons = "src/Daybook.Core/Addons";
+    private const string Features = "src/Daybook.Core/Features";
 
     private static readonly CSharpCompilation s_core = Compile();
-    private static readonly SyntaxTree s_list = s_core.SyntaxTrees.Single(tree => tree.FilePath == $"{Addons}/FeatureList.cs");
+    private static readonly SyntaxTree s_list = s_core.SyntaxTrees.Single(tree => tree.FilePath == $"{Features}/FeatureList.cs");
 
     /// <summary>The uses of a folder's types and members that remain once it is removed. It binds only names that the folder declares.
     /// </summary>
@@ -49,7 +49,7 @@ internal static class FeatureFolders
         {
             var named = line.Split(' ', '(', ')').Select(FileOf).OfType<SyntaxTree>().ToList();
             if (named.Exists(removed.Contains))
-                removed.UnionWith(FilesIn(named[0].FilePath.Split('/')[3]));
+                removed.UnionWith(FilesIn(named[0].FilePath.Split('/')[4]));
             else
                 lines.Add(line);
         }
@@ -61,7 +61,7 @@ internal static class FeatureFolders
         : null;
 
     private static IEnumerable<SyntaxTree> FilesIn(string folder) =>
-        s_core.SyntaxTrees.Where(tree => tree.FilePath.StartsWith($"{Addons}/{folder}/", StringComparison.Ordinal));
+        s_core.SyntaxTrees.Where(tree => tree.FilePath.StartsWith($"{Features}/Optional/{folder}/", StringComparison.Ordinal));
 
     /// <summary>Other code can reach a file through its types, its extension members, and what it adds to a shared partial class.
     /// </summary>

@@ -66,7 +66,7 @@ internal static class FolderUses
                     continue;
                 // forwarders and features add to a type without moving it
                 var to = type.DeclaringSyntaxReferences.Select(part => FolderOf(project, part.SyntaxTree))
-                    .MinBy(folder => folder is "Compatibility" or "Addons")!;
+                    .MinBy(folder => folder is "Compatibility" or "Features")!;
                 if (to != from)
                     used[to] = $"{type.Name} in {Path.GetFileName(tree.FilePath)}";
             }
@@ -75,5 +75,10 @@ internal static class FolderUses
     }
 
     private static string FolderOf(string project, SyntaxTree tree) =>
-        Path.GetRelativePath(project, tree.FilePath).Split(Path.DirectorySeparatorChar) is [var folder, _, ..] ? folder : ".";
+        Path.GetRelativePath(project, tree.FilePath).Split(Path.DirectorySeparatorChar) switch
+        {
+            ["Features", "BuiltIn", ..] => "BuiltIn", // the book is built with these, so they are below it
+            [var folder, _, ..] => folder,
+            _ => ".",
+        };
 }

@@ -18,7 +18,7 @@ public sealed class SurfaceTests
     {
         Assert.NotEmpty(Users);
         var offered = Doors.SelectMany(door => Repository.Files(door, ".cs"))
-            .Concat(Repository.Files("src/Daybook.Core/Addons", "Report.cs")) // the results of a feature's operations
+            .Concat(Repository.Files("src/Daybook.Core/Features/Optional", "Report.cs")) // the results of a feature's operations
             .SelectMany(file => FolderUses.TypeNamesIn(CSharpSyntaxTree.ParseText(Repository.Read(file)))).ToHashSet();
 
         Repository.ExpectNone(

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
-using Daybook.Core.Operations;
+using Daybook.Core.Features;
 
 namespace Daybook.Cli.Outcomes;
 

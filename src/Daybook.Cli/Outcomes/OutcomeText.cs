@@ -1,5 +1,5 @@
 using System.Globalization;
-using Daybook.Core.Operations;
+using Daybook.Core.Features;
 
 namespace Daybook.Cli.Outcomes;
 

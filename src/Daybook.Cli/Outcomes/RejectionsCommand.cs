@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
-using Daybook.Core.Operations;
+using Daybook.Core.Features;
 
 namespace Daybook.Cli.Outcomes;
 

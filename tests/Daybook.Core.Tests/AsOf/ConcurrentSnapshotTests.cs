@@ -1,5 +1,4 @@
-using Daybook.Core.Log;
-using Daybook.Core.Rpc;
+using Daybook.Core.Features;
 using Daybook.Core.Tests.Engine;
 
 namespace Daybook.Core.Tests.AsOf;

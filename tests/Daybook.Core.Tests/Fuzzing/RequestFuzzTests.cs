@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Core.Partition;

@@ -1,5 +1,5 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
-using Daybook.Core.Operations;
 
 namespace Daybook.Core.Tests.Lookup;
 

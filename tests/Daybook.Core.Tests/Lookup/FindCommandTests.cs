@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;

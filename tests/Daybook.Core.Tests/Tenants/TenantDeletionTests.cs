@@ -103,7 +103,7 @@ public sealed class TenantDeletionTests
     {
         await club.AcceptAsync(club.North, s_ann, s_bob, new Give("ann", "bob", 1), new Note("s", "ann", "text"));
         await club.North.PersonalData.ForgetAsync(new("member/ann"));
-        await club.Book.Admin.OrderAsync(Rpc.TenantOrder.Delete, "north", default);
+        await club.Book.Admin.OrderAsync(Core.Features.TenantOrder.Delete, "north", default);
 
         var interruptions = 0;
         for (; (await club.Book.Admin.GetTenantAsync("north")).State != TenantState.Deleted && interruptions < 100; interruptions++)

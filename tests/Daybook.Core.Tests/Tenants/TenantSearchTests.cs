@@ -1,6 +1,6 @@
 using Daybook.Core.Common;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
-using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Tests.Tenants;
 

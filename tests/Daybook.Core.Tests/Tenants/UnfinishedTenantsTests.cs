@@ -77,7 +77,7 @@ public sealed class UnfinishedTenantsTests
         var late = new TenantRecord(TenantRecord.NewestFormat, club.Now) { Tenant = "north", Step = TenantRecord.FirstStep };
         await new TenantRecords(club.Records).WriteAsync(late, default);
 
-        var waiting = club.Book.Admin.OrderAsync(Rpc.TenantOrder.Wait, "north", default).AsTask();
+        var waiting = club.Book.Admin.OrderAsync(Core.Features.TenantOrder.Wait, "north", default).AsTask();
         await club.PassAsync(60);
 
         Assert.Equal(TenantState.Suspended, (await club.Book.Admin.GetTenantAsync("north")).State);

@@ -1,4 +1,4 @@
-using Daybook.Core.Operations;
+using Daybook.Core.Features;
 using Daybook.Servers;
 
 namespace Daybook.Postgres.Tests.Outbox;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Tests.Support;

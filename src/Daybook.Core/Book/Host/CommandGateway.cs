@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Reactions;

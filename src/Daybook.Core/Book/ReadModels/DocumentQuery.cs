@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Linq.Expressions;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Projections.Queries;
 

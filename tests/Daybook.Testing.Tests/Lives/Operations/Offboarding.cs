@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Daybook.Core.Rpc;
+using Daybook.Core.Features;
 
 namespace Daybook.Testing.Tests.Lives;
 

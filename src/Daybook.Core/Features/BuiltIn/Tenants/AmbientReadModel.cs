@@ -1,0 +1,42 @@
+using System.Text.Json;
+using Daybook.Core.Model;
+using Daybook.Projections;
+using Daybook.Projections.Queries;
+
+namespace Daybook.Core.Features;
+
+/// <summary>The read model that an opened book hands out. Each call works in the scope of its caller.</summary>
+internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, AmbientTenant ambient) : IQueryableReadModel<TDocument>
+    where TDocument : class
+{
+    public IReadModel<TDocument> OfSink => ambient.Scope.IsNone ? all.OfSink : this;
+
+    public JsonSerializerOptions Json => Queried.Json;
+
+    public bool SupportsChoices => Queried.SupportsChoices;
+
+    /// <summary>The read model in the caller's scope.</summary>
+    public IReadModel<TDocument> Current => TenantReadModel<TDocument>.Of(all, ambient.Scope, acceptsStoredKeys: true);
+
+    private IQueryableReadModel<TDocument> Queried => Current as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(Current);
+
+    public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
+        Current.GetAsync(key, cancellationToken);
+
+    public ValueTask<IReadOnlyDictionary<string, TDocument>> GetManyAsync(
+        IReadOnlyCollection<string> keys, CancellationToken cancellationToken = default) => Current.GetManyAsync(keys, cancellationToken);
+
+    public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
+        string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
+        Current.QueryAsync(from, descending, limit, cancellationToken);
+
+    public ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
+        QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default) =>
+        Queried.FindAsync(plan, after, limit, cancellationToken);
+
+    public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
+        Queried.CountAsync(plan, cancellationToken);
+
+    public ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default) =>
+        Queried.SumAsync(plan, property, cancellationToken);
+}

@@ -1,0 +1,93 @@
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+
+namespace Daybook;
+
+/// <summary>Lists, suspends and deletes the tenants of a book. Any process of the book can call these, outside a tenant's scope.</summary>
+public static class TenantAdminExtensions
+{
+    /// <summary>Lists the tenants that have events, recent outcomes or subscriptions, or are suspended or deleted, in the order of their
+    /// names.</summary>
+    /// <param name="admin">The administration of the book.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public static ValueTask<IReadOnlyList<TenantStatus>> ListTenantsAsync(
+        this BookAdmin admin, CancellationToken cancellationToken = default) => admin.OrderAsync(TenantOrder.Look, null, cancellationToken);
+
+    /// <summary>Returns a tenant's state, and the progress of its suspension or deletion.</summary>
+    /// <param name="admin">The administration of the book.</param>
+    /// <param name="tenant">The tenant's name.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no such tenant.</exception>
+    public static async ValueTask<TenantStatus> GetTenantAsync(
+        this BookAdmin admin, string tenant, CancellationToken cancellationToken = default) =>
+        (await admin.OrderAsync(TenantOrder.Look, Checked(tenant), cancellationToken).ConfigureAwait(false))[0];
+
+    /// <summary>
+    /// Makes a tenant read-only in all processes. Its commands fail with <see cref="ErrorCode.TenantSuspended"/>, and its timers wait.
+    /// Returns when reactions and outlets have handled all its events.
+    /// </summary>
+    /// <param name="admin">The administration of the book.</param>
+    /// <param name="tenant">The tenant's name.</param>
+    /// <param name="cancellationToken">Stops waiting. The book continues the suspension.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no such tenant, or its upgrade is not
+    /// finalized. <see cref="ErrorCode.TenantDeleted"/>. <see cref="ErrorCode.Unavailable"/>: a step is stuck, and the book keeps
+    /// trying.</exception>
+    public static ValueTask SuspendTenantAsync(this BookAdmin admin, string tenant, CancellationToken cancellationToken = default) =>
+        admin.CarryOutAsync(TenantOrder.Suspend, Checked(tenant), null, cancellationToken);
+
+    /// <summary>Lets a suspended tenant accept commands again. Its overdue timers fire. An active tenant is left unchanged.</summary>
+    /// <param name="admin">The administration of the book.</param>
+    /// <param name="tenant">The tenant's name.</param>
+    /// <param name="cancellationToken">Stops waiting. The tenant may be resumed anyway.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no such tenant.
+    /// <see cref="ErrorCode.TenantDeleted"/>.</exception>
+    public static ValueTask ResumeTenantAsync(this BookAdmin admin, string tenant, CancellationToken cancellationToken = default) =>
+        admin.CarryOutAsync(TenantOrder.Resume, Checked(tenant), null, cancellationToken);
+
+    /// <summary>
+    /// Deletes all that the book has of a tenant, and closes its name permanently. It cannot be undone. The book continues after a crash or
+    /// a change of owner. Calling it again joins a deletion in progress, and repeats a finished one.
+    /// </summary>
+    /// <remarks>Backups, exports and tables that your own code writes keep their copies; see docs/build/tenants.md.</remarks>
+    /// <param name="admin">The administration of the book.</param>
+    /// <param name="tenant">The tenant's name.</param>
+    /// <param name="progress">Receives the status as it changes.</param>
+    /// <param name="cancellationToken">Stops waiting. The book continues the deletion.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no such tenant, or its upgrade is not
+    /// finalized. <see cref="ErrorCode.Unavailable"/>: a step is stuck, and the book keeps trying.</exception>
+    public static ValueTask DeleteTenantAsync(
+        this BookAdmin admin, string tenant, IProgress<TenantStatus>? progress = null, CancellationToken cancellationToken = default) =>
+        admin.CarryOutAsync(TenantOrder.Delete, Checked(tenant), progress, cancellationToken);
+
+    /// <summary>Gives an order, and does not wait until it is carried out.</summary>
+    internal static async ValueTask<IReadOnlyList<TenantStatus>> OrderAsync(
+        this BookAdmin admin, TenantOrder order, string? tenant, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(admin);
+        TenantBook.RequireWhole(admin.Book);
+        var host = ITenantHost.Behind(admin.Book) ?? throw new DaybookException(ErrorCode.InvalidArgument,
+            $"'{admin.Book.GetType().Name}' cannot manage tenants. Use the book that Daybook opened or injected.");
+        host.Ambient.RequireNone();
+        var partitions = await host.PartitionsAsync(cancellationToken).ConfigureAwait(false);
+        return await partitions.QueryAsync(new TenantOrderQuery(order, tenant), cancellationToken).ConfigureAwait(false);
+    }
+
+    private static string Checked(string tenant) => TenantScope.Named(tenant ?? throw new ArgumentNullException(nameof(tenant))).Tenant!;
+
+    private static async ValueTask CarryOutAsync(
+        this BookAdmin admin, TenantOrder order, string tenant, IProgress<TenantStatus>? progress, CancellationToken cancellationToken)
+    {
+        for (var next = order; ; next = TenantOrder.Wait)
+        {
+            var status = (await admin.OrderAsync(next, tenant, cancellationToken).ConfigureAwait(false))[0];
+            progress?.Report(status);
+            if (status.Error is { } error)
+                throw new DaybookException(ErrorCode.Unavailable,
+                    $"Tenant '{tenant}' is stuck at the step '{status.Step}'. The book continues once the cause is fixed: {error}");
+            if (status.Step is null)
+                break;
+        }
+        if (order == TenantOrder.Delete && ITenantHost.Behind(admin.Book) is IBookHost host)
+            (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Models.NoteRemoval();
+    }
+}

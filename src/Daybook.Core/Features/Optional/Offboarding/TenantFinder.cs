@@ -1,0 +1,37 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Finds the tenants that have data in a running book, by asking the owners of its partitions.</summary>
+internal sealed class TenantFinder(OffboardingBook book)
+{
+    public async Task<IEnumerable<string>> ListAsync(CancellationToken cancellationToken)
+    {
+        var inJournals = await Task.WhenAll(book.Book.All.Select(each => NamesAsync(each, cancellationToken))).ConfigureAwait(false);
+        return inJournals.SelectMany(names => names)
+            .Concat(await book.Storage.Value!.ListSubscribedTenantsAsync(cancellationToken).ConfigureAwait(false));
+    }
+
+    public async Task<bool> HasAsync(TenantScope scope, TenantSearch search, CancellationToken cancellationToken)
+    {
+        if (search == TenantSearch.AllRecords && await TenantKeys.ExistAsync(book.Book, scope, cancellationToken).ConfigureAwait(false))
+            return true;
+        var isFinalized = book.Level.Value >= BookLevels.V04
+            || (await book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false)).Level >= BookLevels.V04;
+        var found = await Task.WhenAll(book.Book.All.Select(InAsync)).ConfigureAwait(false);
+        return Array.Exists(found, has => has) || (search == TenantSearch.Streams
+            && await book.Storage.Value!.HasSubscriptionsAsync(scope, cancellationToken).ConfigureAwait(false));
+
+        // An owner that runs 0.3.0 can only list its tenants, which is done once.
+        async Task<bool> InAsync(PartitionId partition) => isFinalized || book.Router.Owns(partition)
+            ? await book.Book.Partitions.QueryAsync(new TenantSearchQuery(partition, search, scope.Tenant!), cancellationToken)
+                .ConfigureAwait(false)
+            : search == TenantSearch.Streams
+                && (await NamesAsync(partition, cancellationToken).ConfigureAwait(false)).Contains(scope.Tenant!);
+    }
+
+    private async Task<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        await book.Book.Partitions.QueryAsync(new TenantNamesQuery(partition), cancellationToken).ConfigureAwait(false);
+}
