@@ -1,5 +1,4 @@
 using Daybook.Core.Consumers;
-using Daybook.Projections;
 
 namespace Daybook.Hosting.Tests.Consumers;
 
