@@ -120,8 +120,8 @@ public sealed class ModelRegistration
 
     /// <summary>Registers a key type that consists of several values.</summary>
     [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
-    public void AddCompositeKey<TKey>(params Func<TKey, object?>[] parts) =>
-        KeyText.Add(KeyText.Composite([.. parts.Select(part => (Func<TKey, string>)(key => KeyText.Of(part(key))))]));
+    public void AddCompositeKey<TKey>(params Func<TKey, object?>[] parts) => KeyText.Add(KeyText.Composite(
+        [.. parts.Select(part => (KeyPart<TKey>)((key, _, ref text) => KeyText.Append(KeyText.Of(part(key)), ref text)))]));
 
     /// <summary>Adds a class that prepares commands.</summary>
     public void AddPreparation<[DynamicallyAccessedMembers(Preparations.Needed)] TPreparation>()

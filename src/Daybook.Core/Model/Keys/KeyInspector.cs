@@ -45,7 +45,7 @@ internal static class KeyInspector
         if (type.IsInterface || type.IsAbstract || type == typeof(object))
             return KeyText.ByRuntimeType<TKey>(hasTwoSpellings: true, "keys of different types may have one text");
         if (depth < MaxNesting && PartsOf(type) is { } parts)
-            return KeyText.Composite([.. parts.Select(part => (Func<TKey, string>)Call(s_part.MakeGenericMethod(type, part.FieldType),
+            return KeyText.Composite([.. parts.Select(part => (KeyPart<TKey>)Call(s_part.MakeGenericMethod(type, part.FieldType),
                 part, depth))], parts.Select(part => Declared(part.FieldType, depth + 1).Doubt).FirstOrDefault(doubt => doubt is not null));
         return (KeyFormat<TKey>)(type.IsAssignableTo(typeof(IFormattable))
             ? Call(s_unchecked.MakeGenericMethod(type))
@@ -66,11 +66,14 @@ internal static class KeyInspector
             && !EventTypes.IsNamed(type) ? parts : null;
     }
 
-    private static Func<TKey, string> Part<TKey, TValue>(FieldInfo field, int depth)
+    private static KeyPart<TKey> Part<TKey, TValue>(FieldInfo field, int depth)
     {
         var (key, format) = (Expression.Parameter(typeof(TKey)), KeyText.For<TValue>(depth + 1));
         var read = Expression.Lambda<Func<TKey, TValue>>(Expression.Field(key, field), key).Compile();
-        return whole => read(whole) is { } value ? format.TextOf(value, KeyNaming.Exact) : KeyText.Of(null);
+        if (typeof(TValue) == typeof(int) || typeof(TValue) == typeof(long) || typeof(TValue) == typeof(Guid))
+            return (whole, _, ref text) => text.AppendFormatted(read(whole)); // the same text without a string
+        return (whole, _, ref text) =>
+            KeyText.Append(read(whole) is { } value ? format.TextOf(value, KeyNaming.Exact) : KeyText.Of(null), ref text);
     }
 
     private static bool IsParsable(Type type) => !type.IsInterface && type.GetInterfaces().Any(i => i.IsGenericType

@@ -1,6 +1,10 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 
 namespace Daybook.Core.Model;
+
+/// <summary>Appends the value at an index of a composite key to the key's text.</summary>
+internal delegate void KeyPart<in TKey>(TKey key, int index, ref DefaultInterpolatedStringHandler text);
 
 /// <summary>Turns an aggregate's key into the text that names its stream, on every machine and in every culture the same.</summary>
 internal static class KeyText
@@ -23,25 +27,33 @@ internal static class KeyText
     private static KeyFormat FormatOf(Type type) => s_formats.GetValue(type, static type => KeyFormats.Of(type)
         ?? (TypeReflection.IsSupported ? KeyInspector.Of(type) : throw TypeReflection.Missing(type)));
 
-    private static string OfAll(ITuple several) => Join(several, several.Length, static (tuple, i) => Of(tuple[i]));
+    private static string OfAll(ITuple several) =>
+        Join(several, several.Length, static (tuple, i, ref text) => Append(Of(tuple[i]), ref text));
 
     /// <summary>The format of a tuple or a positional record. Both have the same text for the same values.</summary>
-    public static KeyFormat<TKey> Composite<TKey>(Func<TKey, string>[] parts, string? doubt = null) =>
-        new(key => !typeof(TKey).IsValueType && key!.GetType() != typeof(TKey)
-            ? Of(key)
-            : Join((key, parts), parts.Length, static (of, i) => of.parts[i](of.key)))
-        { Doubt = doubt };
+    public static KeyFormat<TKey> Composite<TKey>(KeyPart<TKey>[] parts, string? doubt = null)
+    {
+        KeyPart<TKey> each = (key, i, ref text) => parts[i](key, i, ref text);
+        return new(key => typeof(TKey).IsValueType || key!.GetType() == typeof(TKey) ? Join(key, parts.Length, each) : Of(key))
+        {
+            Doubt = doubt,
+        };
+    }
+
+    /// <summary>Appends one value of a composite key.</summary>
+    public static void Append(string value, ref DefaultInterpolatedStringHandler text) =>
+        text.AppendLiteral(value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace(",", "\\,", StringComparison.Ordinal));
 
     /// <summary>The text of a key that several values make. Different values have different texts, also if they hold a comma.</summary>
-    public static string Joined(ReadOnlySpan<string> texts) => Join(texts, texts.Length, static (all, i) => all[i]);
+    public static string Joined(string[] texts) => Join(texts, texts.Length, static (all, i, ref text) => Append(all[i], ref text));
 
-    private static string Join<T>(T key, int count, Func<T, int, string> part) where T : allows ref struct
+    private static string Join<T>(T key, int count, KeyPart<T> part)
     {
-        var text = new DefaultInterpolatedStringHandler(0, 0, null, stackalloc char[64]);
+        var text = new DefaultInterpolatedStringHandler(0, 0, CultureInfo.InvariantCulture, stackalloc char[64]);
         for (var i = 0; i < count; i++)
         {
             text.AppendLiteral(i == 0 ? "" : ",");
-            text.AppendLiteral(part(key, i).Replace("\\", "\\\\", StringComparison.Ordinal).Replace(",", "\\,", StringComparison.Ordinal));
+            part(key, i, ref text);
         }
         return text.ToStringAndClear();
     }

@@ -1,5 +1,3 @@
-using Daybook.Core.Model;
-
 namespace Daybook.Core.Partition;
 
 /// <summary>
