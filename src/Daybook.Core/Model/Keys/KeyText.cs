@@ -20,6 +20,12 @@ internal static class KeyText
         _ => FormatOf(key.GetType()).TextOf(key, naming),
     };
 
+    /// <summary>The same as <see cref="Of"/>, without boxing a key of a value type.</summary>
+    public static string Unboxed<TKey>(TKey key, KeyNaming naming) =>
+        typeof(TKey).IsValueType && s_formats.TryGetValue(typeof(TKey), out var known) && known is KeyFormat<TKey> format
+            ? format.TextOf(key, naming)
+            : Of(key, naming);
+
     /// <summary>Whether a key that has a text is of a type that the two namings may spell differently.</summary>
     public static bool HasTwoSpellings(object key) => key is not (string or Guid or int or long or ITuple)
         && FormatOf(key.GetType()).HasTwoSpellings;

@@ -59,7 +59,7 @@ internal sealed class AggregateLookup(BookNaming naming)
     }
 
     /// <summary>The aggregate of a key in the command's tenant. In a mixed book, a spelling that is in use comes first.</summary>
-    public Target TargetOf(AggregateModel model, object key)
+    public Target TargetOf<TKey>(AggregateModel model, TKey key) where TKey : notnull
     {
         var target = Under(naming.Default);
         if (!naming.IsMixed || !KeyText.HasTwoSpellings(key) || Used.Contains(target.Stream))
@@ -69,7 +69,7 @@ internal sealed class AggregateLookup(BookNaming naming)
             : naming.Chosen is null ? throw BookNaming.Ambiguous(target.Stream, other.Stream) : target;
 
         Target Under(KeyNaming spelling) =>
-            new Target(model.StreamOf(KeyText.Of(key, spelling)), model, Required: false) { Naming = spelling }.In(_scope);
+            new Target(model.StreamOf(KeyText.Unboxed(key, spelling)), model, Required: false) { Naming = spelling }.In(_scope);
     }
 
     /// <summary>One lookup. An optional aggregate that is missing is guessed to be absent, so that the handler can continue.</summary>
