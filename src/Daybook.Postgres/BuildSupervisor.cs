@@ -165,7 +165,7 @@ internal sealed class BuildSupervisor : IAsyncDisposable
             await ReadBuildsAsync(connection, round.Token).ConfigureAwait(false);
         await RunBuildsAsync(connection, round.Token).ConfigureAwait(false);
         var hasOrders = rereads && await _orders.CarryOutAsync(connection, round.Token).ConfigureAwait(false);
-        _mark = await _board.PublishAsync(connection, _host.Status, isForced: rereads, round.Token).ConfigureAwait(false) ?? _mark;
+        _mark = await _board.PublishAsync(connection, _host.Runs, isForced: rereads, round.Token).ConfigureAwait(false) ?? _mark;
         return _losses.EndRound() || hasOrders || _builds.Exists(build => build.State != BuildState.Live);
     }
 

@@ -16,6 +16,10 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// <summary>Whether every commit of the read model holds whole transactions only. Changing it needs a new version.</summary>
     public bool Atomic { get; init; }
 
+    /// <summary>The order in which it gets the events of different streams. A change applies from the next build on. An
+    /// <see cref="Atomic"/> projection always gets whole commands. Default <see cref="ProjectionOrder.Automatic"/>.</summary>
+    public ProjectionOrder Order { get; init; }
+
     /// <summary>Limits the projection to events whose stream, or one of whose tags, has one of these categories. A build then skips the
     /// parts of the journal that have none. Changing it needs a new version. Default: all categories.</summary>
     public string[]? Categories { get; init; }

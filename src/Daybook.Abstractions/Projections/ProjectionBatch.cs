@@ -17,6 +17,23 @@ public sealed record ProjectionBatch(
     /// Events in this range that an operator skipped: not in <see cref="Events"/>, and recorded with the checkpoint. Default: none.
     /// </summary>
     public IReadOnlyList<RecordedEvent> Skipped { get; init; } = [];
+
+    /// <summary>Whether it has events of all partitions, for code that expects those of one.</summary>
+    internal bool NeedsSplitting { get; init; }
+
+    /// <summary>The batches for a projection's own code: itself, or each sequence of events of one partition.</summary>
+    internal IEnumerable<ProjectionBatch> Parts()
+    {
+        if (!NeedsSplitting)
+            yield return this;
+        for (int start = 0, end = 0; NeedsSplitting && start < Events.Count; start = end)
+        {
+            var (partition, first) = Events[start].Recorded.Position;
+            while (end < Events.Count && Events[end].Recorded.Position.Partition == partition)
+                end++;
+            yield return new(partition, Epoch, first, Events[end - 1].Recorded.Position.Offset.Plus(1), [.. Events.Take(start..end)]);
+        }
+    }
 }
 
 /// <summary>An event as a projection receives it, in both deserialized and stored form.</summary>

@@ -67,6 +67,13 @@ public sealed record ProjectionStatus
     /// <summary>Whether it has been starting, retrying or without progress for too long: a reason for an alarm. Default false.</summary>
     public bool IsOverdue { get; init; }
 
+    /// <summary>The order in which this build gets its events. Default <see cref="ProjectionOrder.ByPartition"/>.</summary>
+    [JsonConverter(typeof(JsonStringEnumConverter<ProjectionOrder>))]
+    public ProjectionOrder Order { get; init; } = ProjectionOrder.ByPartition;
+
+    /// <summary>Whether other partitions continued while one was parked, so that a rebuild may give another result.</summary>
+    public bool HasLeftOrder { get; init; }
+
     /// <summary>Whether it waits for an operator to turn the book's side effects on. It is then behind, but not stuck.</summary>
     internal bool IsOff { get; init; }
 

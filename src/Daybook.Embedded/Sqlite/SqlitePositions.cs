@@ -4,7 +4,7 @@ using Daybook.Projections;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>
-/// The position of one version of an atomic projection. A version has a row if and only if it is atomic. The table exists only in a file
+/// The position of one version of a projection that is atomic or follows the book's order. The table exists only in a file
 /// that has had such a projection, so earlier releases still open the file.
 /// </summary>
 internal sealed class SqlitePositions(ProjectionId projection, SqliteDatabase database)
@@ -21,7 +21,7 @@ internal sealed class SqlitePositions(ProjectionId projection, SqliteDatabase da
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the version was written in the other way.</exception>
     internal void Check(SqliteSession session, bool isAtomic)
     {
-        var wasAtomic = HasTable(session) && Read(session) is not null;
+        var wasAtomic = HasTable(session) && Read(session) is { } position && !IOrderedWriter.IsOrdered(position);
         if (wasAtomic != isAtomic)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The read model of projection {projection} in '{database.Path}' was written with Atomic = " +
@@ -33,12 +33,24 @@ internal sealed class SqlitePositions(ProjectionId projection, SqliteDatabase da
     {
         if (hasStarted)
             Check(session, isAtomic);
-        if (hasStarted || !isAtomic)
-            return;
+        else if (isAtomic)
+            Create(session, "");
+    }
+
+    /// <inheritdoc cref="IOrderedWriter.ChooseOrderAsync"/>
+    internal bool Choose(SqliteSession session, bool wantsOrder, bool hasStarted)
+    {
+        if (wantsOrder && !hasStarted)
+            Create(session, IOrderedWriter.Start);
+        return HasTable(session) && IOrderedWriter.IsOrdered(Read(session));
+    }
+
+    private void Create(SqliteSession session, string position)
+    {
         session.Execute(
             "CREATE TABLE IF NOT EXISTS daybook_positions (projection TEXT NOT NULL, version INTEGER NOT NULL, position TEXT NOT NULL, " +
             "checksum INTEGER NOT NULL, PRIMARY KEY (projection, version)) STRICT");
-        Write(session, "");
+        Write(session, position);
     }
 
     /// <summary>The table must exist.</summary>

@@ -85,7 +85,8 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
         try
         {
             var began = TimeProvider.System.GetTimestamp();
-            await code.ApplyAsync(session.Connection, batch, cancellationToken).ConfigureAwait(false);
+            foreach (var part in batch.Parts())
+                await code.ApplyAsync(session.Connection, part, cancellationToken).ConfigureAwait(false);
             var fitting = batch.Events.Count * (s_slice / TimeProvider.System.GetElapsedTime(began));
             _maxEvents = (int)Math.Clamp(fitting, 4, Math.Clamp(2 * batch.Events.Count, _maxEvents, LargestWrite));
         }

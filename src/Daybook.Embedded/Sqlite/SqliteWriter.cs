@@ -4,11 +4,13 @@ namespace Daybook.Embedded.Sqlite;
 
 /// <summary>What writers of documents and of other tables have in common: their checkpoints.</summary>
 internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId projection, bool isAtomic)
-    : IAtomicWriter, ICheckedWriter, IGroupedWriter
+    : IAtomicWriter, IOrderedWriter, ICheckedWriter, IGroupedWriter
 {
     public ProjectionId Projection => projection;
 
     public bool IsAtomic => isAtomic;
+
+    public bool IsShared => false;
 
     protected SqliteDatabase Database => database;
 
@@ -28,8 +30,13 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
     public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(batch);
-        return WriteAsync(batch.Whole, batch, Task.CompletedTask, cancellationToken);
+        return WriteAsync(batch.Whole, batch, batch.Gathered ?? Task.CompletedTask, cancellationToken);
     }
+
+    /// <summary>One process runs the projections of a file, so it needs no claim to keep others from deciding.</summary>
+    public ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken) =>
+        database.Writes.RunAsync(
+            scope => Positions.Choose(scope.Session, wantsOrder, Checkpoints.HasStarted(scope.Session)), cancellationToken);
 
     public virtual DocumentWeight? Weight => null;
 
@@ -77,8 +84,8 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
     protected void Rewind(SqliteSession session)
     {
         Checkpoints.Rewind(session);
-        if (SqlitePositions.HasTable(session) && Positions.Read(session) is not null)
-            Positions.Write(session, "");
+        if (SqlitePositions.HasTable(session) && Positions.Read(session) is { } position)
+            Positions.Write(session, IOrderedWriter.IsOrdered(position) ? IOrderedWriter.Start : "");
     }
 
     /// <summary>Compares the code with a version that has started.</summary>

@@ -20,6 +20,8 @@ internal sealed class ShadowLimits(Scheduler scheduler)
         while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
             Of(new ProjectionId(rows.GetString(0), rows.GetInt32(1)), rows.GetInt32(2), new PartitionId(rows.GetInt32(3)))
                 .Raise(new JournalOffset(rows.GetInt64(4)));
+        foreach (var limit in _limits.Values) // only now, because an ordered shadow does not wait for a partition at its limit
+            limit.Announce();
     }
 
     internal Func<IEventFeed, IEventFeed> FeedOf(BuildKey build) =>
@@ -38,13 +40,9 @@ internal sealed class ShadowLimit(Scheduler scheduler)
     internal JournalOffset Offset => new(Interlocked.Read(ref _offset));
 
     /// <summary>Only the supervisor of the builds calls it.</summary>
-    internal void Raise(JournalOffset offset)
-    {
-        if (offset <= Offset)
-            return;
-        Interlocked.Exchange(ref _offset, offset.Value);
-        _raised.Raise();
-    }
+    internal void Raise(JournalOffset offset) => Interlocked.Exchange(ref _offset, Math.Max(offset.Value, Offset.Value));
+
+    internal void Announce() => _raised.Raise();
 
     internal ValueTask PassedAsync(JournalOffset offset, CancellationToken cancellationToken) =>
         _raised.WaitForAsync(() => Offset > offset, cancellationToken);

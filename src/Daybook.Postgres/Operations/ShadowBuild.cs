@@ -40,6 +40,8 @@ internal sealed class ShadowBuild(OperationContext context, NpgsqlConnection con
     /// <summary>Raises the shadow's limits to these offsets.</summary>
     internal async Task RaiseAsync(IEnumerable<(int Partition, long Offset)> limits, CancellationToken cancellationToken)
     {
+        // Together, because an ordered shadow does not wait for a partition that is at its limit.
+        await using var transaction = await connection.BeginMarkedAsync(cancellationToken).ConfigureAwait(false);
         foreach (var (partition, offset) in limits)
             await connection.ExecuteAsync(
                 $"""
@@ -48,6 +50,7 @@ internal sealed class ShadowBuild(OperationContext context, NpgsqlConnection con
                 """,
                 cancellationToken, _key.Projection.Name, _key.Projection.Version, _key.Number, partition, offset).ConfigureAwait(false);
         await Wakeups.SendAsync(connection, context.Schema, cancellationToken).ConfigureAwait(false);
+        await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Waits until the shadow has reached its limits.</summary>

@@ -4,6 +4,8 @@ using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Verifying;
 using Daybook.Postgres.Watching;
+using Daybook.Postgres.Writing;
+using Daybook.Projections;
 using Npgsql;
 
 namespace Daybook.Postgres.Operations;
@@ -68,13 +70,28 @@ internal static class Verification
                 .ConfigureAwait(false);
             var by = first is null ? null
                 : await rows.EventOfAsync(connection, shadow.Key, first.Key, cancellationToken).ConfigureAwait(false);
-            return await ReportAsync(context.Output, build, first, by, keys, checkpoints).ConfigureAwait(false);
+            var matches = await ReportAsync(context.Output, build, first, by, keys, checkpoints).ConfigureAwait(false);
+            if (await OrderNoteAsync(context, snapshot, build.Key, checkpoints.Count, cancellationToken).ConfigureAwait(false) is { } note)
+                await context.Output.WriteLineAsync(note).ConfigureAwait(false);
+            return matches;
         }
         finally
         {
             await shadow.DropAsync().ConfigureAwait(false);
         }
     }
+
+    /// <summary>Why correct code can give other rows in another build; null if it cannot.</summary>
+    private static async Task<string?> OrderNoteAsync(
+        OperationContext context, NpgsqlConnection snapshot, BuildKey build, int partitions, CancellationToken cancellationToken) =>
+        await new PositionCommands(build, context.Schema).ReadAsync(snapshot, cancellationToken).ConfigureAwait(false) switch
+        {
+            "" when partitions > 1 => "This build runs by partition, so rows that depend on the order of several streams can differ in a "
+                + $"rebuild. A rebuild follows the book's order from level {BookLevels.V05} on, unless the projection opts out.",
+            var position when position.StartsWith(IOrderedWriter.Left, StringComparison.Ordinal) =>
+                "This build left the book's order while a partition was parked. A rebuild follows the order again.",
+            _ => null,
+        };
 
     private static async Task<bool> ReportAsync(
         TextWriter output, BuildRow build, RowDifference? first, string? by, long keys, List<(int Partition, long Offset)> checkpoints)

@@ -23,7 +23,8 @@ internal sealed class RawPartitionFold(ProjectionId projection,
         var connection = transaction.Connection!;
         try
         {
-            await apply(transaction, batch, cancellationToken).ConfigureAwait(false);
+            foreach (var part in batch.Parts())
+                await apply(transaction, part, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (PostgresErrors.Within(error) is { } passing && !ReferenceEquals(passing, error)
             && !IsOfTheCode(passing))

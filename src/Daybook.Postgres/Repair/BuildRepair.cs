@@ -1,6 +1,7 @@
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
+using Daybook.Projections;
 using Npgsql;
 
 namespace Daybook.Postgres.Repair;
@@ -62,7 +63,8 @@ internal sealed class BuildRepair(NpgsqlConnection connection, SchemaName schema
             $"update {schema}.checkpoints set next_offset = 0, caught_up = false",
             $"update {schema}.builds set made = false, created_at = clock_timestamp()",
             $"delete from {schema}.raw_tables", $"delete from {schema}.skips", $"delete from {schema}.runs",
-            .. hasPositions is null ? Array.Empty<string>() : [$"update {schema}.positions set position = ''"],
+            .. hasPositions is null ? Array.Empty<string>()
+                : [$"update {schema}.positions set position = coalesce(substring(position from '^{IOrderedWriter.Start}'), '')"],
         ];
         foreach (var change in changes)
             await connection.ExecuteAsync($"{change} where {Row}", token, _key).ConfigureAwait(false);

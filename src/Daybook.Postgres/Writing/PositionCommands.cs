@@ -1,10 +1,11 @@
 using Daybook.Postgres.Schema;
+using Daybook.Projections;
 using Npgsql;
 
 namespace Daybook.Postgres.Writing;
 
 /// <summary>
-/// The statements on the position of one build of an atomic projection. The first such projection creates the table. It is not part of a
+/// The statements on the position of an atomic or ordered build. The first such build creates the table. It is not part of a
 /// migration, so earlier releases still open the schema; the foreign key deletes a row when any release drops its build.
 /// </summary>
 internal sealed class PositionCommands(BuildKey build, SchemaName schema)
@@ -14,11 +15,10 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
     private readonly string _read = $"select position from {schema}.positions where {Row}";
     private readonly string _write = $"update {schema}.positions set position = $4 where {Row}";
 
-    /// <summary>Gives a new build its empty position. The build must be recorded.</summary>
-    internal async Task EnsureAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    /// <summary>Gives a new build its first position. The build must be recorded.</summary>
+    internal async Task EnsureAsync(NpgsqlConnection connection, string start, CancellationToken cancellationToken)
     {
-        if (await connection.ScalarAsync("select to_regclass($1)::text", cancellationToken, $"{schema}.positions")
-            .ConfigureAwait(false) is null)
+        if (!await HasTableAsync(connection, cancellationToken).ConfigureAwait(false))
         {
             await connection.LockAsync($"daybook positions {schema.Name}", cancellationToken).ConfigureAwait(false);
             await connection.ExecuteAsync(
@@ -31,32 +31,57 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
                 """,
                 cancellationToken).ConfigureAwait(false);
         }
-        await connection.ExecuteAsync(Of($"insert into {schema}.positions values ($1, $2, $3, '') on conflict do nothing"),
+        await connection.ExecuteAsync(Of($"insert into {schema}.positions values ($1, $2, $3, $4) on conflict do nothing", start),
             cancellationToken).ConfigureAwait(false);
     }
 
     internal async Task<string> ReadAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
+        if (!await HasTableAsync(connection, cancellationToken).ConfigureAwait(false))
+            return "";
         await using var batch = new NpgsqlBatch(connection) { BatchCommands = { Read() } };
         return await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as string ?? "";
     }
 
     internal NpgsqlBatchCommand Read() => Of(_read);
 
-    internal NpgsqlBatchCommand Write(string position)
+    internal NpgsqlBatchCommand Write(string position) => Of(_write, position);
+
+    /// <summary>The same without a read before it: the statement fails unless the batch continues from the stored position.</summary>
+    internal NpgsqlBatchCommand Move(AtomicBatch batch) =>
+        Of($"with moved as ({_write} and position = $5 returning 1) select 1 / count(*) from moved", batch.Position, batch.From);
+
+    /// <summary>Whether the build follows the book's order; null if it is new, and locked until the caller has decided.</summary>
+    internal async Task<bool?> IsOrderedAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        var command = Of(_write);
-        command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = position });
-        return command;
+        await connection.LockAsync($"daybook order {schema.Name}.{build}", cancellationToken).ConfigureAwait(false);
+        if (IOrderedWriter.IsOrdered(await ReadAsync(connection, cancellationToken).ConfigureAwait(false)))
+            return true;
+        // The checkpoints of a shadow exist before its first claim.
+        var claims = Of($"select 1 from {schema}.checkpoints where {Row} and (stop_at is null or epoch > 0) limit 1");
+        await using var batch = new NpgsqlBatch(connection) { BatchCommands = { claims } };
+        return await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is null ? null : false;
     }
 
-    private NpgsqlBatchCommand Of(string sql) => new(sql)
+    /// <summary>Unlike <c>to_regclass</c>, this sees a table that was created while the transaction waited for a lock.</summary>
+    private async Task<bool> HasTableAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
+        await connection.ScalarAsync(
+            "select 1 from pg_tables where schemaname = $1::name and tablename = 'positions'", cancellationToken, schema.Name)
+            .ConfigureAwait(false) is not null;
+
+    private NpgsqlBatchCommand Of(string sql, params ReadOnlySpan<string> texts)
     {
-        Parameters =
+        var command = new NpgsqlBatchCommand(sql)
         {
-            new NpgsqlParameter<string> { TypedValue = build.Projection.Name },
-            new NpgsqlParameter<int> { TypedValue = build.Projection.Version },
-            new NpgsqlParameter<int> { TypedValue = build.Number },
-        },
-    };
+            Parameters =
+            {
+                new NpgsqlParameter<string> { TypedValue = build.Projection.Name },
+                new NpgsqlParameter<int> { TypedValue = build.Projection.Version },
+                new NpgsqlParameter<int> { TypedValue = build.Number },
+            },
+        };
+        foreach (var text in texts)
+            command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = text });
+        return command;
+    }
 }

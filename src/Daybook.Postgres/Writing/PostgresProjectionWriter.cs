@@ -6,7 +6,7 @@ using Npgsql;
 namespace Daybook.Postgres.Writing;
 
 /// <summary>Writes one build of a projection of any kind: its claims, its batches, and its tables.</summary>
-internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, IGroupedWriter
+internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, ICheckedWriter, IGroupedWriter
 {
     /// <summary>A larger batch gains nothing from sharing, and would delay the others.</summary>
     private const int MostSharedEvents = 2048;
@@ -38,6 +38,8 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, 
     public int Build => _target.Build.Number;
 
     public bool IsAtomic { get; }
+
+    public bool IsShared => true;
 
     public DocumentWeight? Weight => _target.Weight;
 
@@ -88,19 +90,34 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, 
     public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(batch);
-        return WriteAsync(batch.Whole, batch, null, cancellationToken);
+        return WriteAsync(batch.Whole, batch, MayShare(batch.Whole) ? batch.Gathered : null, cancellationToken);
     }
 
     public bool Ignores(ProjectedEvent projected) => _target.Ignores(projected);
 
-    public ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)
-    {
-        var shares = batch.Skipped.Count == 0 && batch.Events.Count <= (_target.IsPure ? MostSharedEvents : 0) && _sharing.MayShare;
-        return WriteAsync(batch, null, shares ? gathered : null, cancellationToken);
-    }
+    public ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken) =>
+        WriteAsync(batch, null, MayShare(batch) ? gathered : null, cancellationToken);
+
+    public ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken) =>
+        InTransactionAsync(
+            async connection =>
+            {
+                await EnsureKnownAsync(connection, cancellationToken).ConfigureAwait(false);
+                if (await _positions.IsOrderedAsync(connection, cancellationToken).ConfigureAwait(false) is { } stored)
+                    return stored;
+                if (wantsOrder)
+                    await _positions.EnsureAsync(connection, IOrderedWriter.Start, cancellationToken).ConfigureAwait(false);
+                // Epoch 0 records the book, and leaves the partition to the one runner.
+                await _checkpoints.ClaimAsync(connection, partition, wantsOrder ? default : epoch, cancellationToken).ConfigureAwait(false);
+                return wantsOrder;
+            },
+            cancellationToken);
 
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
         InTransactionAsync(connection => _positions.ReadAsync(connection, cancellationToken), cancellationToken);
+
+    private bool MayShare(ProjectionBatch batch) =>
+        batch.Skipped.Count == 0 && batch.Events.Count <= (_target.IsPure ? MostSharedEvents : 0) && _sharing.MayShare;
 
     private async ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, Task? gathered, CancellationToken cancellationToken)
     {
@@ -108,7 +125,8 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, 
         using var turn = await work.Turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (gathered is not null && await _shared.TryApplyAsync(_sharing, batch, gathered, cancellationToken).ConfigureAwait(false))
+            if (gathered is not null
+                && await _shared.TryApplyAsync(_sharing, batch, atomic, gathered, cancellationToken).ConfigureAwait(false))
                 work.Expected = batch.Next;
             else
                 await _transaction.ApplyAsync(batch, atomic, work, cancellationToken).ConfigureAwait(false);
@@ -141,13 +159,18 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, 
     private async Task<JournalOffset> ClaimAsync(NpgsqlConnection connection, PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken)
     {
+        await EnsureKnownAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (IsAtomic && partition.Value == 0)
+            await _positions.EnsureAsync(connection, "", cancellationToken).ConfigureAwait(false);
+        return await _checkpoints.ClaimAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false)
+            ?? throw await StaleAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task EnsureKnownAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
         if (!_database.AreBuildsKnown)
             throw PostgresErrors.BuildsUnknown(_database);
         await _versions.EnsureAsync(connection, _target, cancellationToken).ConfigureAwait(false);
-        if (IsAtomic && partition.Value == 0)
-            await _positions.EnsureAsync(connection, cancellationToken).ConfigureAwait(false);
-        return await _checkpoints.ClaimAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false)
-            ?? throw await StaleAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<DaybookException> StaleAsync(NpgsqlConnection connection, PartitionId partition, Epoch epoch,

@@ -24,9 +24,24 @@ internal sealed class LinkedProjections(MemoryProjections sink, SimulatedLink li
         IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default) =>
         link.CallAsync(process, () => ((IRollbackAwareSink)sink).ReadCheckpointsAsync(keys, cancellationToken), cancellationToken);
 
-    private sealed class LinkedWriter(IProjectionWriter writer, SimulatedLink link, Scheduler process) : IProjectionWriter
+    private sealed class LinkedWriter(IProjectionWriter writer, SimulatedLink link, Scheduler process) : IAtomicWriter, IOrderedWriter
     {
         public ProjectionId Projection => writer.Projection;
+
+        public bool IsAtomic => false;
+
+        public bool IsShared => true;
+
+        public ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken) =>
+            link.CallAsync(
+                process, () => ((IOrderedWriter)writer).ChooseOrderAsync(partition, epoch, wantsOrder, cancellationToken),
+                cancellationToken);
+
+        public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
+            link.CallAsync(process, () => ((IAtomicWriter)writer).ReadPositionAsync(cancellationToken), cancellationToken);
+
+        public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default) =>
+            link.CallAsync(process, () => ((IAtomicWriter)writer).ApplyAsync(batch, cancellationToken), CancellationToken.None);
 
         public ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
             link.CallAsync(process, () => writer.StartAsync(partition, epoch, cancellationToken), cancellationToken);

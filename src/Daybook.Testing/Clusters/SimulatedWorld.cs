@@ -13,7 +13,7 @@ internal sealed class SimulatedWorld
     private readonly DaybookBuilder _builder;
     private readonly MemoryCoordinator _records = new();
     private readonly SimulatedLeases _leases;
-    private readonly MemoryProjections _projections = new();
+    private readonly MemoryProjections _projections = new() { IsShared = true };
     private readonly MemorySubjectKeyStore _subjectKeys = new() { IsShared = true };
     private readonly BookSimulation _books;
 

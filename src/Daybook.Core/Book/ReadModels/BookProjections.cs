@@ -107,6 +107,11 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
             },
             cancellationToken);
 
+    public async ValueTask<ProjectionStatus?> CarryOutAsync(BuildCall call, CancellationToken cancellationToken) =>
+        SetOf(call.Projection.Name).Host is { } host
+            ? await closing.EndsAsync(host.Orders.CarryOutAsync, call, cancellationToken).ConfigureAwait(false)
+            : null;
+
     public void Retry(string projection, PartitionId partition)
     {
         RequestCheck.Partition(partition, partitions);

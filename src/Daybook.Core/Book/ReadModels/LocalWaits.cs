@@ -33,6 +33,20 @@ internal static class LocalWaits
         return areShown && OwnsAll(host, positions);
     }
 
+    /// <summary>The one wait for a build that runs here by command.</summary>
+    /// <returns>False if the caller must wait for each partition of the command.</returns>
+    public static async ValueTask<bool> TryWholeAsync(
+        ReadModels? models, string projection, Position position, long? sinceRound, CancellationToken cancellationToken)
+    {
+        if (HostOf(models, projection, [])?.Orders.WithWholeCommands(projection) is not { } lead)
+            return false;
+        var wait = sinceRound is { } round && lead.HasConfirmed(position, round) ? Task.CompletedTask
+            : lead.WaitForAsync(position, cancellationToken);
+        await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        return wait.IsCompletedSuccessfully && lead.HasWholeCommands;
+    }
+
     private static bool OwnsAll(ProjectionHost host, IReadOnlyList<Position> positions)
     {
         for (var i = 0; i < positions.Count; i++)

@@ -33,6 +33,8 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
     /// <summary>Waits for all sides of a command. The waits begin together, so that one round of writes can end them all.</summary>
     public async Task ForCommandAsync(string projection, Outcome.Accepted accepted, long? sinceRound, CancellationToken cancellationToken)
     {
+        if (await LocalWaits.TryWholeAsync(models, projection, accepted.Position, sinceRound, cancellationToken).ConfigureAwait(false))
+            return;
         IReadOnlyList<Position> positions;
         try
         {

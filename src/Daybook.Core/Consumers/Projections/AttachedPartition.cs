@@ -20,6 +20,8 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     /// <summary>What atomic projections read; null outside a book.</summary>
     internal AtomicSource? Source { get; init; }
 
+    internal BuildOrders? Orders { get; init; }
+
     /// <summary>Is cancelled when the feed's owner is gone.</summary>
     internal CancellationToken Ownership { get; init; }
 
@@ -49,18 +51,26 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
 
     private RunnerJob JobOf(ProjectionBuild build, Random random) => new(build, current => RunnerOf(current, random), context);
 
-    private ProjectionRunner RunnerOf(ProjectionBuild build, Random random)
+    private IProjectionRunner RunnerOf(ProjectionBuild build, Random random)
     {
         if (build.Writer is SideEffect effect)
             return new ProjectionRunner(new EffectBatches(new RunnerSetup(build, Partition, context, random), effect, feed, _tail.Join()));
-        var isWhole = build.Feed is null;
-        var guard = isWhole ? GuardOf(build.Writer, build.IsAtomic ? Source!.Partitions : [Partition]) : null;
-        var completeness = isWhole ? CompletenessOf(build.Writer) : null;
-        var setup = new RunnerSetup(build, Partition, context, random) { Guard = guard, Completeness = completeness };
-        return new ProjectionRunner(build.IsAtomic
-            ? new AtomicBatches(setup, (PartitionFeed)feed, Source!)
-            : new PartitionBatches(setup, feed, isWhole && !IsMirror(build.Writer) ? _tail.Join() : null));
+        if (Source is { Count: > 1 } && Orders?.Of(build.Writer) is { } order)
+            return new OrderedRunner(build, new OrderSite((PartitionFeed)feed, Source, order, context, SetupOf, Alone));
+        var only = SetupOf(build, build.IsAtomic, static _ => default);
+        return build.IsAtomic ? new ProjectionRunner(new AtomicBatches(only, (PartitionFeed)feed, Source!)) : Alone(only);
+
+        RunnerSetup SetupOf(ProjectionBuild run, bool readsAll, Func<CancellationToken, ValueTask> beforeClaim)
+        {
+            var guard = run.Feed is null ? GuardOf(run.Writer, readsAll ? Source!.Partitions : [Partition]) : null;
+            guard?.BeforeClaim = beforeClaim;
+            var completeness = run.Feed is null ? CompletenessOf(run.Writer) : null;
+            return new(run, Partition, context, random) { Guard = guard, Completeness = completeness, BeforeClaim = beforeClaim };
+        }
     }
+
+    private ProjectionRunner Alone(RunnerSetup setup) =>
+        new(new PartitionBatches(setup, feed, setup.Build.Feed is null && !IsMirror(setup.Writer) ? _tail.Join() : null));
 
     private bool IsMirror(IProjectionWriter writer) => context.Audiences.GetValueOrDefault(writer.Projection.Name)?.Mirror is not null;
 
@@ -103,7 +113,7 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
     /// <summary>Whether it reads the partition's own feed, and so may be shown one day.</summary>
     internal bool IsWhole => build.Feed is null;
 
-    internal ProjectionRunner Runner => job.Runner;
+    internal IProjectionRunner Runner => job.Runner;
 
     internal RunnerJob Job => job;
 
@@ -115,6 +125,10 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
 
     internal IEnumerable<ProjectionStatus> Statuses =>
         job.Statuses.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
+
+    /// <inheritdoc cref="OrderedRunner.Runs"/>
+    internal IEnumerable<ProjectionStatus> Runs => Runner is not OrderedRunner ordered ? Statuses
+        : ordered.Runs.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
 
     internal bool IsOf(ProjectionBuild other) => ReferenceEquals(build.Writer, other.Writer);
 

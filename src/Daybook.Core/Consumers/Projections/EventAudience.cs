@@ -51,6 +51,9 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>What a projection has limited itself to; null if it has not.</summary>
     public DeclaredEvents? Declared { get; init; }
 
+    /// <summary>The order that a projection of the application asks for; null for any other consumer.</summary>
+    public ProjectionOrder? Order { get; init; }
+
     /// <summary>Returns the versions of the <see cref="Declared"/> types.</summary>
     public Func<EventVersions> Versions { get; init; } = static () => EventVersions.None;
 
@@ -122,6 +125,7 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
         {
             Uses = read,
             Declared = declared,
+            Order = reader.GetCustomAttribute<ProjectionAttribute>()?.Order,
             IsUnsure = () => received is null && uses.Value?.IsComplete != true,
         };
     }

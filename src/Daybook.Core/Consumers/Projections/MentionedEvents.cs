@@ -29,6 +29,7 @@ internal sealed class MentionedEvents(Type? reader)
     private readonly Dictionary<Assembly, Type[]> _types = [];
     private bool _isComplete = true;
     private bool _isOneMethod;
+    private OffsetUse _offsets;
 
     public static IReadOnlySet<string> In(MethodInfo reader) => UsesOf(reader).Names;
 
@@ -64,7 +65,7 @@ internal sealed class MentionedEvents(Type? reader)
                 _isComplete = false; // it needs an assembly that is not there, or was made at run time and shows no code
             }
         }
-        return new(_names, _mentioned, _tested) { IsComplete = _isComplete };
+        return new(_names, _mentioned, _tested) { IsComplete = _isComplete, Offsets = _offsets };
     }
 
     private void Read(MethodBase method, int depth)
@@ -76,6 +77,7 @@ internal sealed class MentionedEvents(Type? reader)
         _tested.UnionWith(TestedBy(method, isReader: depth == 0));
         _names.UnionWith(CodeReader.TextsOf(method).Where(EngineEvents.Has));
         var members = CodeReader.MembersOf(method, withTypes: true).ToList();
+        _offsets |= OffsetUses.In(method, members);
         var escapes = new EventEscapes(_isOneMethod ? null : reader, assembly => TypesOf(assembly).Length > 0);
         _isComplete &= !escapes.AreIn([.. members.OfType<MethodInfo>()])
             && (depth < Depth || members.SelectMany(ReachedBy).All(_seen.Contains));

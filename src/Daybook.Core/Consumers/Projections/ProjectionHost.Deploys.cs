@@ -31,6 +31,9 @@ public sealed partial class ProjectionHost
     /// <summary>Whether the projections run on a partition for its current owner.</summary>
     internal bool Owns(PartitionId partition) => OwnedFeed(partition) is not null;
 
+    /// <summary>Whether one runner is known to apply all partitions of a projection's current build.</summary>
+    internal bool HasOneRunner(string projection) => Atomic.Contains(projection) || Orders.OfCurrent(projection) is { IsOrdered: true };
+
     /// <inheritdoc cref="HostedBuilds.CurrentOf"/>
     internal IProjectionWriter? CurrentOf(string projection) => _builds.CurrentOf(projection);
 
@@ -49,7 +52,8 @@ public sealed partial class ProjectionHost
         return runs;
 
         IEnumerable<(ProjectionStatus, AttachedBuild)> StatusesIn(IEnumerable<AttachedBuild> builds) =>
-            builds.Where(b => b.IsCurrent && b.Projection.Name == projection).SelectMany(b => b.Statuses, (b, status) => (status, b));
+            builds.Where(b => b.IsCurrent && b.Projection.Name == projection)
+                .SelectMany(b => b.Writer is StandInWriter ? b.Runs : b.Statuses, (b, status) => (status, b));
     }
 
     /// <summary>The rows of <see cref="Status"/> for one projection and partition.</summary>
@@ -69,7 +73,10 @@ public sealed partial class ProjectionHost
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_stopped || Owns(feed.Partition))
             return false;
-        var attached = new AttachedPartition(feed, _context with { Claims = null }) { Incomplete = incomplete, Source = source };
+        var attached = new AttachedPartition(feed, _context with { Claims = null })
+        {
+            Incomplete = incomplete, Source = source, Orders = Orders,
+        };
         await StandIns.AddAsync(projection, attached, NewRandom).ConfigureAwait(false);
         WatchSink(attached);
         return true;
@@ -89,7 +96,7 @@ public sealed partial class ProjectionHost
         try
         {
             var builds = FindAny(projection, position.Partition);
-            return sinceRound is { } round && builds is [{ Runner.Guard: { } guard }] && guard.HasConfirmed(position.Offset, round)
+            return sinceRound is { } round && builds is [var only] && only.Runner.HasConfirmed(position, round)
                 ? Task.CompletedTask
                 : BuildWaits.ShownAsync(builds, position, cancellationToken);
         }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
@@ -75,9 +76,18 @@ public sealed partial class ProjectionHost(
     public IReadOnlyList<ProjectionId> Registered => _builds.Registered;
 
     /// <inheritdoc/>
-    public IReadOnlyList<ProjectionStatus> Status =>
+    public IReadOnlyList<ProjectionStatus> Status => StatusBy(static build => build.Statuses);
+
+    /// <summary>The status of what this host applies itself. For a build that follows the book's order, that is every partition or
+    /// none.</summary>
+    [Experimental("DAYBOOK900")]
+    public IReadOnlyList<ProjectionStatus> Runs => StatusBy(static build => build.Runs);
+
+    internal BuildOrders Orders => field ?? Interlocked.CompareExchange(ref field, new(_builds, _context), null) ?? field;
+
+    private List<ProjectionStatus> StatusBy(Func<AttachedBuild, IEnumerable<ProjectionStatus>> of) =>
     [
-        .. StandIns.Statuses.Concat(Attached().SelectMany(a => a.Builds).SelectMany(b => b.Statuses))
+        .. StandIns.Statuses.Concat(Attached().SelectMany(a => a.Builds).SelectMany(of))
             .DistinctBy(s => (s.Projection, s.Partition, s.Build)) // a former owner keeps its stopped runners
             .OrderBy(s => s.Projection.Name, StringComparer.Ordinal).ThenBy(s => s.Partition).ThenBy(s => s.Build),
     ];
@@ -184,7 +194,10 @@ public sealed partial class ProjectionHost(
             throw Stopped($"partition {feed.Partition} cannot be attached");
         await StandIns.RemoveAsync((_, partition) => partition == feed.Partition).ConfigureAwait(false);
         await RemoveAsync(feed.Partition).ConfigureAwait(false);
-        var attached = new AttachedPartition(feed, _context) { Incomplete = incomplete, Source = source, Ownership = ownership };
+        var attached = new AttachedPartition(feed, _context)
+        {
+            Incomplete = incomplete, Source = source, Orders = Orders, Ownership = ownership,
+        };
         lock (_lock)
             _attached.Add(feed.Partition, attached);
         await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
@@ -223,8 +236,8 @@ public sealed partial class ProjectionHost(
     }
 
     private IEnumerable<(CheckpointGuard Guard, ProjectionState State)> Guarded() =>
-        Attached().SelectMany(a => a.Builds).Concat(StandIns.Builds).Where(b => b.Runner.Guard is not null)
-            .Select(b => (b.Runner.Guard!, b.Runner.Status.State));
+        Attached().SelectMany(a => a.Builds).Concat(StandIns.Builds).Select(b => (b.Runner.Guard, b.Runner))
+            .Where(each => each.Guard is not null).Select(each => (each.Guard!, each.Runner.Status.State));
 
     private void WatchSink(AttachedPartition attached)
     {
@@ -252,7 +265,7 @@ public sealed partial class ProjectionHost(
     private static void Resume(AttachedBuild[] builds, Position? skip)
     {
         var parked = Array.FindAll(builds,
-            b => b.Runner.Status is { State: ProjectionState.Parked } s && (skip is null || s.ParkedAt?.Position == skip));
+            b => b.Statuses.Any(s => s.State == ProjectionState.Parked && (skip is null || s.ParkedAt?.Position == skip)));
         foreach (var build in parked.DefaultIfEmpty(builds[0]))
             build.Runner.Resume(skip);
     }

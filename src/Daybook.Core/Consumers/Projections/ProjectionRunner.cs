@@ -6,7 +6,7 @@ namespace Daybook.Projections;
 /// Drives a build of a projection or a side effect: carries out the steps of <see cref="RunnerMachine"/>, one at a time. Its
 /// <see cref="BatchSource"/> reads and stores the batches, and other threads reach it through a <see cref="RunnerStatus"/>.
 /// </summary>
-internal sealed class ProjectionRunner(BatchSource source)
+internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
 {
     private readonly RunnerSetup _setup = source.Setup;
     private readonly RunnerStatus _status = source.Status;
@@ -149,6 +149,7 @@ internal sealed class ProjectionRunner(BatchSource source)
         switch (step.Act)
         {
             case RunnerAct.Start:
+                await _setup.BeforeClaim(stop).ConfigureAwait(false);
                 return await source.StartAsync(stop).ConfigureAwait(false);
             case RunnerAct.Read when MemberNow is { } member:
                 return await member.ReadAsync(stop).ConfigureAwait(false);

@@ -32,7 +32,8 @@ public static class RelationalBatches
             var offset = projected.Recorded.Position.Offset;
             try
             {
-                await apply(batch with { First = offset, Next = offset.Plus(1), Events = [projected] }).ConfigureAwait(false);
+                var one = batch with { First = offset, Next = offset.Plus(1), Events = [projected] };
+                await apply(one.Parts().Single()).ConfigureAwait(false);
             }
             catch (Exception error) when (isOfTheCode(error))
             {

@@ -23,6 +23,9 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
 
     public Random Random => random;
 
+    /// <summary>Is awaited before each claim.</summary>
+    public Func<CancellationToken, ValueTask> BeforeClaim { get; init; } = static _ => default;
+
     public RunnerMachine Machine { get; } = new(build.Writer.Projection, partition);
 
     /// <summary>Cancelled when the host stops, or the run cannot continue. Set before the first step.</summary>

@@ -15,6 +15,18 @@ internal sealed class MergedRun(TransactionPosition before, PositionChange[] cha
     /// <summary>The position after all transactions, and after the records without events that follow them.</summary>
     public TransactionPosition After { get; } = before.After(changes);
 
+    /// <summary>Whether a merge by record has done more than hold and pass over records.</summary>
+    public bool HasReleases => Array.Exists(changes, static change => change.Kind == PositionChangeKind.Released);
+
+    /// <summary>The part of it before one of the <see cref="Units"/>.</summary>
+    public MergedRun Before(int unit)
+    {
+        var own = (units[unit].WithCopies ?? units[unit].Events).Select(each => each.Position).Append(units[unit].Position).ToHashSet();
+        var first = Array.FindIndex(
+            changes, unit == 0 ? 0 : ends[unit - 1], change => change.Kind != PositionChangeKind.Held && own.Contains(change.Record));
+        return new MergedRun(before, changes[..first], units[..unit], ends[..unit]);
+    }
+
     /// <summary>The position after one of the <see cref="Units"/>. Each call computes it from the start of the run.</summary>
     public TransactionPosition PositionAfter(int unit) => unit == units.Length - 1 ? After : before.After(changes.AsSpan(0, ends[unit]));
 }

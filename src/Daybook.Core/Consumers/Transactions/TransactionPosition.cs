@@ -48,9 +48,10 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
     /// that is damaged or of a third book is returned as it is.</summary>
     [Experimental("DAYBOOK900")]
     public static string Relabel(string text, Guid former, Guid book) =>
-        text is { Length: > ChecksumLength } && text[..^ChecksumLength] is var body && WithChecksum(body) == text
+        text?.Split(':') is [var view, var position] ? $"{view}:{Relabel(position, former, book)}"
+        : text is { Length: > ChecksumLength } && text[..^ChecksumLength] is var body && WithChecksum(body) == text
             ? WithChecksum(body.Replace($"{former:N}", $"{book:N}", StringComparison.Ordinal))
-            : text;
+            : text!;
 
     /// <summary>Whether the command that was accepted at a position lies before this one, with all of its events.</summary>
     /// <param name="position">From <see cref="Outcome.Accepted.Position"/>, in the same book.</param>

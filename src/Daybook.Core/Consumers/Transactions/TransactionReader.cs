@@ -16,6 +16,9 @@ internal sealed class TransactionReader(
     /// <summary>What it has been waiting for longest; null if nothing is blocked, in doubt or failing. Safe for any thread.</summary>
     public MergeStall? Stall => _watch.Stall;
 
+    /// <inheritdoc cref="StepFetcher.HasInput"/>
+    public bool HasInput => fetcher.HasInput;
+
     /// <summary>Waits until the position moves. A cancelled call loses nothing.</summary>
     /// <param name="maxUnits">The most transactions to return. A run may have none.</param>
     /// <param name="cancellationToken">Stops waiting.</param>

@@ -6,8 +6,11 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal sealed class FreshEntries
 {
+    private const int MostPassed = 512;
+
     private readonly Lock _lock = new();
     private readonly Queue<JournalEntry> _entries = [];
+    private readonly Dictionary<JournalOffset, JournalEntry> _byOffset = [];
     private volatile bool _isWanted;
     private RecentEntries? _recent;
     private int _bytes;
@@ -29,6 +32,7 @@ internal sealed class FreshEntries
         lock (_lock)
         {
             _entries.Enqueue(copy);
+            _byOffset[entry.First] = copy;
             _recent?.Add(copy);
             _bytes += copy.Data.Length;
             if (_bytes > MostBytes)
@@ -43,6 +47,7 @@ internal sealed class FreshEntries
         {
             (_isWanted, _recent) = (false, null);
             _entries.Clear();
+            _byOffset.Clear();
             _bytes = 0;
         }
     }
@@ -50,21 +55,20 @@ internal sealed class FreshEntries
     /// <summary>A reader has reached the end.</summary>
     public void Want() => _isWanted = true;
 
-    /// <summary>The entry that begins at an offset; null when it is not here. Those before it are forgotten.</summary>
+    /// <summary>The entry that begins at an offset; null when it is not here. Some before it stay for slower readers.</summary>
     public JournalEntry? Take(JournalOffset first)
     {
         if (!_isWanted)
             return null;
         lock (_lock)
         {
-            while (_entries.TryPeek(out var entry) && entry.Frame.First <= first)
+            while ((_bytes > MostBytes / 4 || _entries.Count > MostPassed) && _entries.TryPeek(out var oldest)
+                && oldest.Frame.First < first)
             {
-                if (entry.Frame.First == first)
-                    return entry;
-                _entries.Dequeue();
-                _bytes -= entry.Data.Length;
+                _byOffset.Remove(_entries.Dequeue().Frame.First);
+                _bytes -= oldest.Data.Length;
             }
-            return null;
+            return _byOffset.TryGetValue(first, out var entry) ? entry : null;
         }
     }
 }

@@ -66,8 +66,11 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         await using var commit = new NpgsqlBatch(connection);
         if (check.Length > 0)
             commit.BatchCommands.Add(new(check));
-        commit.BatchCommands.Add(CheckpointCommands.AdvanceAll(
-            database.Schema, parts.SelectMany(part => part.Batches).Select(each => (each.Build.Target.Build, each.Batch))));
+        var batches = parts.SelectMany(part => part.Batches).ToList();
+        commit.BatchCommands.Add(CheckpointCommands.AdvanceAll(database.Schema, batches.SelectMany(
+            each => each.Atomic?.Checkpoints ?? [each.Batch], (each, moved) => (each.Build.Target.Build, moved))));
+        foreach (var each in batches.Where(each => each.Atomic is not null))
+            commit.BatchCommands.Add(new PositionCommands(each.Build.Target.Build, database.Schema).Move(each.Atomic!));
         foreach (var write in _folding.SelectMany(part => part.Writes))
             commit.BatchCommands.Add(write);
         commit.BatchCommands.Add(new("commit"));

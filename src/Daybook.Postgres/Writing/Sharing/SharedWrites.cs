@@ -19,9 +19,9 @@ internal sealed class SharedWrites(PostgresDatabase database)
     /// <summary>Queues a batch, and writes it with the others that are queued when <paramref name="gathered"/> completes.</summary>
     /// <returns>False if it must be written alone, which also finds out whether it was applied.</returns>
     internal async ValueTask<bool> TryApplyAsync(
-        SharingBuild build, ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)
+        SharingBuild build, ProjectionBatch batch, AtomicBatch? atomic, Task gathered, CancellationToken cancellationToken)
     {
-        var shared = new SharedBatch(build, batch, gathered, new Promise<bool>(database.Options.Scheduler), cancellationToken);
+        var shared = new SharedBatch(build, batch, atomic, gathered, new Promise<bool>(database.Options.Scheduler), cancellationToken);
         lock (_lock)
             _waiting.Add(shared);
         await gathered.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -81,4 +81,4 @@ internal sealed class SharedWrites(PostgresDatabase database)
 
 /// <summary>A batch that waits for a shared transaction.</summary>
 internal sealed record SharedBatch(
-    SharingBuild Build, ProjectionBatch Batch, Task Gathered, Promise<bool> Applied, CancellationToken Token);
+    SharingBuild Build, ProjectionBatch Batch, AtomicBatch? Atomic, Task Gathered, Promise<bool> Applied, CancellationToken Token);

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Common;
+using Daybook.Core.Consumers;
 using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
@@ -10,7 +11,7 @@ namespace Daybook.Projections;
 /// between transactions, and its checkpoint is an <see cref="AtomicCheckpoint"/>.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The runner ends it, which disposes what it holds.")]
-internal sealed class AtomicBatches : BatchSource
+internal class AtomicBatches : BatchSource
 {
     private readonly IAtomicWriter _writer;
     private readonly PartitionFeed _lead;
@@ -40,7 +41,9 @@ internal sealed class AtomicBatches : BatchSource
 
     public override IEnumerable<PartitionId> Partitions => _source.Partitions;
 
-    public override long Behind => _heads.Behind(_batch?.Next ?? _status.Checkpoint);
+    public override long Behind => Math.Max(_heads.Behind(_batch?.Next ?? _status.Checkpoint), HasRemoteInput ? 1 : 0);
+
+    private bool HasRemoteInput => _source.IsSpread && _reader is { HasInput: true };
 
     public override long Unapplied => _heads.Behind(Status.Passed as AtomicCheckpoint ?? _status.Checkpoint);
 
@@ -49,7 +52,22 @@ internal sealed class AtomicBatches : BatchSource
     public override IReadOnlyList<ProjectedEvent>? Passable =>
         _batch is { LacksEvents: false, Decoded: { Skipped.Count: 0 } decoded } ? decoded.Events : null;
 
-    public override IEnumerable<ProjectionStatus> Statuses => _status.OfPartitions(_limit is null ? _reader?.Stall : null);
+    public override IEnumerable<ProjectionStatus> Statuses => _status.OfPartitions(Stall);
+
+    protected MergeStall? Stall => _limit is null ? _reader?.Stall : null;
+
+    protected AtomicHeads Heads => _heads;
+
+    protected AtomicStatus Shown => _status;
+
+    /// <summary>What was read and not written yet.</summary>
+    protected MergedBatch? Batch => _batch;
+
+    /// <summary>How many events the read model has skipped in each partition.</summary>
+    protected int[] Skipped { get; private set; } = [];
+
+    /// <summary>Tells which events an operator has skipped, on any thread.</summary>
+    protected virtual Func<RecordedEvent, bool> Skips => Setup.Machine.CopySkips();
 
     public override Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
         _status.WaitAsync(at => at.Covers(position), cancellationToken);
@@ -74,14 +92,15 @@ internal sealed class AtomicBatches : BatchSource
         await CloseReaderAsync().ConfigureAwait(false);
         var claim = new AtomicClaim(_writer, _lead, _source, _heads);
         var (at, skipped) = await claim.ClaimAsync(stop).ConfigureAwait(false);
-        _status.Checkpoint = at;
+        var rules = await RulesAtAsync(at, stop).ConfigureAwait(false);
+        (Skipped, _heads.Parked, _status.Checkpoint) = (skipped, rules.Parked, at);
         var ranges = EventAudience.In(_context, _writer.Projection.Name).Ranges;
-        var merge = await claim.OpenAsync(at, _limit, ranges, Setup.Completeness, stop).ConfigureAwait(false);
-        _reader = new AtomicReader(merge, _writer.Projection.Name, _heads, Setup.Machine.CopySkips(), _context)
+        var merge = await claim.OpenAsync(at, rules, _limit, ranges, Setup.Completeness, stop).ConfigureAwait(false);
+        _reader = new AtomicReader(merge, _writer.Projection.Name, _heads, Skips, _context)
         {
             Documents = new(_writer, _context.HolderOf(_writer.Projection.Name)),
         };
-        return new RunnerInput.Started(at, _heads.AreReachedBy(at), skipped);
+        return new RunnerInput.Started(at, _heads.AreReachedBy(at), skipped.Sum());
     }
 
     public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop)
@@ -111,14 +130,7 @@ internal sealed class AtomicBatches : BatchSource
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
         member?.Withdraw(); // one batch has all partitions already
-        var merged = _batch!;
-        if (merged.LacksEvents)
-            await AllowPartsAsync(merged, stop).ConfigureAwait(false);
-        var batch = _status.Checkpoint.To(merged.Next, _lead.Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
-        using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
-        await ConsumerThreads.CallAsync(_context.Scheduler, () => _writer.ApplyAsync(batch, stop)).ConfigureAwait(false);
-        (_status.Checkpoint, _batch) = (merged.Next, null);
-        _reader!.Release();
+        await WriteAsync(_batch!, batch => _writer.ApplyAsync(batch, stop), stop).ConfigureAwait(false);
         return new RunnerInput.Applied();
     }
 
@@ -128,6 +140,23 @@ internal sealed class AtomicBatches : BatchSource
         await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await CloseReaderAsync().ConfigureAwait(false);
         _owning!.Dispose();
+    }
+
+    /// <summary>How to merge from a stored checkpoint on.</summary>
+    protected virtual ValueTask<MergeRules> RulesAtAsync(AtomicCheckpoint stored, CancellationToken stop) =>
+        new(new MergeRules { IsSequenced = _source.IsSequenced });
+
+    protected async Task WriteAsync(MergedBatch merged, Func<AtomicBatch, ValueTask> write, CancellationToken stop)
+    {
+        if (merged.LacksEvents)
+            await AllowPartsAsync(merged, stop).ConfigureAwait(false);
+        var batch = _status.Checkpoint.To(merged.Next, _lead.Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
+        using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
+        await ConsumerThreads.CallAsync(_context.Scheduler, () => write(batch)).ConfigureAwait(false);
+        foreach (var skipped in merged.Decoded.Skipped)
+            Skipped[skipped.Position.Partition.Value]++;
+        (_status.Checkpoint, _batch) = (merged.Next, null);
+        _reader!.Release();
     }
 
     /// <summary>The merge follows the journals from owner to owner, so it would not notice that the lead partition has left.</summary>
@@ -154,7 +183,8 @@ internal sealed class AtomicBatches : BatchSource
     private async ValueTask AllowPartsAsync(MergedBatch batch, CancellationToken stop)
     {
         var completeness = Setup.Completeness;
-        if (batch.HasSplit && (completeness is null || !await completeness.IsAcceptedAsync(stop).ConfigureAwait(false)))
+        if (_writer.IsAtomic && batch.HasSplit
+            && (completeness is null || !await completeness.IsAcceptedAsync(stop).ConfigureAwait(false)))
             throw new DaybookException(ErrorCode.Truncated,
                 "A transaction can be applied only in parts, because re-partitioning placed its records too far apart. No event is lost, " +
                 $"but totals would be off until its last part. To allow that, run 'daybook projections accept {_writer.Projection.Name}' " +

@@ -26,14 +26,23 @@ internal sealed class AtomicCheckpoint : IProjectionCheckpoint
     public TransactionPosition? Position { get; }
 
     /// <summary>The position as the sink stores it.</summary>
-    public string Text => _text ??= Position!.ToString();
+    public string Text => _text ??= $"{Mark}{Position}";
+
+    /// <summary>Null for an atomic projection, and before the first batch.</summary>
+    public OrderMark? Mark { get; init; }
+
+    /// <inheritdoc cref="OrderMark.Parse"/>
+    public static AtomicCheckpoint Parse(string text, int partitions) =>
+        OrderMark.Parse(text) is (var mark, { } position) ? new(position, text) { Mark = mark } : new(partitions) { _text = text };
 
     public JournalOffset Sum { get; }
 
     public JournalOffset this[PartitionId partition] => _offsets[partition.Value];
 
     /// <summary>Whether the read model has the whole transaction that a record commits.</summary>
-    public bool Covers(Position position) => position.Offset.Value < 0 || Position?.Covers(position) == true;
+    public bool Covers(Position position) => Mark is { View: ProjectionOrder.ByRecord }
+        ? position.Offset < this[position.Partition]
+        : position.Offset.Value < 0 || Position?.Covers(position) == true;
 
     /// <summary>Whether the projection can continue without a record and all before it.</summary>
     public bool Releases(Position position) => position.Offset < (Position?.LowestOf(position.Partition) ?? default);

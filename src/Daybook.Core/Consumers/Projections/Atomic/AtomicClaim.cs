@@ -12,15 +12,15 @@ namespace Daybook.Projections;
 internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, AtomicSource source, AtomicHeads heads)
 {
     /// <summary>The first claim fences the earlier runner, so nothing changes while the rest is read.</summary>
-    /// <returns>The stored checkpoint, and how many events the read model has skipped.</returns>
+    /// <returns>The stored checkpoint, and how many events the read model has skipped in each partition.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it is damaged, or ahead of a journal.</exception>
-    public async ValueTask<(AtomicCheckpoint Checkpoint, int Skipped)> ClaimAsync(CancellationToken stop)
+    public async ValueTask<(AtomicCheckpoint Checkpoint, int[] Skipped)> ClaimAsync(CancellationToken stop)
     {
-        var (offsets, skipped) = (new List<JournalOffset>(), 0);
+        var (offsets, skipped) = (new List<JournalOffset>(), new int[source.Count]);
         foreach (var partition in source.Partitions)
         {
             offsets.Add(await writer.StartAsync(partition, lead.Epoch, stop).ConfigureAwait(false));
-            skipped += await writer.SkippedAsync(partition, stop).ConfigureAwait(false);
+            skipped[partition.Value] = await writer.SkippedAsync(partition, stop).ConfigureAwait(false);
         }
         var checkpoint = Parse(await writer.ReadPositionAsync(stop).ConfigureAwait(false));
         if ((checkpoint.Position?.Partitions ?? source.Count) != source.Count
@@ -28,19 +28,20 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
             throw Damaged("does not match its checkpoints", null);
         await heads.MeasureAsync(stop).ConfigureAwait(false);
         foreach (var partition in source.Partitions)
-            await RequireRecordsAsync(partition, checkpoint[partition], stop).ConfigureAwait(false);
+            await RequireRecordsAsync(partition, checkpoint[partition], checkpoint.Mark, stop).ConfigureAwait(false);
         return (checkpoint, skipped);
     }
 
     /// <summary>Opens the merge at a checkpoint, or at what is kept after it if an operator has accepted the loss.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: records that it needs are gone.</exception>
     public async ValueTask<TransactionReader> OpenAsync(
-        AtomicCheckpoint checkpoint, BuildLimit? limit, Func<RangeFilter?>? ranges, Completeness? completeness, CancellationToken stop)
+        AtomicCheckpoint checkpoint, MergeRules rules, BuildLimit? limit, Func<RangeFilter?>? ranges, Completeness? completeness,
+        CancellationToken stop)
     {
         if (completeness is not null)
             await completeness.LoadAsync(checkpoint.Sum, stop).ConfigureAwait(false);
         var from = checkpoint.Position is { } stored ? KeptOf(stored) : null;
-        var merge = await source.OpenAsync(from, limit, ranges, stop).ConfigureAwait(false);
+        var merge = await source.OpenAsync(from, rules, limit, ranges, stop).ConfigureAwait(false);
         try
         {
             if (merge.BeganAfterTruncation || !ReferenceEquals(from, checkpoint.Position))
@@ -77,22 +78,32 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
         return position;
     }
 
-    private async ValueTask RequireRecordsAsync(PartitionId partition, JournalOffset checkpoint, CancellationToken stop)
+    private async ValueTask RequireRecordsAsync(PartitionId partition, JournalOffset checkpoint, OrderMark? mark, CancellationToken stop)
     {
         var end = partition == lead.Partition
             ? await lead.Bounds.CheckAsync(writer, checkpoint, stop).ConfigureAwait(false)
-            : heads.Measured(partition).End;
+            : await RegrownFromAsync(partition, checkpoint, mark, stop).ConfigureAwait(false) ?? heads.Measured(partition).End;
         if (end is not { } head || checkpoint <= head)
             return;
         await writer.DisownAsync(partition, lead.Epoch, head, stop).ConfigureAwait(false);
         throw ProjectionErrors.BeyondHead(writer.Projection, partition, checkpoint, head);
     }
 
+    /// <summary>A journal may have lost its end, and grown past the checkpoint again. The record before the checkpoint is then newer
+    /// than any that the build has seen.</summary>
+    /// <returns>Where it ended in between; null if there is no sign of that.</returns>
+    private async ValueTask<JournalOffset?> RegrownFromAsync(
+        PartitionId partition, JournalOffset checkpoint, OrderMark? mark, CancellationToken stop) =>
+        mark is { Seen.IsStored: true } && source.FeedOf(partition) is { } feed && feed.Bounds.Of(writer) is var bound && checkpoint > bound
+        && (checkpoint > feed.Head || await feed.NumberAtAsync(checkpoint.Plus(-1), stop).ConfigureAwait(false) > mark.Seen)
+            ? bound
+            : null;
+
     private AtomicCheckpoint Parse(string text)
     {
         try
         {
-            return text.Length == 0 ? new(source.Count) : new(TransactionPosition.Parse(text), text);
+            return AtomicCheckpoint.Parse(text, source.Count);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
         {
@@ -101,5 +112,5 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
     }
 
     private DaybookException Damaged(string what, Exception? cause) => new(ErrorCode.Corrupted,
-        $"The stored position of atomic projection {writer.Projection} {what}. Rebuild its read model.", cause);
+        $"The stored position of projection {writer.Projection} {what}. Rebuild its read model.", cause);
 }

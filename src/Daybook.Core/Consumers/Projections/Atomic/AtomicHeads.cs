@@ -11,7 +11,16 @@ internal sealed class AtomicHeads(AtomicSource source, BuildLimit? limit)
 {
     private volatile FeedRange[] _measured = [.. Enumerable.Repeat(new FeedRange(default, default), source.Count)];
 
-    public JournalOffset Of(PartitionId partition) => Limited(partition, source.HeadOf(partition) ?? Measured(partition).End);
+    /// <summary>The partitions that the runner leaves out. They count as empty.</summary>
+    public IReadOnlyCollection<PartitionId> Parked { get; set; } = [];
+
+    /// <summary>Whether only a measurement shows how far some journal has grown.</summary>
+    public bool AreRemote => source.IsSpread && source.Stored is null && source.Partitions.Any(each => source.HeadOf(each) is null);
+
+    public JournalOffset Of(PartitionId partition) => Limited(partition, EndOf(partition));
+
+    /// <summary>The end of a journal, even if it is parked or limited.</summary>
+    public JournalOffset EndOf(PartitionId partition) => source.HeadOf(partition) ?? Measured(partition).End;
 
     /// <summary>The ends of all journals, by partition.</summary>
     public JournalOffset[] Now() => [.. source.Partitions.Select(Of)];
@@ -28,5 +37,6 @@ internal sealed class AtomicHeads(AtomicSource source, BuildLimit? limit)
     public async ValueTask MeasureAsync(CancellationToken cancellationToken) => _measured =
         await Task.WhenAll(source.Partitions.Select(each => source.MeasureAsync(each, cancellationToken))).ConfigureAwait(false);
 
-    private JournalOffset Limited(PartitionId partition, JournalOffset head) => limit?.Of(partition) is { } end && end < head ? end : head;
+    private JournalOffset Limited(PartitionId partition, JournalOffset head) =>
+        Parked.Contains(partition) ? default : limit?.Of(partition) is { } end && end < head ? end : head;
 }

@@ -32,6 +32,9 @@ internal sealed class AtomicReader(
 
     public MergeStall? Stall => merge.Stall;
 
+    /// <summary>Whether records have arrived that are in no batch yet.</summary>
+    public bool HasInput => merge.HasInput || _reading is { IsCompleted: true };
+
     /// <summary>Waits for the next batch. A call that is cancelled loses nothing.</summary>
     [Unsupervised("The runner's next read gets the result.")]
     public async Task<MergedBatch> ReadAsync(CancellationToken cancellationToken)
@@ -57,6 +60,8 @@ internal sealed class AtomicReader(
         _end.Dispose();
     }
 
+    private TimeProvider Time => context.Scheduler.RunningClock(context.Time);
+
     private long MostBytes => _holder.Share.Size / 8;
 
     private bool IsFarBehind => heads.Behind(_read) >= context.Options.BatchRecords;
@@ -69,6 +74,8 @@ internal sealed class AtomicReader(
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
         var batch = new Gathering { Room = Documents.Fitting(context.Options.RecordsOf(heads.Behind(_read))) };
         await AddAsync(batch, (await merge.ReadAsync(batch.Room, end).ConfigureAwait(false))!, end).ConfigureAwait(false);
+        if (context.Rounds is { Load.IsBusy: true } && heads.AreRemote && !IsFarBehind)
+            await TryMeasureAsync(end).ConfigureAwait(false);
         var ends = heads.Now();
         if (IsComplete())
         {
@@ -77,7 +84,7 @@ internal sealed class AtomicReader(
             return batch.Until(_read);
         }
         var grant = lease.Hold(_holder.Take(batch.Bytes, MostBytes)); // it holds the merge's memory, so it shrinks and does not wait
-        using var late = new CancellationTokenSource(s_patience, context.Time);
+        using var late = new CancellationTokenSource(s_patience, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, end);
         while (!IsComplete() && batch.Bytes < grant.Bytes
             && await TryMergeAsync(batch.Room, either.Token).ConfigureAwait(false) is { } run)
@@ -87,6 +94,14 @@ internal sealed class AtomicReader(
         return batch.Until(_read);
 
         bool IsComplete() => batch.Room <= 0 || batch.Decoded.Poison is not null || _read.Reaches(ends);
+    }
+
+    /// <summary>A busy runner reads once per tick, so that read must find all that other processes have written.</summary>
+    private async ValueTask TryMeasureAsync(CancellationToken end)
+    {
+        using var late = new CancellationTokenSource(s_patience, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, end);
+        await heads.MeasureAsync(either.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <returns>Null if nothing came in time. The transactions so far need not wait for a partition that cannot be read.</returns>

@@ -1,5 +1,6 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Projections;
@@ -19,6 +20,20 @@ internal sealed class AtomicSource(int count)
     public static PartitionId Lead => default;
 
     public int Count => count;
+
+    /// <summary>The partitions of this process.</summary>
+    public PartitionRouter? Router { get; set; }
+
+    public IPartitionClient Owners => _owners;
+
+    /// <summary>Whether several processes own partitions at the same time.</summary>
+    public bool IsSpread => Router is { Clock.IsSole: false };
+
+    /// <summary>Whether the book's level allows builds that follow its order.</summary>
+    public bool IsSequenced => Router is { Clock.Now.IsStored: true };
+
+    /// <inheritdoc cref="PartitionRouter.FeedOf"/>
+    public PartitionFeed? FeedOf(PartitionId partition) => Router?.FeedOf(partition);
 
     public IEnumerable<PartitionId> Partitions => Enumerable.Range(0, count).Select(number => new PartitionId(number));
 
@@ -41,12 +56,15 @@ internal sealed class AtomicSource(int count)
 
     /// <summary>Opens the merge.</summary>
     /// <param name="from">Null for the first records that are kept.</param>
+    /// <param name="rules">The view.</param>
     /// <param name="limit">How far it may read; null for no limit.</param>
     /// <param name="ranges">See <see cref="TransactionReaders.Ranges"/>. A merge with a limit skips nothing.</param>
     /// <param name="cancellationToken">Stops opening.</param>
     public Task<TransactionReader> OpenAsync(
-        TransactionPosition? from, BuildLimit? limit, Func<RangeFilter?>? ranges, CancellationToken cancellationToken) =>
-        OwnedAsync((limit is null ? _readers with { Ranges = ranges } : _readers with { Source = () => limit.Bound(_readers.Source()) })
+        TransactionPosition? from, MergeRules rules, BuildLimit? limit, Func<RangeFilter?>? ranges, CancellationToken cancellationToken) =>
+        OwnedAsync((limit is null
+                ? _readers with { Rules = rules, Ranges = ranges }
+                : _readers with { Rules = rules, Source = () => limit.Bound(_readers.Source()) })
             .OpenAsync(from, isEndless: true, cancellationToken));
 
     /// <summary>A runner stops at <see cref="ErrorCode.NotOwner"/>, but this one has not lost its own partition.</summary>
@@ -58,7 +76,7 @@ internal sealed class AtomicSource(int count)
         }
         catch (DaybookException e) when (e.Code == ErrorCode.NotOwner)
         {
-            throw new DaybookException(ErrorCode.Unavailable, $"An atomic projection needs every partition. {e.Message}", e);
+            throw new DaybookException(ErrorCode.Unavailable, $"The projection needs every partition. {e.Message}", e);
         }
     }
 }

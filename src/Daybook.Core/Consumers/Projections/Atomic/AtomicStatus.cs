@@ -32,16 +32,21 @@ internal sealed class AtomicStatus(RunnerStatus whole, AtomicSource source, Atom
 
     /// <summary>Every partition shows the state of the runner. A stopped runner shows only the partition whose owner ran it, because this
     /// process may still own the others.</summary>
-    public IEnumerable<ProjectionStatus> OfPartitions(MergeStall? stall)
+    public IEnumerable<ProjectionStatus> OfPartitions(MergeStall? stall) =>
+        Of(whole.Published.State == ProjectionState.Stopped ? [AtomicSource.Lead] : source.Partitions, stall);
+
+    public IEnumerable<ProjectionStatus> Of(IEnumerable<PartitionId> partitions, MergeStall? stall)
     {
-        var (status, at) = (Stalled(whole.Current, stall), whole.Passed ?? _checkpoint);
-        return (status.State == ProjectionState.Stopped ? [AtomicSource.Lead] : source.Partitions).Select(partition => status with
+        var (published, status, at) = (whole.Published.Checkpoint, Stalled(whole.Current, stall), whole.Passed ?? _checkpoint);
+        var isLost = status.Checkpoint < published;
+        return partitions.Select(partition => status with
         {
             Partition = partition,
-            Checkpoint = at[partition],
+            Checkpoint = isLost ? default : at[partition],
             Head = heads.Of(partition) is var head && head > at[partition] ? head : at[partition],
             ParkedAt = status.ParkedAt?.Position.Partition == partition ? status.ParkedAt : null,
             Skipped = partition == AtomicSource.Lead ? status.Skipped : 0,
+            Order = ProjectionOrder.ByCommand,
         });
     }
 

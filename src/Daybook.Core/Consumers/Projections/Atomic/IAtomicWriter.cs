@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Daybook.Projections;
 
 /// <summary>
@@ -29,6 +31,10 @@ public interface IAtomicWriter : IProjectionWriter
 /// <param name="Position">The position to store. It is ASCII text of any length.</param>
 public sealed record AtomicBatch(ProjectionBatch Whole, IReadOnlyList<ProjectionBatch> Checkpoints, string From, string Position)
 {
+    /// <summary>Completes when the batches that may share its transaction are queued; null if it is written alone.</summary>
+    [Experimental("DAYBOOK900")]
+    public Task? Gathered { get; init; }
+
     /// <summary>Checks that the batch may be applied. Call it in the transaction that writes the batch.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="claimed">The epoch that has claimed partition 0; null if none has.</param>

@@ -28,7 +28,7 @@ internal sealed record MergedBatch(IReadOnlyList<MergedRun> Runs, DecodedBatch D
                 lacksEvents |= run.Units[unit].LacksEvents;
                 foreach (var recorded in run.Units[unit].Events)
                 {
-                    if (events < Decoded.Events.Count && ReferenceEquals(Decoded.Events[events].Recorded, recorded))
+                    if (events < Decoded.Events.Count && KeyOf(Decoded.Events[events].Recorded) == KeyOf(recorded))
                         events++;
                     else if (skipped < Decoded.Skipped.Count && ReferenceEquals(Decoded.Skipped[skipped], recorded))
                         skipped++;
@@ -37,6 +37,26 @@ internal sealed record MergedBatch(IReadOnlyList<MergedRun> Runs, DecodedBatch D
         }
         return null;
     }
+
+    /// <summary>Everything before the unit that contains an event, and the record of that unit; null if it is not here.</summary>
+    public (MergedBatch Before, Position Record)? SplitAt(RecordedEvent failed)
+    {
+        foreach (var (index, run) in Runs.Index())
+        {
+            foreach (var (number, unit) in run.Units.Index().Where(each => each.Item.Events.Any(e => KeyOf(e) == KeyOf(failed))))
+            {
+                MergedRun[] runs = [.. Runs.Take(index), run.Before(number)];
+                var units = runs.SelectMany(each => each.Units).ToList();
+                var earlier = units.SelectMany(each => each.Events).Select(KeyOf).ToHashSet();
+                var cut = Cut(runs[^1].After, Decoded.Events.Count(each => earlier.Contains(KeyOf(each.Recorded))),
+                    Decoded.Skipped.Count(each => earlier.Contains(KeyOf(each))), units.Exists(each => each.LacksEvents));
+                return (cut with { Runs = runs }, unit.Position);
+            }
+        }
+        return null;
+    }
+
+    private static (StreamId, StreamVersion) KeyOf(RecordedEvent recorded) => (recorded.Stream, recorded.Version);
 
     private MergedBatch Cut(TransactionPosition after, int events, int skipped, bool lacksEvents)
     {

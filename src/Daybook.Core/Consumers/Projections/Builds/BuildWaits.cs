@@ -36,11 +36,11 @@ internal static class BuildWaits
         do
         {
             await AppliedAsync().ConfigureAwait(false);
-            rollbacks = runner?.Guard?.Rollbacks;
+            rollbacks = runner?.Rollbacks;
             await build.Writer.FlushAsync(cancellationToken).ConfigureAwait(false);
             await AppliedAsync().ConfigureAwait(false);
         }
-        while (rollbacks != runner?.Guard?.Rollbacks);
+        while (rollbacks != runner?.Rollbacks);
 
         Task AppliedAsync() => runner?.WaitUntilReleasedAsync(position, cancellationToken) ?? Task.CompletedTask;
     }

@@ -79,7 +79,9 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
             await site.WaitAtOwner(projection.Name, position, cancellationToken).ConfigureAwait(false);
     }
 
-    private PartitionId RunnerOf(Position position) => IsAtomic ? AtomicSource.Lead : position.Partition;
+    /// <summary>The owner of any partition answers for an ordered build, but only the lead partition gets a stand-in.</summary>
+    private PartitionId RunnerOf(Position position) => IsAtomic || (host.HasOneRunner(projection.Name) && !host.Owns(position.Partition)
+        && site.Vacancies?.Has(projection.Name, AtomicSource.Lead) == true) ? AtomicSource.Lead : position.Partition;
 
     /// <summary>Whether some process runs what readers of the version see, or this one is about to.</summary>
     private bool HasRunner(VersionSurvey survey, PartitionId partition) =>

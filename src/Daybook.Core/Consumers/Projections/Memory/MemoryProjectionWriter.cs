@@ -7,7 +7,7 @@ namespace Daybook.Projections.Memory;
 
 /// <summary>The in-memory writer and read model of one projection. It is the reference implementation for other sinks.</summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryableReadModel<TDocument>
+public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, IOrderedWriter, IQueryableReadModel<TDocument>
     where TDocument : class
 {
     private readonly Lock _lock = new();
@@ -41,6 +41,11 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
     public bool IsAtomic { get; }
 
     JsonSerializerOptions IQueryableReadModel<TDocument>.Json => _form.Json;
+
+    bool IOrderedWriter.IsShared => IsShared;
+
+    /// <inheritdoc cref="IOrderedWriter.IsShared"/>
+    internal bool IsShared { get; init; }
 
     private CheckpointRules Rules => new(Projection);
 
@@ -81,6 +86,19 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
         return ValueTask.CompletedTask;
     }
 
+    ValueTask<bool> IOrderedWriter.ChooseOrderAsync(
+        PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            if (_position.Length == 0 && _checkpoints.Count == 0 && wantsOrder)
+                _position = IOrderedWriter.Start;
+            else if (_position.Length == 0)
+                _checkpoints.TryAdd(partition, (epoch, default));
+            return ValueTask.FromResult(IOrderedWriter.IsOrdered(_position));
+        }
+    }
+
     ValueTask<string> IAtomicWriter.ReadPositionAsync(CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -98,7 +116,8 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
             Fold(whole, default);
             foreach (var moved in batch.Checkpoints)
                 _checkpoints[moved.Partition] = (moved.Epoch, moved.Next);
-            _skipped[whole.Partition] = _skipped.GetValueOrDefault(whole.Partition) + whole.Skipped.Count;
+            foreach (var partition in whole.Skipped.Select(skipped => skipped.Position.Partition))
+                _skipped[partition] = _skipped.GetValueOrDefault(partition) + 1;
             _position = batch.Position;
         }
         return ValueTask.CompletedTask;

@@ -27,6 +27,9 @@ public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink
     /// <summary>A sink without read models, where reactions go on where they have ended here.</summary>
     internal MemoryProjections WithoutReadModels() => new(_checkpoints, _json);
 
+    /// <summary>Whether all processes of a simulated cluster use it.</summary>
+    internal bool IsShared { get; init; }
+
     /// <inheritdoc/>
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => Of(projection);
@@ -43,6 +46,7 @@ public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink
     {
         ArgumentNullException.ThrowIfNull(projection);
         var id = ProjectionId.Of(projection.GetType());
-        return (MemoryProjectionWriter<TDocument>)_writers.GetOrAdd(id, _ => new MemoryProjectionWriter<TDocument>(projection, _json));
+        return (MemoryProjectionWriter<TDocument>)_writers.GetOrAdd(
+            id, _ => new MemoryProjectionWriter<TDocument>(projection, _json) { IsShared = IsShared });
     }
 }

@@ -81,12 +81,19 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
     }
 
     /// <summary>Writes a batch with the others of its round.</summary>
-    public ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken stop)
+    public ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken stop) =>
+        ApplyAsync(batch, gathered => writer.ApplyAsync(batch, gathered, stop), stop);
+
+    /// <summary>The same for a batch of all partitions, which has no branch for the round to wait for.</summary>
+    public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken stop) =>
+        ApplyAsync(batch.Checkpoints[0], gathered => ((IAtomicWriter)writer).ApplyAsync(batch with { Gathered = gathered }, stop), stop);
+
+    private ValueTask ApplyAsync(ProjectionBatch batch, Func<Task, ValueTask> write, CancellationToken stop)
     {
         _isEntering = true;
         try
         {
-            return writer.ApplyAsync(batch, rounds.EnterAsync(this, batch, stop), stop);
+            return write(rounds.EnterAsync(this, batch, stop));
         }
         finally
         {

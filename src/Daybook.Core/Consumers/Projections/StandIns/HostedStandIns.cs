@@ -9,7 +9,7 @@ internal sealed class HostedStandIns(HostedBuilds builds)
 
     public IEnumerable<AttachedBuild> Builds => _all.SelectMany(each => each.Attached.Builds);
 
-    public IEnumerable<ProjectionStatus> Statuses => Builds.SelectMany(b => b.Statuses).Select(status => status with { IsStandIn = true });
+    public IEnumerable<ProjectionStatus> Statuses => Builds.SelectMany(b => b.Runs).Select(status => status with { IsStandIn = true });
 
     /// <summary>Null if the projection has no stand-in there.</summary>
     public AttachedBuild[]? Find(string projection, PartitionId partition) =>

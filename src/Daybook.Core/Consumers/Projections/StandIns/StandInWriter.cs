@@ -8,6 +8,8 @@ internal sealed class StandInWriter(IProjectionWriter writer) : IAtomicWriter
 {
     public ProjectionId Projection => writer.Projection;
 
+    public IProjectionWriter Inner => writer;
+
     public int Build => writer.Build;
 
     public bool IsAtomic => writer is IAtomicWriter { IsAtomic: true };

@@ -7,20 +7,20 @@ namespace Daybook.Projections;
 /// Runs one consumer on one partition as a job. A runner handles the failures of its consumer itself. After any other exception, a new
 /// runner continues from what is stored.
 /// </summary>
-internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, ProjectionRunner> create, ProjectionRunnerContext context)
+internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IProjectionRunner> create, ProjectionRunnerContext context)
     : IAsyncDisposable
 {
     private const string ProjectionJob = "projection", StandInJob = "stand-in";
 
     private readonly Lock _lock = new();
     private ProjectionBuild _build = build;
-    private volatile ProjectionRunner _runner = create(build);
+    private volatile IProjectionRunner _runner = create(build);
     private CancellationTokenRegistration _ownership;
     private Job? _job;
     private volatile bool _mayRestart = true;
     private bool _isOver;
 
-    public ProjectionRunner Runner => _runner;
+    public IProjectionRunner Runner => _runner;
 
     /// <summary>The runner cannot report a call that never returns, so that comes from the job's status.</summary>
     public IEnumerable<ProjectionStatus> Statuses => _mayRestart && _job?.Status() is { IsStuck: true, State: JobState.Running } job

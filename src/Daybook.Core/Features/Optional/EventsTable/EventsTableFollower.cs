@@ -24,7 +24,7 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
     private readonly ILogger _logger = services.Logging.CreateLogger<ProjectionHost>();
     private readonly JobTurns _background = new(services.Scheduler);
     private readonly ConcurrentDictionary<PartitionId, RevisionTurn> _turns = new();
-    private readonly ConditionalWeakTable<ProjectionRunner, Followed> _followed = [];
+    private readonly ConditionalWeakTable<IProjectionRunner, Followed> _followed = [];
     private bool _hasNoTable;
 
     public IPartitionJob JobOf(PartitionOwner owner) => new FollowingJob(this, owner);
@@ -84,7 +84,7 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
     }
 
     private async ValueTask ReviseAsync(
-        PartitionOwner owner, ProjectionRunner runner, IEventRows rows, Job job, CancellationToken cancellationToken)
+        PartitionOwner owner, IProjectionRunner runner, IEventRows rows, Job job, CancellationToken cancellationToken)
     {
         job.Progress.Begin("comparing the table with the journal");
         await CatchUpAsync(owner, runner, cancellationToken).ConfigureAwait(false);
@@ -95,13 +95,13 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
         }, cancellationToken).ConfigureAwait(false);
     }
 
-    private static Task CatchUpAsync(PartitionOwner owner, ProjectionRunner runner, CancellationToken token) =>
+    private static Task CatchUpAsync(PartitionOwner owner, IProjectionRunner runner, CancellationToken token) =>
         owner.Feed.Head.Value == 0 ? Task.CompletedTask : runner.WaitForAsync(new Position(owner.Id, owner.Feed.Head.Plus(-1)), token);
 
     /// <summary>The runner may hold events that it has read before the journal changed, so it must first pass the present head.</summary>
     /// <returns>Whether anything was written.</returns>
     private async ValueTask<bool> FollowAsync(
-        PartitionOwner owner, ProjectionRunner runner, IEventRows rows, Func<CancellationToken, ValueTask> pace,
+        PartitionOwner owner, IProjectionRunner runner, IEventRows rows, Func<CancellationToken, ValueTask> pace,
         CancellationToken cancellationToken)
     {
         for (var reader = owner.Journal.Reader; ;)

@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Projections;
 
 namespace Daybook.Core.Rpc;
 
@@ -10,6 +11,9 @@ internal enum AtomicOrder : byte
     Retry = 3,
     Skip = 4,
     Accept = 5,
+
+    /// <summary>Only in a <see cref="BuildCall"/>.</summary>
+    Status = 6,
 }
 
 /// <summary>The atomic projections of a book. One process runs them for all partitions.</summary>
@@ -17,6 +21,9 @@ internal interface IAtomicProjections
 {
     /// <summary>False too while the read models are not open.</summary>
     bool IsAtomic(string projection);
+
+    /// <inheritdoc cref="OrderedBuildRpc"/>
+    ValueTask<ProjectionStatus?> CarryOutAsync(BuildCall call, CancellationToken cancellationToken);
 
     /// <summary>Has an order carried out wherever the projection runs.</summary>
     ValueTask SendAsync(AtomicOrder order, string projection, Position position, CancellationToken cancellationToken);
@@ -37,7 +44,7 @@ internal sealed class AtomicRpc(PartitionId lead, AtomicOrder order, string proj
     {
         var (lead, order, projection) = (new PartitionId(decoder.ReadCount()), (AtomicOrder)decoder.ReadByte(), decoder.ReadText());
         var position = new Position(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint() - 1));
-        return Enum.IsDefined(order)
+        return order is >= AtomicOrder.Wait and <= AtomicOrder.Accept
             ? new AtomicRpc(lead, order, projection, position)
             : throw new DaybookException(ErrorCode.NewerFormat, $"Order {order} for an atomic projection is unknown to this version.");
     }

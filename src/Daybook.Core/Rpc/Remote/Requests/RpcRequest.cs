@@ -29,6 +29,7 @@ internal enum RpcKind : byte
     IdSurvey = 29,
     RecordedCommand = 30,
     Bound = 31,
+    OrderedBuild = 32,
     AsOf = 41,
     DatedRecords = 42,
     Query = 47,

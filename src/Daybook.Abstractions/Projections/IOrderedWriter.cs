@@ -1,0 +1,20 @@
+namespace Daybook.Projections;
+
+/// <summary>A writer that can store one position for all partitions, even if its projection is not atomic.</summary>
+internal interface IOrderedWriter : IProjectionWriter
+{
+    /// <summary>The position of an ordered build before its first batch, and the prefix of all later ones.</summary>
+    const string Start = "o";
+
+    /// <summary>The prefix of the position of a build that has left the order.</summary>
+    const string Left = "ox";
+
+    /// <summary>Whether all processes of the book write to the same read model.</summary>
+    bool IsShared { get; }
+
+    static bool IsOrdered(string? position) => position?.StartsWith(Start, StringComparison.Ordinal) == true;
+
+    /// <summary>Finds out whether the build follows the book's order. The first call on a new build decides that for all processes:
+    /// it stores <see cref="Start"/>, or claims the partition.</summary>
+    ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken);
+}

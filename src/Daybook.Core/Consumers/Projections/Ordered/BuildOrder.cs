@@ -1,0 +1,92 @@
+using Daybook.Core.Partition;
+using Daybook.Scheduling;
+
+namespace Daybook.Projections;
+
+/// <summary>What the partitions of one process share about a build: whether it follows the book's order, and its runner if that is here.
+/// Safe for many threads.</summary>
+/// <param name="writer">The build, whose sink stores the choice.</param>
+/// <param name="context">What it shares with other builds.</param>
+/// <param name="current">Returns the writer of the build that readers see.</param>
+internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext context, Func<IProjectionWriter?> current)
+{
+    private readonly EventAudience _audience = EventAudience.In(context, writer.Projection.Name);
+    private readonly AsyncLock _choosing = new(context.Scheduler);
+    private readonly Signal _changed = new(context.Scheduler);
+    private readonly Lazy<OffsetUse> _offsets =
+        new(() => EventAudience.In(context, writer.Projection.Name).Uses()?.Offsets ?? (OffsetUse.Event | OffsetUse.Batch));
+    private volatile OrderedRunner? _lead;
+    private volatile bool _isOrdered;
+    private volatile bool _isClaimed;
+    private bool _hasChosen;
+
+    /// <summary>False too while that is not known.</summary>
+    public bool IsOrdered => _isOrdered;
+
+    /// <summary>Whether a runner in this process has checked the checkpoints against the journals.</summary>
+    public bool IsClaimed => _isClaimed;
+
+    /// <summary>The runner that writes the ordered build; null if it is in another process, or in none.</summary>
+    public OrderedRunner? Lead
+    {
+        get => _lead is { IsLeading: true } lead ? lead : null;
+        set
+        {
+            _lead = value;
+            _changed.Raise();
+        }
+    }
+
+    public OffsetUse Offsets => _offsets.Value;
+
+    /// <summary>The order for a new build.</summary>
+    public ProjectionOrder Wanted => _audience.Order is { } order and not ProjectionOrder.Automatic ? order
+        : Offsets == OffsetUse.None ? ProjectionOrder.ByCommand : ProjectionOrder.ByRecord;
+
+    /// <summary>Asks the sink, before a claim. A sink that has lost the build gets the earlier choice again.</summary>
+    public async ValueTask ChooseAsync(PartitionFeed feed, AtomicSource source, CancellationToken cancellationToken)
+    {
+        using var turn = await _choosing.EnterAsync(cancellationToken).ConfigureAwait(false);
+        if (_isOrdered && feed.Partition != AtomicSource.Lead)
+            return;
+        var wants = _hasChosen ? _isOrdered
+            : _audience.Order != ProjectionOrder.ByPartition && source.IsSequenced && (writer.IsShared || !source.IsSpread);
+        _isOrdered = await writer.ChooseOrderAsync(feed.Partition, feed.Epoch, wants, cancellationToken).ConfigureAwait(false);
+        _hasChosen = true;
+        _changed.Raise();
+    }
+
+    /// <summary>Reads the stored checkpoint, for a process without the runner.</summary>
+    /// <returns>Null if the build does not follow the order, or has not started.</returns>
+    public async ValueTask<AtomicCheckpoint?> ReadAsync(int partitions, CancellationToken cancellationToken)
+    {
+        using var turn = await _choosing.EnterAsync(cancellationToken).ConfigureAwait(false);
+        var text = await ((IAtomicWriter)writer).ReadPositionAsync(cancellationToken).ConfigureAwait(false);
+        _hasChosen &= _isOrdered == IOrderedWriter.IsOrdered(text);
+        _isOrdered = IOrderedWriter.IsOrdered(text);
+        _changed.Raise();
+        return _isOrdered ? AtomicCheckpoint.Parse(text, partitions) : null;
+    }
+
+    /// <summary>The view of a build without a batch. A shadow ends at the checkpoints of the current build, and those separate
+    /// commands only if that build runs by command.</summary>
+    public async ValueTask<ProjectionOrder> FirstViewAsync(ProjectionBuild build, CancellationToken cancellationToken)
+    {
+        if (build.Feed is not null && current() is IAtomicWriter compared
+            && await compared.ReadPositionAsync(cancellationToken).ConfigureAwait(false) is not IOrderedWriter.Start and var text)
+            return OrderMark.Parse(text).Mark?.View ?? ProjectionOrder.ByRecord;
+        if (!_isClaimed && _audience.Order == ProjectionOrder.Automatic && Wanted == ProjectionOrder.ByRecord)
+            context.Logger.ChoseRecords(writer.Projection.Label);
+        return Wanted == ProjectionOrder.ByCommand ? Wanted : ProjectionOrder.ByRecord;
+    }
+
+    public void NoteClaimed()
+    {
+        _isClaimed = true;
+        _changed.Raise();
+    }
+
+    /// <summary>Waits until a condition on this object holds.</summary>
+    public ValueTask WaitAsync(Func<bool> condition, CancellationToken cancellationToken) =>
+        _changed.WaitForAsync(condition, cancellationToken);
+}

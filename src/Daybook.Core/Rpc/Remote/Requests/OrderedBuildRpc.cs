@@ -1,0 +1,67 @@
+using Daybook.Core.Common;
+using Daybook.Projections;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>What a partition asks of the runner of a build that follows the book's order.</summary>
+internal sealed record BuildCall(ProjectionId Projection, int Build, AtomicOrder Order, Position Position);
+
+/// <summary>Carries a <see cref="BuildCall"/> to the owner of the lead partition. The response is the build's status on the position's
+/// partition; null if that process does not run the build.</summary>
+internal sealed class OrderedBuildRpc(PartitionId lead, BuildCall call) : RpcRequest<ProjectionStatus?>(RpcKind.OrderedBuild, lead)
+{
+    public override bool Writes => call.Order is AtomicOrder.Retry or AtomicOrder.Skip or AtomicOrder.Accept;
+
+    public override bool Waits => call.Order is AtomicOrder.Wait or AtomicOrder.Settle;
+
+    public static OrderedBuildRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), new BuildCall(
+        new ProjectionId(decoder.ReadText(), decoder.ReadCount()), decoder.ReadCount(), (AtomicOrder)decoder.ReadByte(),
+        new Position(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint() - 1))));
+
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        encoder.WriteText(call.Projection.Name);
+        encoder.WriteVarint(call.Projection.Version);
+        encoder.WriteVarint(call.Build);
+        encoder.WriteByte((byte)call.Order);
+        encoder.WriteVarint(call.Position.Partition.Value);
+        encoder.WriteVarint(call.Position.Offset.Value + 1); // the last record of an empty journal is -1
+    }
+
+    public override ValueTask<ProjectionStatus?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        Core.Partition.RequestCheck.Partition(call.Position.Partition, owner.Map.Count);
+        return ((IAtomicProjections)owner.Projections).CarryOutAsync(call, cancellationToken);
+    }
+
+    public override ProjectionStatus? ReadResponse(ref RecordDecoder decoder) => decoder.AtEnd ? null : new()
+    {
+        Projection = call.Projection, Build = call.Build, Partition = call.Position.Partition,
+        Epoch = new(decoder.ReadVarint()), Checkpoint = new(decoder.ReadVarint()), Head = new(decoder.ReadVarint()),
+        State = (ProjectionState)decoder.ReadCount(), Order = (ProjectionOrder)decoder.ReadCount(),
+        FailedAttempts = decoder.ReadCount(), Skipped = decoder.ReadCount(),
+        IsOverdue = decoder.ReadCount() == 1, HasLeftOrder = decoder.ReadCount() == 1,
+        Code = decoder.ReadCount() is > 0 and var code ? (ErrorCode)(code - 1) : null,
+        Error = decoder.ReadText() is [_, ..] error ? error : null,
+        ParkedAt = decoder.AtEnd ? null : SentEvent.Read(ref decoder, call.Position.Partition, decoder.ReadStream()),
+    };
+
+    protected override void WriteResponse(RecordEncoder encoder, ProjectionStatus? response)
+    {
+        if (response is not { } s)
+            return;
+        ReadOnlySpan<long> numbers =
+        [
+            s.Epoch.Value, s.Checkpoint.Value, s.Head.Value, (int)s.State, (int)s.Order, s.FailedAttempts, s.Skipped,
+            s.IsOverdue ? 1 : 0, s.HasLeftOrder ? 1 : 0, ((int?)s.Code + 1) ?? 0,
+        ];
+        foreach (var number in numbers)
+            encoder.WriteVarint(number);
+        encoder.WriteText(s.Error ?? "");
+        if (s.ParkedAt is not { } parked)
+            return;
+        encoder.WriteText(parked.Stream.Value);
+        SentEvent.Write(encoder, parked);
+    }
+}
