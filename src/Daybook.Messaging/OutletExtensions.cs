@@ -30,4 +30,17 @@ public static class OutletExtensions
         return Outlet.Add(book, name, broker.GetType(), start,
             (id, partitions, _, _) => new BrokerOutlet(id, partitions, broker, select ?? Message.Of));
     }
+
+    /// <summary>Adds an outlet that publishes the events of all partitions in the book's order. A partition publishes only after the broker
+    /// has confirmed the earlier events of the others, so it is slower, and a parked event holds back all later ones.</summary>
+    /// <inheritdoc cref="AddOutlet"/>
+    public static DaybookBuilder AddOrderedOutlet(
+        this DaybookBuilder book, string name, IBroker broker, Func<ProjectedEvent, Message?>? select = null,
+        ReactionStart start = ReactionStart.Now)
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        ArgumentNullException.ThrowIfNull(broker);
+        return Outlet.Add(book, name, broker.GetType(), start,
+            (id, partitions, _, _) => new BrokerOutlet(id, partitions, broker, select ?? Message.Of), inOrder: true);
+    }
 }

@@ -15,6 +15,12 @@ public sealed class ReactionAttribute(string name) : Attribute
     /// Where the reaction starts in a partition for which it has no stored progress. Default: <see cref="ReactionStart.Now"/>.
     /// </summary>
     public ReactionStart Start { get; init; } = ReactionStart.Now;
+
+    /// <summary>
+    /// Whether the reaction gets one event at a time from all partitions, in the book's order. An event that is retried or parked then
+    /// holds back all later ones. Default false: partitions run in parallel.
+    /// </summary>
+    public bool InOrder { get; init; }
 }
 
 /// <summary>Where a new reaction starts.</summary>

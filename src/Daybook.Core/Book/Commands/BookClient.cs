@@ -68,10 +68,10 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         string? observedAs, JobSupervisor? jobs = null, ReplySetup? waits = null)
     {
         var retries = new Retries(options.RequestTimeout, scheduler, time);
-        var reader = new BookReader(feeds, models, retries, scheduler, time);
         var transactions = new TransactionReaders(
             feeds, () => new JournalSteps(partitions, partitions is LocalPartitionClient ? feeds as BookFeeds : null), retries, scheduler,
             time);
+        var reader = new BookReader(feeds, models, retries, scheduler, time) { Journals = transactions.Source };
         var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time)
         {
             IsObserved = observedAs is not null, Jobs = jobs,

@@ -35,12 +35,16 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
     /// <param name="start">Where it starts while it has no checkpoint.</param>
     /// <param name="create">Gets the outlet's id, the number of partitions, the scheduler and the clock, each time the book is
     /// opened.</param>
+    /// <param name="inOrder">See <see cref="ReactionAttribute.InOrder"/>.</param>
     public static DaybookBuilder Add(DaybookBuilder builder, string name, Type kind, ReactionStart start,
-        Func<ProjectionId, int, Scheduler, TimeProvider, Outlet> create)
+        Func<ProjectionId, int, Scheduler, TimeProvider, Outlet> create, bool inOrder = false)
     {
         builder.HasOutlets = true;
         return builder.AddSideEffects(name, kind, start, (id, checkpoints, parts) =>
-            new Publishing(create(id, builder.Options.Partitions, parts.Scheduler, parts.Time), id, start, checkpoints, parts.Scheduler));
+            new Publishing(create(id, builder.Options.Partitions, parts.Scheduler, parts.Time), id, start, checkpoints, parts.Scheduler)
+            {
+                InOrder = inOrder,
+            });
     }
 
     /// <summary>For an event of a batch, how many events readers get of its whole command; null if its record does not tell.</summary>

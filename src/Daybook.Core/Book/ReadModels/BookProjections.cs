@@ -112,6 +112,11 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
             ? await closing.EndsAsync(host.Orders.CarryOutAsync, call, cancellationToken).ConfigureAwait(false)
             : null;
 
+    public ValueTask<SequenceNumber> FinishedAsync(
+        PartitionId partition, TurnCall call, SequenceBound bound, CancellationToken cancellationToken) =>
+        ((SetOf(call.Effect).Host?.CurrentOf(call.Effect) as SideEffect)?.Turns.GetValueOrDefault(partition)
+            ?? throw call.NotRunning(partition)).FinishedAsync(call, bound, cancellationToken);
+
     public void Retry(string projection, PartitionId partition)
     {
         RequestCheck.Partition(partition, partitions);

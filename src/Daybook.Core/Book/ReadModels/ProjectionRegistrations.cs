@@ -168,11 +168,17 @@ internal sealed partial class ProjectionRegistrations
         where TReaction : class, IReaction
     {
         var id = ProjectionId.OfReaction(typeof(TReaction));
-        var start = typeof(TReaction).GetCustomAttribute<ReactionAttribute>()!.Start;
+        var settings = typeof(TReaction).GetCustomAttribute<ReactionAttribute>()!;
         IReaction reaction = isScoped ? new ScopedReaction(new InjectedClass(typeof(TReaction)), parts.Services, parts.Owner)
             : Make<TReaction>(parts);
         reaction = parts.WrapReaction?.Invoke(reaction) ?? reaction;
-        return new RegisteredReaction(id, reaction, start, ProgressOf(id, sink), parts.Time, parts.Scheduler);
+        if (settings.InOrder && reaction.Concurrency > 1)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{id.Label} sets InOrder, so it gets one event at a time, but its Concurrency is {reaction.Concurrency}. Remove either.");
+        return new RegisteredReaction(id, reaction, settings.Start, ProgressOf(id, sink), parts.Time, parts.Scheduler)
+        {
+            InOrder = settings.InOrder,
+        };
     }
 
     private static ICheckpoints ProgressOf(ProjectionId id, IProjectionSink sink) => sink is ICheckpointSink keeper

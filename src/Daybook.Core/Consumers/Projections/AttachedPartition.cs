@@ -54,7 +54,8 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     private IProjectionRunner RunnerOf(ProjectionBuild build, Random random)
     {
         if (build.Writer is SideEffect effect)
-            return new ProjectionRunner(new EffectBatches(new RunnerSetup(build, Partition, context, random), effect, feed, _tail.Join()));
+            return new ProjectionRunner(
+                new EffectBatches(new RunnerSetup(build, Partition, context, random), effect, feed, _tail.Join()) { Journals = Source });
         if (Source is { Count: > 1 } && Orders?.Of(build.Writer) is { } order)
             return new OrderedRunner(build, new OrderSite((PartitionFeed)feed, Source, order, context, SetupOf, Alone));
         var only = SetupOf(build, build.IsAtomic, static _ => default);

@@ -16,6 +16,12 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
 
     public ReadSession NewSession() => new(models, feeds, time);
 
+    /// <inheritdoc cref="TransactionReaders.Source"/>
+    public required Func<IStepSource> Journals { private get; init; }
+
+    /// <summary>Makes one reader's access to the bounds of the journals.</summary>
+    public IStepSource NewBounds() => new OutlastingSteps(Journals(), feeds.Closing);
+
     /// <summary>Checks a filter.</summary>
     public EventSelection SelectionOf(EventFilter? filter) => new(filter, feeds.Map, models);
 
@@ -74,7 +80,10 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         var (ends, fromCut) = session.First ??= (opened.ToDictionary(feed => feed.Partition, feed => feed.End),
             [.. opened.Where(feed => feed.Start.Value > 0 && position.Places[feed.Partition.Value].Next == feed.Start)
                 .Select(feed => feed.Partition)]);
-        var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler, feeds.Memory);
+        var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler, feeds.Memory)
+        {
+            Bounds = NewBounds(),
+        };
         await using var disposing = merged.ConfigureAwait(false);
         foreach (var feed in opened)
             merged.Add(feed, position.Places[feed.Partition.Value].Next, isEndless ? new(long.MaxValue) : ends[feed.Partition]);

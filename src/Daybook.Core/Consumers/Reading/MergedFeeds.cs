@@ -6,8 +6,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Consumers;
 
 /// <summary>
-/// Several partitions as one feed: each in its order, and whichever has something comes next. Of each partition one batch at most is read
-/// ahead; it is not read on before that was taken.
+/// Several partitions as one feed, in the book's order by record. Of each partition, one batch at most is read ahead.
 /// </summary>
 /// <param name="maxRecords">About the most records of a batch.</param>
 /// <param name="retries">Reads again after failures that pass.</param>
@@ -20,29 +19,31 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
     private readonly MemoryGrant _grant = memory.Holder("readers").Take(0, 0);
     private readonly long _batchBytes = Math.Min(memory.WorkingBytes / 128, JournalReader.MostCacheBytes);
     private readonly Lock _lock = new();
-    private readonly Queue<Run> _ready = [];
+    private readonly List<FeedLane> _lanes = [];
     private readonly Signal _read = new(scheduler);
     private readonly CancellationTokenSource _stop = closing.Link(CancellationToken.None); // also for a reader that was left without an end
     private long _takenBytes;
-    private int _open;
+    private bool _isEndless;
 
-    /// <summary>Begins to read a partition; does nothing when there is nothing to read.</summary>
+    /// <summary>Tells where a journal's records up to a number end; null to order only what is known to exist.</summary>
+    public IStepSource? Bounds { get; init; }
+
+    /// <summary>Adds a partition, before the first batch is taken.</summary>
     /// <param name="feed">Its feed.</param>
     /// <param name="from">The first record.</param>
-    /// <param name="end">Reading ends with the batch that reaches this offset.</param>
-    [Unsupervised("The reader gets the result with its next batch.")]
+    /// <param name="end">Reading ends when every partition has reached its end.</param>
     public void Add(MeasuredFeed feed, JournalOffset from, JournalOffset end)
     {
-        if (from >= end)
-            return;
-        _open++;
-        _ = ReadAsync(feed, from, end);
+        _lanes.Add(new FeedLane(feed, from, end));
+        _isEndless = end.Value == long.MaxValue;
     }
 
-    /// <summary>The next batch of any partition.</summary>
+    /// <summary>The next records, all of one partition.</summary>
     /// <returns>Null when all have ended.</returns>
     public ValueTask<MergedBatch?> NextAsync(CancellationToken cancellationToken) =>
-        _open == 0 ? new((MergedBatch?)null) : closing.EndsAsync(static (feeds, token) => feeds.TakeAsync(token), this, cancellationToken);
+        _lanes.TrueForAll(static lane => lane.HasEnded) ? new((MergedBatch?)null)
+        : !cancellationToken.IsCancellationRequested && !closing.HasBegun && TryTake() is { } batch ? new(batch)
+        : closing.EndsAsync(static (feeds, token) => feeds.TakeAsync(token), this, cancellationToken);
 
     public async ValueTask DisposeAsync()
     {
@@ -53,31 +54,82 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
 
     private async ValueTask<MergedBatch?> TakeAsync(CancellationToken cancellationToken)
     {
-        Run run = default;
-        await _read.WaitForAsync(() => TryTake(out run), cancellationToken).ConfigureAwait(false);
-        var batch = await run.Reading.ConfigureAwait(false);
-        Count(-_takenBytes); // the reader's loop has referred to its last batch until now
-        _takenBytes = EventWeight.Of(batch);
-        _open--;
-        Add(run.Feed, batch.Next, run.End);
-        return new MergedBatch(run.Feed.Partition, batch);
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            foreach (var lane in _lanes)
+            {
+                if (lane is { Head: null, Reading: { IsCompleted: true } read })
+                    lane.Add(await read.ConfigureAwait(false));
+                if (lane.Bounding is { IsCompleted: true } bound)
+                    (lane.Bound, lane.Bounding) = (await bound.ConfigureAwait(false), null);
+            }
+            var batch = TryTake();
+            Request(isStalled: batch is null);
+            if (batch is not null)
+                return batch;
+            await _read.WaitForAsync(() => _lanes.Exists(HasInput), cancellationToken).ConfigureAwait(false);
+        }
     }
 
-    private bool TryTake(out Run run)
+    private static bool HasInput(FeedLane lane) => lane is { Head: null, Reading.IsCompleted: true } or { Bounding.IsCompleted: true };
+
+    private MergedBatch? TryTake()
     {
-        lock (_lock)
-            return _ready.TryDequeue(out run);
+        if (_lanes.MinBy(static lane => lane.Head) is not { Head: { } head } least)
+            return null;
+        var through = SequenceNumber.MaxValue;
+        foreach (var other in _lanes)
+            through = other == least ? through : SequenceNumber.Min(through, other.Allows(least.Feed.Partition));
+        if (through < head)
+            return null;
+        var batch = least.Take(through);
+        if (_takenBytes > 0)
+            Count(-_takenBytes); // the reader's loop has referred to its last batch until now
+        _takenBytes = least.Head is null ? least.Bytes : 0;
+        return new MergedBatch(least.Feed.Partition, batch);
     }
 
-    private async Task ReadAsync(MeasuredFeed feed, JournalOffset from, JournalOffset end)
+    /// <summary>One round of requests for bounds covers all that was read.</summary>
+    [Unsupervised("The reader gets the results with its next batch.")]
+    private void Request(bool isStalled)
     {
-        var stop = _stop.Token;
-        await scheduler.YieldAsync().ConfigureAwait(false); // the reader has the last batch meanwhile
-        var reading = retries.RunAsync(_ => ReadCountedAsync(feed, from, stop), isEndless: true, stop).AsTask();
-        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        lock (_lock)
-            _ready.Enqueue(new Run(feed, reading, end));
+        var (least, greatest) = (_lanes.Min(static lane => lane.Head), _lanes.Max(static lane => lane.Last));
+        foreach (var lane in _lanes)
+        {
+            if (lane.WantsBatch)
+                _ = RaiseAsync(lane.Reading = ReadAsync(lane.Feed, lane.Read, _stop.Token));
+            if (isStalled && least is { IsStored: true } && lane is { Bounding: null, HasUnread: false }
+                && (lane.Head is null ? lane.Bound.Through < least : SequenceNumber.Max(lane.Last, lane.Bound.Through) < greatest))
+                _ = RaiseAsync(lane.Bounding = BoundAsync(lane.Feed.Partition, SequenceNumber.Max(least.Value, greatest), _stop.Token));
+        }
+    }
+
+    private async Task RaiseAsync(Task request)
+    {
+        await request.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _read.Raise();
+    }
+
+    /// <summary>A read with an end needs no owner. It then ends with what the journal has, in the same order.</summary>
+    private async Task<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken stop)
+    {
+        try
+        {
+            return Bounds is null ? SequenceBound.None : _isEndless
+                ? await retries.RunAsync(_ => Bounds.BoundAsync(partition, seen, stop), isEndless: true, stop).ConfigureAwait(false)
+                : await Bounds.BoundAsync(partition, seen, stop).ConfigureAwait(false);
+        }
+        catch (DaybookException) when (!_isEndless)
+        {
+            return SequenceBound.None;
+        }
+    }
+
+    private async Task<FeedBatch> ReadAsync(MeasuredFeed feed, JournalOffset from, CancellationToken stop)
+    {
+        await scheduler.YieldAsync().ConfigureAwait(false); // the reader has the last batch meanwhile
+        return await retries.RunAsync(_ => ReadCountedAsync(feed, from, stop), isEndless: true, stop).ConfigureAwait(false);
     }
 
     private async ValueTask<FeedBatch> ReadCountedAsync(MeasuredFeed feed, JournalOffset from, CancellationToken stop)
@@ -93,8 +145,6 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
         lock (_lock)
             _grant.Resize(_grant.Bytes + bytes);
     }
-
-    private readonly record struct Run(MeasuredFeed Feed, Task<FeedBatch> Reading, JournalOffset End);
 }
 
 /// <summary>A batch, and where it comes from.</summary>

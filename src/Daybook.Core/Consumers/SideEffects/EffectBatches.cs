@@ -19,6 +19,7 @@ internal sealed class EffectBatches : BatchSource
     private DecodedBatch _last = DecodedBatch.Nothing;
     private JournalOffset _next;
     private bool _hasBegun;
+    private EffectTurns? _turns;
 
     public EffectBatches(RunnerSetup setup, SideEffect effect, IEventFeed feed, TailReader? tail)
         : base(setup)
@@ -31,6 +32,9 @@ internal sealed class EffectBatches : BatchSource
             Limit = (effect.BatchRecords, effect.BatchParts),
         };
     }
+
+    /// <summary>The other partitions; null outside a book.</summary>
+    public AtomicSource? Journals { get; init; }
 
     public override RunnerStatus Status => _run.Status;
 
@@ -49,7 +53,10 @@ internal sealed class EffectBatches : BatchSource
     public override string? ActivityOf(RunnerAct act) =>
         IsOff ? null : act is RunnerAct.Start or RunnerAct.Wait ? "claiming the partition" : Behind > 0 ? "handling events" : null;
 
-    public override ProjectionStatus Describe(ProjectionStatus status) => status.State switch
+    public override ProjectionStatus Describe(ProjectionStatus status) =>
+        Explain(_run.Effect.InOrder ? status with { Order = ProjectionOrder.ByRecord } : status);
+
+    private ProjectionStatus Explain(ProjectionStatus status) => status.State switch
     {
         ProjectionState.Retrying or ProjectionState.Parked when _effect.Remark is { } remark =>
             status with { Error = $"{status.Error} ({remark})" },
@@ -72,6 +79,8 @@ internal sealed class EffectBatches : BatchSource
     {
         var ending = _ending = CancellationTokenSource.CreateLinkedTokenSource(_run.Stopping = stop);
         Setup.Ending = ending.Token;
+        if (_run.Effect.InOrder && Journals is not null)
+            _turns = _run.Effect.Turns[_run.Feed.Partition] = new EffectTurns(_run, Journals);
         _run.Failures.Changed += () =>
         {
             if (_run.Failures.Worst?.State == ProjectionState.Stopped)
@@ -127,8 +136,10 @@ internal sealed class EffectBatches : BatchSource
 
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
-        var batch = new ProjectionBatch(_run.Feed.Partition, Epoch, _next, until.Sum, BatchDecoder.Before(_last.Events, until.Sum));
-        await ConsumerThreads.CallAsync(_run.Context.Scheduler, () => _effect.TakeAsync(batch, stop)).ConfigureAwait(false);
+        if (_turns is null)
+            await HandOverAsync(BatchDecoder.Before(_last.Events, until.Sum), until.Sum, stop).ConfigureAwait(false);
+        while (_turns is not null && _next < until.Sum)
+            await TakeTurnAsync(_turns, until.Sum, stop).ConfigureAwait(false);
         MoveTo(until.Sum);
         return new RunnerInput.Applied();
     }
@@ -152,6 +163,24 @@ internal sealed class EffectBatches : BatchSource
     }
 
     public override void Close() => _run.Effect.NoteStarted(_run.Feed.Partition);
+
+    private async ValueTask HandOverAsync(IReadOnlyList<ProjectedEvent> events, JournalOffset next, CancellationToken stop)
+    {
+        var batch = new ProjectionBatch(_run.Feed.Partition, Epoch, _next, next, events);
+        await ConsumerThreads.CallAsync(_run.Context.Scheduler, () => _effect.TakeAsync(batch, stop)).ConfigureAwait(false);
+        _next = next;
+    }
+
+    /// <summary>Hands over the events up to the next one of another partition. The call returns when they are finished.</summary>
+    private async ValueTask TakeTurnAsync(EffectTurns turns, JournalOffset until, CancellationToken stop)
+    {
+        var events = _last.Events;
+        var (first, end) = (BatchDecoder.CountBefore(events, _next), BatchDecoder.CountBefore(events, until));
+        var through = first < end ? await turns.WaitAsync(events[first].Recorded, stop).ConfigureAwait(false) : default;
+        var later = events.FindIndex(first, end - first, each => each.Recorded.Sequence > through);
+        await HandOverAsync(events[first..(later < 0 ? end : later)], later < 0 ? until : events[later].Recorded.Position.Offset, stop)
+            .ConfigureAwait(false);
+    }
 
     private void MoveTo(JournalOffset next)
     {

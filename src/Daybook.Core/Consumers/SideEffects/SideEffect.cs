@@ -21,6 +21,12 @@ internal abstract partial class SideEffect(ProjectionId id, ReactionStart start,
 
     public ReactionStart Start => start;
 
+    /// <inheritdoc cref="ReactionAttribute.InOrder"/>
+    public bool InOrder { get; init; }
+
+    /// <summary>Its last runs in this process, if it is <see cref="InOrder"/>.</summary>
+    public ConcurrentDictionary<PartitionId, EffectTurns> Turns { get; } = new();
+
     public ICheckpoints? Checkpoints => checkpoints;
 
     public abstract ConsumerKind Kind { get; }

@@ -13,6 +13,7 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
     private readonly List<Run> _ready = [];
     private readonly Signal _changed = new(scheduler);
     private Run? _inHand;
+    private HeldPartition[] _ordered = [];
     private DeliveredEvent? _delivery;
     private long _since;
     private long _renewed;
@@ -96,6 +97,16 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
         _changed.Raise();
     }
 
+    /// <summary>Sets the partitions whose events come in the book's order: all for a sole subscriber, and otherwise none.</summary>
+    public void Order(IEnumerable<HeldPartition> held)
+    {
+        lock (_lock)
+            _ordered = [.. held];
+    }
+
+    /// <summary>Call it when a partition may no longer be in the way of the others.</summary>
+    public void Wake() => _changed.Raise();
+
     /// <summary>Ends the loop.</summary>
     public void Fail(Exception failure)
     {
@@ -140,13 +151,28 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
         return _delivery!;
     }
 
+    /// <returns>The index of the run with the least event; -1 if another partition may still bring an earlier one.</returns>
+    private int NextInOrder()
+    {
+        if (_ready.MinBy(static run => run.Place) is not { Held.IsPaused: false } least)
+            return -1;
+        var isNext = true;
+        if (!least.IsReplay && _ready.Count < _ordered.Length)
+        {
+            var greatest = _ready.Max(static run => run.Last);
+            foreach (var held in _ordered.Except(_ready.Select(static run => run.Held)))
+                isNext &= held.Turn.IsPast(least.Place.Number, greatest);
+        }
+        return isNext ? _ready.IndexOf(least) : -1;
+    }
+
     private bool TryTake()
     {
         lock (_lock)
         {
             if (_failure is not null)
                 throw _failure;
-            var next = IsInSession ? _ready.FindIndex(run => !run.Held.IsPaused) : -1;
+            var next = !IsInSession ? -1 : _ordered.Length > 1 ? NextInOrder() : _ready.FindIndex(run => !run.Held.IsPaused);
             if (next < 0)
                 return false;
             var run = _ready[next];

@@ -34,11 +34,15 @@ internal sealed class HeldPartition : IAsyncDisposable
         _filter = context.Filter with { Partition = partition };
         (_lost, _jobs) = (CancellationTokenSource.CreateLinkedTokenSource(context.Closing), context.Jobs.NewScope());
         Lost = _lost.Token;
+        Turn = new PartitionTurn(context, this);
+        Turn.Job = Start("subscription-order", (_, token) => Turn.RequestAsync(token), NextRun.WhenWoken);
         Start("subscription-events", FollowAsync, NextRun.Done, hasWork: () => Volatile.Read(ref _end) > Place.Next.Value);
         Start("subscription-lag", (_, _) => MeasureAsync(), NextRun.After(s_measuring));
     }
 
     public PartitionId Partition { get; }
+
+    public PartitionTurn Turn { get; }
 
     /// <summary>The name of the subscription.</summary>
     public string Subscription => _context.Record.Name;
@@ -99,7 +103,7 @@ internal sealed class HeldPartition : IAsyncDisposable
     }
 
     /// <summary>The job is retried after transient failures. Others end the subscription, so that its loop gets them.</summary>
-    private void Start(string name, Func<JobProgress, CancellationToken, Task> work, NextRun then, Func<bool>? hasWork = null) =>
+    private Job Start(string name, Func<JobProgress, CancellationToken, Task> work, NextRun then, Func<bool>? hasWork = null) =>
         _jobs.Start(_context.OptionsOf(name) with { Partition = Partition, HasWork = hasWork }, async (job, token) =>
         {
             try
@@ -134,6 +138,7 @@ internal sealed class HeldPartition : IAsyncDisposable
                 if (!await HandleAsync([.. batch.Events], session, isReplay: false).ConfigureAwait(false))
                     break;
                 Pass(batch.After);
+                _context.Handover.Wake();
                 progress.Idle(hasSucceeded: true);
             }
         }
@@ -185,7 +190,7 @@ internal sealed class HeldPartition : IAsyncDisposable
             && await ParkAsync(new DeliveredEvent(events[0], failed), Crashed, isReplay).ConfigureAwait(false))
             (first, failed) = (1, 0);
         else if (pause > TimeSpan.Zero)
-            await PauseAsync(pause).ConfigureAwait(false);
+            await PauseEventAsync(pause, isReplay).ConfigureAwait(false);
         for (var (next, attempt) = (first, failed + 1); next < events.Count;)
         {
             var run = new Run(this, events, next, attempt, isReplay, _context.Scheduler) { Session = session };
@@ -198,7 +203,7 @@ internal sealed class HeldPartition : IAsyncDisposable
                 (next, attempt) = (run.Next + 1, 1);
                 continue;
             }
-            await PauseAsync(FailedAttempts.Backoff.After(attempt)).ConfigureAwait(false);
+            await PauseEventAsync(FailedAttempts.Backoff.After(attempt), isReplay).ConfigureAwait(false);
             (next, attempt) = (run.Next, attempt + 1);
         }
         return true;
@@ -230,6 +235,15 @@ internal sealed class HeldPartition : IAsyncDisposable
             Pass(delivery.After);
         await _context.TryApplyNotesAsync(Partition).ConfigureAwait(false);
         return true;
+    }
+
+    private async Task PauseEventAsync(TimeSpan pause, bool isReplay)
+    {
+        if (!isReplay)
+            Turn.IsRetrying = true;
+        await PauseAsync(pause).ConfigureAwait(false);
+        if (!isReplay)
+            Turn.IsRetrying = false;
     }
 
     private Task PauseAsync(TimeSpan pause) => _context.Scheduler.DelayAsync(pause, _context.Time, Lost);

@@ -22,6 +22,13 @@ internal sealed class Run(HeldPartition held, IReadOnlyList<BookEvent> events, i
 
     public required ReadSession Session { get; init; }
 
+    public bool IsReplay => isReplay;
+
+    /// <summary>The place of its next event in the book's order. A replay comes first.</summary>
+    public (SequenceNumber Number, int Partition) Place => isReplay ? default : (events[Next].Recorded.Sequence, held.Partition.Value);
+
+    public SequenceNumber Last => events[^1].Recorded.Sequence;
+
     /// <summary>The event that is not done.</summary>
     public int Next { get; private set; } = first;
 

@@ -114,6 +114,7 @@ internal sealed class Subscriber : IAsyncDisposable
         foreach (var held in _held.Values)
             held.Follow(state);
         _notes.Follow(state);
+        _context.Handover.Order(state.Members is [_] ? _held.Values : []);
         if (state.Find(_context.Member) is { } me)
             _context.Handover.Renew(me.Beat);
     }

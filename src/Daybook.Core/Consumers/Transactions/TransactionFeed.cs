@@ -27,7 +27,7 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
         token.ThrowIfCancellationRequested();
         var (readers, models) = await _store.TransactionsAsync(token).ConfigureAwait(false);
         var selection = new EventSelection(_request.Filter, readers.Feeds.Map, models);
-        var events = new BookReader(readers.Feeds, models, readers.Retries, readers.Scheduler, readers.Time);
+        var events = new BookReader(readers.Feeds, models, readers.Retries, readers.Scheduler, readers.Time) { Journals = readers.Source };
         await FilterNames.CheckAsync(events, _request.Filter, mayFail: true, token).ConfigureAwait(false);
         Func<RecordedEvent, object> decode = recorded => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
         var filtered = readers with { Ranges = selection.Ranges };

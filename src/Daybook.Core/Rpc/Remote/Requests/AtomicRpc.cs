@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Log;
 using Daybook.Projections;
 
 namespace Daybook.Core.Rpc;
@@ -21,6 +22,9 @@ internal interface IAtomicProjections
 {
     /// <summary>False too while the read models are not open.</summary>
     bool IsAtomic(string projection);
+
+    /// <inheritdoc cref="TurnRpc"/>
+    ValueTask<SequenceNumber> FinishedAsync(PartitionId partition, TurnCall call, SequenceBound bound, CancellationToken cancellationToken);
 
     /// <inheritdoc cref="OrderedBuildRpc"/>
     ValueTask<ProjectionStatus?> CarryOutAsync(BuildCall call, CancellationToken cancellationToken);

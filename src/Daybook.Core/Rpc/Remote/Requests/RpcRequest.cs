@@ -30,6 +30,7 @@ internal enum RpcKind : byte
     RecordedCommand = 30,
     Bound = 31,
     OrderedBuild = 32,
+    Turn = 33,
     AsOf = 41,
     DatedRecords = 42,
     Query = 47,

@@ -1,0 +1,61 @@
+using Daybook.Core.Log;
+using Daybook.Jobs;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>Finds out whether a held partition that offers nothing may still bring an event before that of another. Thread-safe.</summary>
+internal sealed class PartitionTurn(SubscriptionContext context, HeldPartition held)
+{
+    private readonly Lock _lock = new();
+    private readonly IStepSource _journals = context.Reader.NewBounds();
+    private SequenceBound _bound;
+    private SequenceNumber _wanted;
+
+    /// <summary>Runs <see cref="RequestAsync"/>.</summary>
+    public Job? Job { get; set; }
+
+    /// <summary>While an event waits for its next attempt, the other partitions continue.</summary>
+    public bool IsRetrying
+    {
+        get => Volatile.Read(ref field);
+        set
+        {
+            Volatile.Write(ref field, value);
+            context.Handover.Wake();
+        }
+    }
+
+    /// <summary>Whether all its events up to a place are done. If that is not known, it asks, and wakes the handover later.</summary>
+    /// <param name="place">The place.</param>
+    /// <param name="greatest">The last place that is on offer, so that one request covers all.</param>
+    public bool IsPast(SequenceNumber place, SequenceNumber greatest)
+    {
+        lock (_lock)
+        {
+            if (IsRetrying || _bound.Through >= place)
+                return IsRetrying || held.Place.Next >= _bound.End;
+            if (place <= _wanted)
+                return false;
+            _wanted = SequenceNumber.Max(place, greatest);
+        }
+        Job!.Wake();
+        return false;
+    }
+
+    /// <summary>Records without numbers get no bound. They wait only for what the journal had at the start.</summary>
+    public async Task RequestAsync(CancellationToken cancellationToken)
+    {
+        SequenceNumber wanted;
+        lock (_lock)
+        {
+            if ((wanted = _wanted) <= _bound.Through)
+                return;
+        }
+        var bound = wanted.IsStored
+            ? await _journals.BoundAsync(held.Partition, wanted, cancellationToken).ConfigureAwait(false)
+            : new(await context.Reader.EndOfAsync(held.Partition, cancellationToken).ConfigureAwait(false), SequenceNumber.EndOf(0));
+        lock (_lock)
+            _bound = bound;
+        context.Handover.Wake();
+    }
+}
