@@ -1,0 +1,71 @@
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
+using Daybook.Testing.Clusters;
+
+namespace Daybook.Testing.Tests.Ordering;
+
+public sealed class SimulatedOrderTests
+{
+    [Theory, InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
+    public void Every_consumer_sees_one_order_through_faults(bool isSpread, bool clocksStop)
+    {
+        var failure = FirstFailure(Tier.Size(8, 200), new() { IsSpread = isSpread, Clock = clocksStop ? new StoppedClock() : null });
+
+        Assert.True(failure is null, failure);
+    }
+
+    [Fact]
+    public void Check_finds_frames_without_a_clock() => Assert.Contains("order: ", FirstFailure(40, new()
+    {
+        IsSpread = true, TamperWithFrame = frame => (LetterFrame.Read(frame) with { Clock = default }).ToBytes(),
+    }), StringComparison.Ordinal);
+
+    [Fact]
+    public void Check_finds_a_successor_that_starts_below_the_ceiling() => Assert.Contains("order: ", FirstFailure(40, new()
+    {
+        FaultEvery = TimeSpan.FromSeconds(1), IsOrdered = false,
+        Tamper = (key, value) => Enumerable.Range(0, 4).Any(partition => key == BookKeys.Manifest(new PartitionId(partition)))
+            ? (JournalManifest.Parse(key, value.Span) with { Ceiling = new(1, 0) }).ToBytes()
+            : value,
+    }), StringComparison.Ordinal);
+
+    [Fact]
+    public void Read_model_on_three_silos_lags_little_behind_one_busy_partition()
+    {
+        var settings = new ClusterSettings
+        {
+            IsSpread = true, HasLinks = true, KeepsOptions = true, LosesMessages = false, FaultEvery = Timeout.InfiniteTimeSpan,
+        };
+        var lags = new List<TimeSpan>();
+
+        SimulatedCluster.Run(1, new DaybookBuilder().AddHandlers(typeof(Bells)).AddProjection<ChainProjection, Chain>(), async cluster =>
+        {
+            while (cluster.Books.Count(each => each.Partitions.Count(partition => partition.IsOwned) is 2 or 3) < 3)
+                await Task.Delay(TimeSpan.FromSeconds(5), cluster.Time).ConfigureAwait(false);
+            var model = (await cluster.RestAsync().ConfigureAwait(false)).ReadModel<Chain>();
+            for (var count = 1; count <= 200; count++)
+            {
+                await cluster.SendAsync(new Ring(1, count)).ConfigureAwait(false);
+                var accepted = cluster.Time.GetTimestamp();
+                while ((await model.GetAsync(Chain.Key).ConfigureAwait(false))?.Count != count)
+                    await Task.Delay(TimeSpan.FromMilliseconds(1), cluster.Time).ConfigureAwait(false);
+                lags.Add(cluster.Time.GetElapsedTime(accepted));
+            }
+        }, settings);
+
+        Assert.InRange(lags.Skip(1).Max(), TimeSpan.Zero, TimeSpan.FromMilliseconds(300));
+    }
+
+    private static string? FirstFailure(int seeds, ClusterSettings settings)
+    {
+        var book = OrderCheck.NewBook();
+        return Enumerable.Range(0, seeds)
+            .Select(seed => SimulatedCluster.TryRun(seed, book, on => new OrderCheck(on, settings.IsSpread).RunAsync(), settings, out _))
+            .FirstOrDefault(failure => failure is not null)?.ToException().Message;
+    }
+
+    private sealed class StoppedClock : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(50);
+    }
+}
