@@ -54,6 +54,8 @@
     href: ../design/queries.md
   - name: Readers and subscriptions
     href: ../design/readers.md
+  - name: One order
+    href: ../design/order.md
   - name: Reactions and outlets
     href: ../design/reactions.md
   - name: Waited replies

@@ -73,6 +73,8 @@
   href: testing.md
 - name: Consumers
   href: consumers.md
+- name: The order of events
+  href: order.md
 - name: Projections
   href: projections.md
 - name: Waiting for read models

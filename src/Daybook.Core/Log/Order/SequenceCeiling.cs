@@ -1,6 +1,6 @@
 namespace Daybook.Core.Log;
 
-/// <summary>What a journal's next owner must number above. An owner gives readers no bound beyond it (invariant O2).</summary>
+/// <summary>What a journal's next owner must number above. An owner gives readers no bound beyond it.</summary>
 /// <param name="Era">The era of the number.</param>
 /// <param name="Ticks">Its ticks. A sole owner reserves its whole era.</param>
 /// <param name="Holder">The epoch of the sole owner's lease of the book; 0 for any other writer.</param>

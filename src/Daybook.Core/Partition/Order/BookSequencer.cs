@@ -24,7 +24,7 @@ internal sealed class BookSequencer(SequenceClock clock, PartitionMap map, Sched
     public SequenceCeiling? NextCeiling => clock.Now is not { IsStored: true } now ? null
         : clock.IsSole ? new(now.Era, long.MaxValue, _book?.Epoch.Value ?? 0) : new(now.Era, now.Ticks + s_reserved.Ticks);
 
-    /// <summary>Gives a sole owner an era above those of all journals, once for each lease of the book (invariant O3).</summary>
+    /// <summary>Gives a sole owner an era above those of all journals, once for each lease of the book .</summary>
     public async ValueTask BeginAsync(OwnedBook book, CancellationToken cancellationToken)
     {
         if (book.Lease is null)

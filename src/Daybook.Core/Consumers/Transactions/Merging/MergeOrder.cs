@@ -1,7 +1,7 @@
 namespace Daybook.Core.Consumers;
 
 /// <summary>Decides whether the least record that a merge has read is the next of the book: no other journal may still bring an earlier
-/// one (invariant O1).</summary>
+/// one.</summary>
 /// <param name="lanes">The journals.</param>
 /// <param name="rules">The view.</param>
 /// <param name="limitOf">How far a journal may be read. The others do not wait for one that has reached it.</param>
