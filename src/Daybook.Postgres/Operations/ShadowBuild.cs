@@ -1,5 +1,6 @@
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
+using Daybook.Postgres.Watching;
 using Npgsql;
 
 namespace Daybook.Postgres.Operations;

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Globalization;
+using Daybook.Coordination;
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Verifying;
