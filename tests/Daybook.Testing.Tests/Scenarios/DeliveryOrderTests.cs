@@ -48,6 +48,9 @@ public sealed class DeliveryOrderTests
     public async Task Application_with_one_partition_has_one_order() =>
         await Expecting<Polling>(log => log == "naaa", partitions: 1).InManyOrders(4);
 
+    [Fact]
+    public async Task Reaction_in_order_is_never_overtaken() => await Expecting<OrderedPolling>(log => log == "naaa").InManyOrders(6);
+
     [Fact, Soak]
     public async Task Wide_saga_is_not_taken_for_an_endless_one() => await Expecting<Polling>(log => log.Length == 1301, voters: 1300);
 
@@ -108,6 +111,9 @@ public sealed class DeliveryOrderTests
             await context.SendAsync(new Note("p", context.Event is Voted ? "a" : "n"), "note");
         }
     }
+
+    [Reaction("ordered", InOrder = true)]
+    internal sealed class OrderedPolling : Polling;
 
     [Reaction("locked")]
     internal sealed class LockedPolling : Polling
