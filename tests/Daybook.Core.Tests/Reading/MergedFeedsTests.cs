@@ -23,7 +23,7 @@ public sealed class MergedFeedsTests
         for (var i = 0; i < 10; i++)
             await merged.NextAsync(default);
         await WaitAsync();
-        Assert.Equal(12, _reads.Sum());
+        Assert.InRange(_reads.Sum(), 12, 13); // one batch may be waiting for its turn
         Assert.All(_reads, read => Assert.InRange(read, 3, 9)); // neither starves
     });
 

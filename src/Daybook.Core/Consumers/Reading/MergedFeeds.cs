@@ -36,6 +36,7 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
     {
         _lanes.Add(new FeedLane(feed, from, end));
         _isEndless = end.Value == long.MaxValue;
+        ReadAhead(_lanes[^1]);
     }
 
     /// <summary>The next records, all of one partition.</summary>
@@ -97,12 +98,18 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
         var (least, greatest) = (_lanes.Min(static lane => lane.Head), _lanes.Max(static lane => lane.Last));
         foreach (var lane in _lanes)
         {
-            if (lane.WantsBatch)
-                _ = RaiseAsync(lane.Reading = ReadAsync(lane.Feed, lane.Read, _stop.Token));
+            ReadAhead(lane);
             if (isStalled && least is { IsStored: true } && lane is { Bounding: null, HasUnread: false }
                 && (lane.Head is null ? lane.Bound.Through < least : SequenceNumber.Max(lane.Last, lane.Bound.Through) < greatest))
                 _ = RaiseAsync(lane.Bounding = BoundAsync(lane.Feed.Partition, SequenceNumber.Max(least.Value, greatest), _stop.Token));
         }
+    }
+
+    [Unsupervised("The reader gets the result with its next batch.")]
+    private void ReadAhead(FeedLane lane)
+    {
+        if (lane.WantsBatch)
+            _ = RaiseAsync(lane.Reading = ReadAsync(lane.Feed, lane.Read, _stop.Token));
     }
 
     private async Task RaiseAsync(Task request)

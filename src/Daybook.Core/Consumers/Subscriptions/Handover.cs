@@ -156,15 +156,15 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
     {
         if (_ready.MinBy(static run => run.Place) is not { Held.IsPaused: false } least)
             return -1;
-        var isNext = true;
-        if (!least.IsReplay && _ready.Count < _ordered.Length)
-        {
-            var greatest = _ready.Max(static run => run.Last);
-            foreach (var held in _ordered.Except(_ready.Select(static run => run.Held)))
-                isNext &= held.Turn.IsPast(least.Place.Number, greatest);
-        }
-        return isNext ? _ready.IndexOf(least) : -1;
+        if (least.IsReplay || Array.TrueForAll(_ordered, held => held.Turn.IsPast(least.Place.Number) || IsOffering(held)))
+            return _ready.IndexOf(least);
+        var greatest = _ready.Max(static run => SequenceNumber.Max(run.Place.Number, run.Last));
+        foreach (var held in _ordered) // one round of requests covers all that is on offer
+            held.Turn.Want(greatest);
+        return -1;
     }
+
+    private bool IsOffering(HeldPartition held) => _ready.Exists(run => run.Held == held);
 
     private bool TryTake()
     {

@@ -25,21 +25,23 @@ internal sealed class PartitionTurn(SubscriptionContext context, HeldPartition h
         }
     }
 
-    /// <summary>Whether all its events up to a place are done. If that is not known, it asks, and wakes the handover later.</summary>
-    /// <param name="place">The place.</param>
-    /// <param name="greatest">The last place that is on offer, so that one request covers all.</param>
-    public bool IsPast(SequenceNumber place, SequenceNumber greatest)
+    /// <summary>Whether all its events up to a place are known to be done.</summary>
+    public bool IsPast(SequenceNumber place)
+    {
+        lock (_lock)
+            return IsRetrying || (_bound.Through >= place && held.Place.Next >= _bound.End);
+    }
+
+    /// <summary>Asks for a bound, and wakes the handover when it has arrived.</summary>
+    public void Want(SequenceNumber place)
     {
         lock (_lock)
         {
-            if (IsRetrying || _bound.Through >= place)
-                return IsRetrying || held.Place.Next >= _bound.End;
-            if (place <= _wanted)
-                return false;
-            _wanted = SequenceNumber.Max(place, greatest);
+            if (place <= _wanted || place <= _bound.Through)
+                return;
+            _wanted = place;
         }
         Job!.Wake();
-        return false;
     }
 
     /// <summary>Records without numbers get no bound. They wait only for what the journal had at the start.</summary>

@@ -257,15 +257,7 @@ internal sealed partial class PartitionHost(
     private async Task OwnAsync(OwnedBook book, ILease lease, PartitionStandby standby, SafeActivity? taking, CancellationToken stopping)
     {
         (var began, IsTakingOver) = (services.Time.GetTimestamp(), true);
-        await services.Sequencer.BeginAsync(book, stopping).ConfigureAwait(false);
-        var takeover = new JournalTakeover(
-            book.Storage.Ledgers, book.Storage.Coordinator, IdentityIn(book.Storage), services.Scheduler, standby.Follower.Reader,
-            standby.Follower.Manifest)
-        {
-            Swept = book.Storage.Ledgers.ListsLocally ? null : services.Time.GetUtcNow().ToUnixTimeSeconds(),
-            Reserve = services.Sequencer.Reserve,
-        };
-        var journal = await takeover.RunAsync(lease, stopping).ConfigureAwait(false);
+        var journal = await TakeOverAsync(book, lease, standby.Follower, stopping).ConfigureAwait(false);
         await using var journalEnd = journal.ConfigureAwait(false);
         taking?.AddEvent(new("journal taken"));
         await CollectAsync(journal, book.Storage.Unnamed, stopping).ConfigureAwait(false);
@@ -324,6 +316,18 @@ internal sealed partial class PartitionHost(
         down(id, journal.Epoch);
         if (!PartitionErrors.IsRestart(failure))
             LogSteppedDown(id, journal.Epoch, failure);
+    }
+
+    private async ValueTask<Journal> TakeOverAsync(OwnedBook book, ILease lease, JournalFollower follower, CancellationToken stopping)
+    {
+        await services.Sequencer.BeginAsync(book, stopping).ConfigureAwait(false);
+        var stored = book.Storage;
+        return await new JournalTakeover(
+            stored.Ledgers, stored.Coordinator, IdentityIn(stored), services.Scheduler, follower.Reader, follower.Manifest)
+        {
+            Swept = stored.Ledgers.ListsLocally ? null : services.Time.GetUtcNow().ToUnixTimeSeconds(),
+            Reserve = services.Sequencer.Reserve,
+        }.RunAsync(lease, stopping).ConfigureAwait(false);
     }
 
     /// <summary>Garbage must not keep a partition from serving.</summary>
