@@ -1,6 +1,5 @@
 using Daybook.Benchmarks.OrderEntry;
 using Daybook.Benchmarks.Silos;
-using Daybook.Servers;
 using Daybook.Servers.Postgres;
 
 namespace Daybook.Benchmarks.Tests;

@@ -81,7 +81,12 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
     private async ValueTask FoldInStepsAsync(NpgsqlConnection connection, CancellationToken token)
     {
         foreach (var (slots, isWrite) in fold.Steps(() => Math.Max(_largestLoaded, _largestWritten)))
-            await (isWrite ? WritePartAsync(connection, [.. slots], token) : LoadPartAsync(connection, slots, token)).ConfigureAwait(false);
+        {
+            if (isWrite)
+                await WritePartAsync(connection, [.. slots], token).ConfigureAwait(false);
+            else
+                await LoadPartAsync(connection, slots, token).ConfigureAwait(false);
+        }
     }
 
     private async ValueTask LoadPartAsync(NpgsqlConnection connection, IEnumerable<DocumentSlot<TDocument>> part, CancellationToken token)

@@ -1,5 +1,4 @@
 using Daybook.Core.Features;
-using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Expiry;
 using Daybook.Core.Tests.Remote;

@@ -1,5 +1,4 @@
 using Daybook.Postgres.Tests.Support;
-using Daybook.Servers;
 using Daybook.Servers.Debian;
 
 namespace Daybook.Postgres.Tests.Events;

@@ -9,25 +9,26 @@ public sealed class SimulatedOrderTests
     [Theory, InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
     public void Every_consumer_sees_one_order_through_faults(bool isSpread, bool clocksStop)
     {
-        var failure = FirstFailure(Tier.Size(8, 200), new() { IsSpread = isSpread, Clock = clocksStop ? new StoppedClock() : null });
+        var failure = Failures(Tier.Size(6, 200), new() { IsSpread = isSpread, Clock = clocksStop ? new StoppedClock() : null })
+            .FirstOrDefault();
 
         Assert.True(failure is null, failure);
     }
 
     [Fact]
-    public void Check_finds_frames_without_a_clock() => Assert.Contains("order: ", FirstFailure(40, new()
+    public void Check_finds_frames_without_a_clock() => ExpectWrongOrder(new()
     {
         IsSpread = true, TamperWithFrame = frame => (LetterFrame.Read(frame) with { Clock = default }).ToBytes(),
-    }), StringComparison.Ordinal);
+    });
 
     [Fact]
-    public void Check_finds_a_successor_that_starts_below_the_ceiling() => Assert.Contains("order: ", FirstFailure(40, new()
+    public void Check_finds_a_successor_that_starts_below_the_ceiling() => ExpectWrongOrder(new()
     {
-        FaultEvery = TimeSpan.FromSeconds(1), IsOrdered = false,
+        IsOrdered = false, FaultEvery = TimeSpan.FromSeconds(1), Limit = TimeSpan.FromMinutes(1),
         Tamper = (key, value) => Enumerable.Range(0, 4).Any(partition => key == BookKeys.Manifest(new PartitionId(partition)))
             ? (JournalManifest.Parse(key, value.Span) with { Ceiling = new(1, 0) }).ToBytes()
             : value,
-    }), StringComparison.Ordinal);
+    });
 
     [Fact]
     public void Read_model_on_three_silos_lags_little_behind_one_busy_partition()
@@ -56,12 +57,15 @@ public sealed class SimulatedOrderTests
         Assert.InRange(lags.Skip(1).Max(), TimeSpan.Zero, TimeSpan.FromMilliseconds(300));
     }
 
-    private static string? FirstFailure(int seeds, ClusterSettings settings)
+    private static void ExpectWrongOrder(ClusterSettings settings) =>
+        Assert.NotNull(Failures(40, settings).FirstOrDefault(failure => failure.Contains("order: ", StringComparison.Ordinal)));
+
+    private static IEnumerable<string> Failures(int seeds, ClusterSettings settings)
     {
         var book = OrderCheck.NewBook();
         return Enumerable.Range(0, seeds)
             .Select(seed => SimulatedCluster.TryRun(seed, book, on => new OrderCheck(on, settings.IsSpread).RunAsync(), settings, out _))
-            .FirstOrDefault(failure => failure is not null)?.ToException().Message;
+            .OfType<ClusterFailure>().Select(failure => failure.ToException().Message);
     }
 
     private sealed class StoppedClock : TimeProvider

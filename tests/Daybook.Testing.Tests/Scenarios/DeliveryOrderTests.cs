@@ -1,6 +1,5 @@
 using Daybook.Projections;
 using Daybook.Reactions;
-using Daybook.Servers;
 using Daybook.Testing.Scenarios;
 
 namespace Daybook.Testing.Tests.Scenarios;
@@ -107,8 +106,8 @@ public sealed class DeliveryOrderTests
         public virtual async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
         {
             for (var i = 0; i < (context.Event as PollOpened)?.Voters; i++)
-                await context.SendAsync(new Vote($"v{i}"), $"v{i}");
-            await context.SendAsync(new Note("p", context.Event is Voted ? "a" : "n"), "note");
+                await context.SendAsync(new Vote($"v{i}"), $"v{i}", cancellationToken: cancellationToken);
+            await context.SendAsync(new Note("p", context.Event is Voted ? "a" : "n"), "note", cancellationToken: cancellationToken);
         }
     }
 

@@ -1,5 +1,4 @@
 using Daybook.Coordination;
-using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Jobs;
 using Daybook.Scheduling;

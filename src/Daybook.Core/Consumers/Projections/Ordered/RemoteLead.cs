@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Rpc;
-using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
