@@ -5,7 +5,7 @@ namespace Daybook.Cli.Tests.Importing;
 
 public sealed partial class MartenImportTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task One_aggregate_class_has_the_same_state_in_Marten_and_after_the_import()
     {
         await using var marten = await StoreAsync("shared", _ => { });

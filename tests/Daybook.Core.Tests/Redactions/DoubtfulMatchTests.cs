@@ -16,6 +16,7 @@ public sealed class DoubtfulMatchTests
 
     [Theory]
     [InlineData(Wrong, "12 Station Road"), InlineData(Wrong, "Flat 1, 2 Station Road"), InlineData(Wrong, Wrong)]
+    [InlineData("brien@example.org", "o'brien@example.org")]
     [InlineData("ann@example.org", "jo.ann@example.org"), InlineData("上海市南京东路一百号", "上海市南京东路一百号三楼")]
     public async Task Copies_of_another_events_value_stay_and_are_listed(string wrong, string right)
     {

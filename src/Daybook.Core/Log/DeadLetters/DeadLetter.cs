@@ -30,6 +30,6 @@ public sealed record DeadLetter
     /// <summary>When the last attempt failed.</summary>
     public required DateTimeOffset FailedAt { get; init; }
 
-    /// <summary>The last attempt's error message, with the event's personal data masked; at most 1,000 characters.</summary>
+    /// <summary>The last attempt's error message, with the event's encrypted values masked; at most 1,000 characters.</summary>
     public required string Error { get; init; }
 }

@@ -38,7 +38,7 @@ public interface IDeadLetters
 }
 
 /// <summary>The result of replaying a dead letter.</summary>
-/// <param name="Error">The reaction's error message, with the event's personal data masked; null if it succeeded.</param>
+/// <param name="Error">The reaction's error message, with the event's encrypted values masked; null if it succeeded.</param>
 public sealed record ReplayResult(string? Error)
 {
     /// <summary>Whether the reaction handled the event, and the dead letter was removed.</summary>

@@ -33,7 +33,10 @@ internal sealed class AtomicCheckpoint : IProjectionCheckpoint
 
     /// <inheritdoc cref="OrderMark.Parse"/>
     public static AtomicCheckpoint Parse(string text, int partitions) =>
-        OrderMark.Parse(text) is (var mark, { } position) ? new(position, text) { Mark = mark } : new(partitions) { _text = text };
+        OrderMark.Parse(text) is (var mark, { } position) ? new(position, text) { Mark = mark } : Empty(partitions, text);
+
+    /// <summary>Before the first record, whatever text the sink has.</summary>
+    public static AtomicCheckpoint Empty(int partitions, string text) => new(partitions) { _text = text };
 
     public JournalOffset Sum { get; }
 

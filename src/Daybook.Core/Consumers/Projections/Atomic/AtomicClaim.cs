@@ -23,6 +23,8 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
             skipped[partition.Value] = await writer.SkippedAsync(partition, stop).ConfigureAwait(false);
         }
         var checkpoint = Parse(await writer.ReadPositionAsync(stop).ConfigureAwait(false));
+        if (checkpoint.Mark is not null && offsets.TrueForAll(static offset => offset.Value == 0)) // reset, as for a build by partition
+            checkpoint = AtomicCheckpoint.Empty(source.Count, checkpoint.Text);
         if ((checkpoint.Position?.Partitions ?? source.Count) != source.Count
             || !source.Partitions.Select(partition => checkpoint[partition]).SequenceEqual(offsets))
             throw Damaged("does not match its checkpoints", null);

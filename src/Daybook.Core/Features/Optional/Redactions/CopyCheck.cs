@@ -64,13 +64,14 @@ internal sealed class CopyCheck(bool isStrict, CopyPlace place, IEnumerable<Kept
             ? value.Count(char.IsAsciiDigit) >= OldValue.LongNumber
             : value.Any(each => char.IsAsciiDigit(each) || each == '@'));
 
-    /// <summary>Whether a word or number continues past one end of a match, as in "12", "1/2" and "jo.ann".</summary>
+    /// <summary>Whether a word or number continues past one end of a match, as in "12", "1/2", "jo.ann" and "o'brien".</summary>
     private static bool Continues(string text, int edge, int step)
     {
         var (own, next, beyond) = (text[edge], At(edge + step), At(edge + step + step));
         return next switch
         {
             '-' or '.' or '_' or '+' or '@' => char.IsLetterOrDigit(beyond),
+            '\'' => step < 0 && char.IsLetter(beyond),
             '/' or ',' or ':' => char.IsDigit(own) && char.IsDigit(beyond),
             _ => char.IsLetterOrDigit(next) && IsUnspaced(own) == IsUnspaced(next),
         };
