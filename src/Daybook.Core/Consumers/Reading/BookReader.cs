@@ -82,7 +82,7 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
                 .Select(feed => feed.Partition)]);
         var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler, feeds.Memory)
         {
-            Bounds = NewBounds(),
+            Bounds = isEndless ? NewBounds() : Journals().WithoutDelays,
         };
         await using var disposing = merged.ConfigureAwait(false);
         foreach (var feed in opened)

@@ -9,6 +9,9 @@ internal interface IStepSource
     /// <summary>The same journals without a <see cref="LimitOf"/>.</summary>
     IStepSource Unlimited => this;
 
+    /// <summary>The same journals, with no bound where one could only be assumed after a delay.</summary>
+    IStepSource WithoutDelays => this;
+
     /// <summary>The first offset for which a read waits, even if the journal has it.</summary>
     JournalOffset LimitOf(PartitionId partition) => new(long.MaxValue);
 
@@ -34,6 +37,10 @@ internal interface IStepSource
 internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? stored, IPartitionClient? owners = null) : IStepSource
 {
     private readonly LedgerFeed?[] _feeds = new LedgerFeed?[stored?.Partitions ?? 0];
+
+    public IStepSource WithoutDelays => new JournalSteps(partitions, stored, owners) { Assumes = false };
+
+    private bool Assumes { get; init; } = true;
 
     public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
         stored?.IsOwned(partition) is false
@@ -61,7 +68,7 @@ internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? store
             if (await feed.BoundAsync(seen, cancellationToken).ConfigureAwait(false) is { } bound)
                 return bound;
             if (owners is not RoutedPartitions)
-                return await stored.AssumeBoundAsync(feed, seen, cancellationToken).ConfigureAwait(false);
+                return Assumes ? await stored.AssumeBoundAsync(feed, seen, cancellationToken).ConfigureAwait(false) : SequenceBound.None;
         }
         return await (owners ?? partitions).QueryAsync(new BoundRpc(partition, seen), cancellationToken).ConfigureAwait(false);
     }

@@ -15,6 +15,9 @@ internal sealed class BuildOrders(HostedBuilds builds, ProjectionRunnerContext c
             ? _orders.GetOrAdd(ordered, added => new BuildOrder(added, context, () => builds.CurrentOf(added.Projection.Name)))
             : null;
 
+    /// <summary>Whether another process writes a build for the partitions of this one.</summary>
+    public bool HasRemoteLead => Array.Exists(builds.All, build => Of(build.Writer) is { IsOrdered: true, Lead: null });
+
     public BuildOrder? OfCurrent(string projection) => Of(builds.CurrentOf(projection));
 
     /// <summary>The runner of a projection's only build, if that is here and shows each command as a whole.</summary>
