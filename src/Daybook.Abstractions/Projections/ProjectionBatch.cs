@@ -25,8 +25,11 @@ public sealed record ProjectionBatch(
     internal IEnumerable<ProjectionBatch> Parts()
     {
         if (!NeedsSplitting)
+        {
             yield return this;
-        for (int start = 0, end = 0; NeedsSplitting && start < Events.Count; start = end)
+            yield break;
+        }
+        for (int start = 0, end = 0; start < Events.Count; start = end)
         {
             var (partition, first) = Events[start].Recorded.Position;
             while (end < Events.Count && Events[end].Recorded.Position.Partition == partition)

@@ -61,8 +61,7 @@ public sealed record ProjectionStatus
     public int DeadLetters { get; init; }
 
     /// <summary>Whether its read model lacks events that were truncated or have expired, and no operator has accepted that.</summary>
-    public bool IsIncomplete =>
-        Code == ErrorCode.Truncated && !Projection.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
+    public bool IsIncomplete => Code == ErrorCode.Truncated && !Projection.IsReaction;
 
     /// <summary>Whether it has been starting, retrying or without progress for too long: a reason for an alarm. Default false.</summary>
     public bool IsOverdue { get; init; }

@@ -72,8 +72,7 @@ internal sealed class BookEngine
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs,
             new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout) { MayExist = Projections.MayHave });
         Projections.Owners = partitions;
-        _atomic.Router = Router;
-        _atomic.Connect(AtomicReaders(), partitions, Router.HeadOf);
+        _atomic.Connect(AtomicReaders(), partitions, Router);
         Node = NewNode(remote);
         Deploys = NewDeploys(readModels);
         plan.Jobs.IncludeJobsOf(Network);
@@ -211,9 +210,8 @@ internal sealed class BookEngine
 
     private DeployWatch NewDeploys(ReadModels models)
     {
-        var ledgers = new AtomicSource(Plan.Options.Partitions) { Stored = Feeds, Router = Router };
-        ledgers.Connect(Client.Transactions with { Source = () => new JournalSteps(Local, Feeds, Client.Partitions) }, Local,
-            Router.HeadOf);
+        var ledgers = new AtomicSource(Plan.Options.Partitions) { Stored = Feeds };
+        ledgers.Connect(Client.Transactions with { Source = () => new JournalSteps(Local, Feeds, Client.Partitions) }, Local, Router);
         return new DeployWatch(models, Progress, Storage, Feeds, ledgers, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
     }
 

@@ -114,14 +114,8 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
     }
 
     /// <summary>If so, the next read leaves the notice out.</summary>
-    private bool IsParkedAtTentativeNotice()
-    {
-        var name = _setup.Writer.Projection.Name;
-        if (_setup.Machine.ParkedAt is not { } recorded || EventAudience.In(_setup.Context, name).Probe?.Excuse(recorded) != true)
-            return false;
-        _setup.Context.Logger.PassedOverRedaction(name, recorded.Position, _setup.Machine.Error!.GetBaseException().GetType().Name);
-        return true;
-    }
+    private bool IsParkedAtTentativeNotice() =>
+        _setup.Machine.ParkedAt is { } recorded && _setup.Context.TryExcuse(_setup.Writer.Projection.Name, recorded, _setup.Machine.Error!);
 
     private async ValueTask<RunnerInput> TryAsync(RunnerStep step, CancellationToken stop)
     {

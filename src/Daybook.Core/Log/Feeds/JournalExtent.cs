@@ -21,6 +21,6 @@ internal sealed record JournalExtent(
     public bool MayLackRecords => Start.Value > 0 || BeganWithoutEvents;
 
     public static JournalExtent Of(PartitionId partition, JournalManifest manifest, JournalOffset end, FormerPositions? former) => new(
-        manifest.Start, end, new JournalOffset(former?.Marks[^1][former.Partitions + partition.Value] ?? 0), former?.Book ?? Guid.Empty,
+        manifest.Start, end, former?.CopiedEndOf(partition) ?? default, former?.Book ?? Guid.Empty,
         manifest.BeganWithoutEvents) { TakesFilters = manifest.WritesAt >= BookLevels.V03 };
 }

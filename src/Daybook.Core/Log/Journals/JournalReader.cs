@@ -125,6 +125,11 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
         }
     }
 
+    /// <summary>The stored number of a durable record; the default value if it has none, or was truncated.</summary>
+    public async ValueTask<SequenceNumber> NumberAtAsync(JournalOffset offset, CancellationToken cancellationToken) =>
+        offset < Manifest.Start ? default : await ReadAsync(offset, offset.Plus(1), cancellationToken)
+            .Select(entry => entry.NumberAt(offset)).FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+
     /// <summary>Reads the entries that hold the records from one offset to before another.</summary>
     /// <exception cref="DaybookException">As for <see cref="JournalCursor.ReadAsync"/>.</exception>
     public async IAsyncEnumerable<JournalEntry> ReadAsync(

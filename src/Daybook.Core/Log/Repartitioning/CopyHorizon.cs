@@ -62,8 +62,7 @@ internal sealed class CopyHorizon(StoredBook book, int partitions, BoundSource? 
         try
         {
             return await new JournalReader(book.Ledgers, BookKeys.Manifest(partition), end.Manifest)
-                .ReadAsync(end.Next.Plus(-1), end.Next, cancellationToken).Select(entry => entry.LastNumber)
-                .LastOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+                .NumberAtAsync(end.Next.Plus(-1), cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
         {

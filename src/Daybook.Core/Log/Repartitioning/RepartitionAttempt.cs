@@ -89,7 +89,7 @@ internal sealed class RepartitionAttempt(
         var former = await FormerPositions.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var source in _sources)
         {
-            source.PlacedEnd = new JournalOffset(former?.Marks[^1][former.Partitions + source.Partition.Value] ?? 0);
+            source.PlacedEnd = former?.CopiedEndOf(source.Partition) ?? default;
             await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
             await source.RememberAsync(options.CommandWindow, cancellationToken).ConfigureAwait(false);
         }

@@ -79,6 +79,9 @@ internal sealed record FormerPositions
     /// <summary>The partitions of the former book.</summary>
     public PartitionMap FormerMap() => new(Partitions, PlacementRule.FromStored(Placement));
 
+    /// <summary>The offset after the records that re-partitioning placed in a partition of this book.</summary>
+    public JournalOffset CopiedEndOf(PartitionId partition) => new(Marks[^1][Partitions + partition.Value]);
+
     /// <summary>Whether journals that end at these offsets have all records of the former book.</summary>
     public bool IsWithin(IReadOnlyList<long> ends) =>
         Marks[^1].Length == Partitions + ends.Count && ends.Index().All(end => end.Item >= Marks[^1][Partitions + end.Index]);
@@ -141,7 +144,7 @@ internal sealed record FormerPositions
     /// <param name="takenOverAt">Where its owner began. After the first one the reaction has a checkpoint, or keeps none.</param>
     /// <returns>Null for one that the former book did not have.</returns>
     public JournalOffset? StartOf(string reaction, PartitionId partition, JournalOffset takenOverAt) =>
-        Reactions.GetValueOrDefault(reaction) is { } places && takenOverAt.Value == Marks[^1][Partitions + partition.Value]
+        Reactions.GetValueOrDefault(reaction) is { } places && takenOverAt == CopiedEndOf(partition)
             ? new JournalOffset(places[partition.Value]) : null;
 
     /// <summary>As a record, with as many marks as it can hold.</summary>

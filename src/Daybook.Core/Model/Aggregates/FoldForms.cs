@@ -109,8 +109,7 @@ internal sealed class FoldForms
             return false;
         var type = first.ParameterType.HasElementType ? first.ParameterType.GetElementType()! : first.ParameterType;
         var isPublicApply = method is { Name: "Apply", IsPublic: true, IsStatic: false, IsGenericMethodDefinition: false };
-        return type.IsGenericMethodParameter || EventTypes.IsEvent(type) || EventTypes.DerivedFrom(type).Any()
-            || (isPublicApply && method.GetParameters().Length == 1);
+        return type.IsGenericMethodParameter || IsFolded(type) || (isPublicApply && method.GetParameters().Length == 1);
     }
 
     /// <summary>Whether the state folds the method's event with another method, or calls the method itself.</summary>

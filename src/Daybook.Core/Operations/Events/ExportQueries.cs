@@ -56,7 +56,7 @@ internal sealed record SharePage(IReadOnlyList<RecordShare> Shares, long Next, b
         var former = unnumbered is [] ? null : await FormerPositions.ReadAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
         return new SharePage(shares, next.Value, next < from.Plus(Records), journal.MayLackRecords)
         {
-            Unnumbered = unnumbered, CopiedEnd = former?.Marks[^1][former.Partitions + partition.Value] ?? 0,
+            Unnumbered = unnumbered, CopiedEnd = former?.CopiedEndOf(partition).Value ?? 0,
         };
     }
 }

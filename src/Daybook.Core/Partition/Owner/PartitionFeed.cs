@@ -112,10 +112,9 @@ internal sealed class PartitionFeed(
             ? new(new FeedBatch(from, start, []) { LacksEvents = true })
             : ReadPastCutCommitsAsync(from, limit, null, cancellationToken);
 
-    /// <summary>The stored number of a durable record; the default value if it has none, or was truncated.</summary>
-    public async ValueTask<SequenceNumber> NumberAtAsync(JournalOffset offset, CancellationToken cancellationToken) =>
-        offset < reader.Manifest.Start ? default : await reader.ReadAsync(offset, offset.Plus(1), cancellationToken)
-            .Select(entry => entry.NumberAt(offset)).FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+    /// <inheritdoc cref="JournalReader.NumberAtAsync"/>
+    public ValueTask<SequenceNumber> NumberAtAsync(JournalOffset offset, CancellationToken cancellationToken) =>
+        reader.NumberAtAsync(offset, cancellationToken);
 
     /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
     public ValueTask<StepBatch> ReadStepsAsync(

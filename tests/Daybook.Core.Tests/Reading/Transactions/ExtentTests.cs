@@ -14,7 +14,7 @@ public sealed class ExtentTests
         var ledgers = new FaultyLedgerStore(new MemoryLedgerStore());
         await using var book = await Books.OpenAsync(ledgers, new MemoryCoordinator(), o => o.Partitions = 1);
         var source = new AtomicSource(1);
-        source.Connect(book.Client.Transactions, book.Client.Partitions, _ => null);
+        source.Connect(book.Client.Transactions, book.Client.Partitions, router: null);
         await book.Send(new Open("a", 100));
         ledgers.HoldAcknowledgements();
         var change = book.Send(new Change("a", 5)).AsTask();

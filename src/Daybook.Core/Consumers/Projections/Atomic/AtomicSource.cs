@@ -11,7 +11,6 @@ internal sealed class AtomicSource(int count)
 {
     private TransactionReaders _readers = null!;
     private IPartitionClient _owners = null!;
-    private Func<PartitionId, JournalOffset?> _owned = null!;
 
     /// <summary>Measures the ledgers of other processes' partitions; null to ask their owners.</summary>
     public BookFeeds? Stored { get; init; }
@@ -22,7 +21,7 @@ internal sealed class AtomicSource(int count)
     public int Count => count;
 
     /// <summary>The partitions of this process.</summary>
-    public PartitionRouter? Router { get; set; }
+    public PartitionRouter? Router { get; private set; }
 
     public IPartitionClient Owners => _owners;
 
@@ -38,11 +37,11 @@ internal sealed class AtomicSource(int count)
     public IEnumerable<PartitionId> Partitions => Enumerable.Range(0, count).Select(number => new PartitionId(number));
 
     /// <summary>Call it before the book starts.</summary>
-    public void Connect(TransactionReaders readers, IPartitionClient owners, Func<PartitionId, JournalOffset?> owned) =>
-        (_readers, _owners, _owned) = (readers, owners, owned);
+    public void Connect(TransactionReaders readers, IPartitionClient owners, PartitionRouter? router) =>
+        (_readers, _owners, Router) = (readers, owners, router);
 
     /// <summary>The head of a partition that is owned in this process; null for any other.</summary>
-    public JournalOffset? HeadOf(PartitionId partition) => _owned(partition);
+    public JournalOffset? HeadOf(PartitionId partition) => Router?.HeadOf(partition);
 
     /// <summary>Asks the owner of a partition which records it has. An owner that was replaced does not answer.</summary>
     /// <exception cref="DaybookException">A transient error if it has had no owner for the length of a request.</exception>

@@ -65,8 +65,8 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
         }
         if (poison is null)
             return new RunnerInput.Applied();
-        if (!parked.Excuses(poison) && !(_seeksCommit = HasWholeCommands && !_deviates && record != poison.Recorded.Position))
-            parked.Add(poison);
+        if (!Setup.Context.TryExcuse(Setup.Writer.Projection.Name, poison.Recorded, poison))
+            Park(poison, record);
         return new RunnerInput.Paused();
     }
 
@@ -77,6 +77,13 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
         _deviates = _seeksCommit || left.Count > 0;
         order.NoteClaimed();
         return new MergeRules { IsByRecord = _deviates || !HasWholeCommands, IsSequenced = true, Parked = left };
+    }
+
+    private void Park(PoisonEventException poison, Position record)
+    {
+        _seeksCommit = HasWholeCommands && !_deviates && record != poison.Recorded.Position;
+        if (!_seeksCommit)
+            parked.Add(poison);
     }
 
     private async Task StoreAsync(MergedBatch merged, RoundMember? member, CancellationToken stop)

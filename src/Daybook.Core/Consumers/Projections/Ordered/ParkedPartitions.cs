@@ -26,15 +26,6 @@ internal sealed class ParkedPartitions(
         ? recorded => skips.Contains((recorded.Stream, recorded.Version))
         : static _ => false;
 
-    /// <summary>Whether the event is a notice that the projection may not know. If so, the next read leaves it out.</summary>
-    public bool Excuses(PoisonEventException poison)
-    {
-        if (EventAudience.In(context, writer.Projection.Name).Probe?.Excuse(poison.Recorded) != true)
-            return false;
-        context.Logger.PassedOverRedaction(writer.Projection.Name, poison.Recorded.Position, poison.GetBaseException().GetType().Name);
-        return true;
-    }
-
     public void Add(PoisonEventException poison)
     {
         var ((partition, offset), resumed) = (poison.Recorded.Position, new Promise<bool>(context.Scheduler));
