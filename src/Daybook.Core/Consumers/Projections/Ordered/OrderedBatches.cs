@@ -114,6 +114,10 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
 
     private ProjectionStatus WithOrder(ProjectionStatus status)
     {
+        // The warning is about the whole build, so one partition shows it.
+        if (status.Partition != AtomicSource.Lead
+            && status is { IsIncomplete: true, State: ProjectionState.Starting or ProjectionState.CatchingUp or ProjectionState.Running })
+            status = status with { Code = null, Error = null };
         status = status with
         {
             Order = _mark?.View ?? order.Wanted, HasLeftOrder = _mark is { HasLeft: true },
