@@ -4,7 +4,11 @@ namespace Daybook.Core.Consumers;
 /// <param name="Partition">The partition that must go on.</param>
 /// <param name="Since">When the wait began.</param>
 /// <param name="Reason">A sentence for a status or a log.</param>
-internal sealed record MergeStall(PartitionId Partition, DateTimeOffset Since, string Reason);
+internal sealed record MergeStall(PartitionId Partition, DateTimeOffset Since, string Reason)
+{
+    /// <summary>The merge waits for a moment in every transaction, and for every bound.</summary>
+    public static readonly TimeSpan Usual = TimeSpan.FromSeconds(2);
+}
 
 /// <summary>Keeps the waits of a merge for other threads, each with the time at which it began.</summary>
 internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvider time)
@@ -16,8 +20,8 @@ internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvid
     {
         get
         {
-            var waits = _waits.OrderBy(each => each.Value).ThenBy(each => each.Key.Pending is not null)
-                .ThenBy(each => each.Key.IsInDoubt);
+            var waits = _waits.Where(each => !IsRoutine(each.Key, each.Value)).OrderBy(each => each.Value)
+                .ThenBy(each => each.Key.Pending is not null).ThenBy(each => each.Key.IsInDoubt);
             if (waits.Select(each => Of(each.Key, each.Value)).FirstOrDefault() is { } longest)
                 return longest;
             return (from partition in Enumerable.Range(0, partitions).Select(i => new PartitionId(i))
@@ -35,6 +39,9 @@ internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvid
             waits[wait] = before.GetValueOrDefault(wait, now);
         _waits = waits;
     }
+
+    private bool IsRoutine(MergeWait wait, DateTimeOffset since) =>
+        wait.Pending is not null && fetcher.FailureOf(wait.Partition) is null && time.GetUtcNow() - since <= MergeStall.Usual;
 
     private MergeStall Of(MergeWait wait, DateTimeOffset since) => new(wait.Partition, since,
         (wait.Pending is not null ? $"The next event is waiting for earlier ones from partition {wait.Partition}" : wait.IsInDoubt

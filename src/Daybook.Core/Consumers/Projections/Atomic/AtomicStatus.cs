@@ -8,9 +8,6 @@ namespace Daybook.Projections;
 /// </summary>
 internal sealed class AtomicStatus(RunnerStatus whole, AtomicSource source, AtomicHeads heads, ProjectionRunnerContext context)
 {
-    /// <summary>The merge waits for a moment in every transaction.</summary>
-    private static readonly TimeSpan s_usualWait = TimeSpan.FromSeconds(2);
-
     private volatile AtomicCheckpoint _checkpoint = new(source.Count);
     private volatile bool _wasResumed;
     private long _changes;
@@ -73,7 +70,7 @@ internal sealed class AtomicStatus(RunnerStatus whole, AtomicSource source, Atom
 
     private ProjectionStatus Stalled(ProjectionStatus status, MergeStall? stall) =>
         stall is not null && status.State is ProjectionState.Running or ProjectionState.CatchingUp
-        && context.Time.GetUtcNow() - stall.Since is var waited && waited > s_usualWait
+        && context.Time.GetUtcNow() - stall.Since is var waited && waited > MergeStall.Usual
             ? status with
             {
                 State = ProjectionState.Retrying,
