@@ -40,6 +40,8 @@ internal sealed class BookFeeds(
 
     public ReaderMemory Readers => field ??= new(Memory);
 
+    public AssumedBounds AssumedBounds => field ??= new(this, s_patience, scheduler, time);
+
     public async ValueTask<Guid> BookAsync(CancellationToken cancellationToken) =>
         (await closing.EndsAsync((opening, token) => opening.OpenedAsync(token), storage, cancellationToken).ConfigureAwait(false)).Id;
 
@@ -83,14 +85,6 @@ internal sealed class BookFeeds(
         var end = EndOf(partition, await feed.RangeAsync(cancellationToken).ConfigureAwait(false));
         return JournalExtent.Of(partition, feed.Manifest, end, await FormerAsync(cancellationToken).ConfigureAwait(false))
             with { MayEndLater = true };
-    }
-
-    /// <summary>The bound for a reader that cannot reach the owner, on a store that orders nothing. It assumes that an append which
-    /// was in flight shows within a second.</summary>
-    public async ValueTask<SequenceBound> AssumeBoundAsync(LedgerFeed feed, SequenceNumber seen, CancellationToken cancellationToken)
-    {
-        await scheduler.DelayAsync(s_patience, scheduler.RunningClock(time), cancellationToken).ConfigureAwait(false);
-        return new((await feed.RangeAsync(cancellationToken).ConfigureAwait(false)).End, seen);
     }
 
     public async ValueTask<LedgerFeed> OpenLedgersAsync(PartitionId partition, CancellationToken cancellationToken)

@@ -68,7 +68,9 @@ internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? store
             if (await feed.BoundAsync(seen, cancellationToken).ConfigureAwait(false) is { } bound)
                 return bound;
             if (owners is not RoutedPartitions)
-                return Assumes ? await stored.AssumeBoundAsync(feed, seen, cancellationToken).ConfigureAwait(false) : SequenceBound.None;
+                return Assumes
+                    ? await stored.AssumedBounds.OfAsync(feed, seen, cancellationToken).ConfigureAwait(false)
+                    : SequenceBound.None;
         }
         return await (owners ?? partitions).QueryAsync(new BoundRpc(partition, seen), cancellationToken).ConfigureAwait(false);
     }
