@@ -18,13 +18,8 @@ internal sealed class ScenarioScheduler : Scheduler, IThreadPoolWorkItem
     public override void Queue(IThreadPoolWorkItem work, bool preferLocal = false)
     {
         lock (_lock)
-        {
             _ready.Enqueue(work);
-            if (_isRunning)
-                return;
-            _isRunning = true;
-        }
-        ThreadPool.Queue(this);
+        Wake();
     }
 
     public override Random NewRandom() => new(Interlocked.Increment(ref _seed));
@@ -47,17 +42,29 @@ internal sealed class ScenarioScheduler : Scheduler, IThreadPoolWorkItem
             _calls.Remove(delivery);
     }
 
-    /// <summary>Counts the held calls of an attempt, which is not running while it has one. Call it from work of this scheduler.</summary>
+    /// <summary>Counts the held calls of an attempt, which is not running while it has one. Safe for any thread.</summary>
     public void Hold(Delivery delivery, int change)
     {
         lock (_lock)
             delivery.Holds += change;
+        Wake(); // it may be idle now
     }
 
     void IThreadPoolWorkItem.Execute()
     {
         while (Next() is { } work)
             work.Execute();
+    }
+
+    private void Wake()
+    {
+        lock (_lock)
+        {
+            if (_isRunning)
+                return;
+            _isRunning = true;
+        }
+        ThreadPool.Queue(this);
     }
 
     private IThreadPoolWorkItem? Next()
