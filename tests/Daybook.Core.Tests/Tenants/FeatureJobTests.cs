@@ -59,6 +59,7 @@ public sealed class FeatureJobTests
         var records = club.Records;
         await club.ReopenAsync();
         await club.AcceptAsync(club.North, s_ann);
+        await club.Book.Jobs.IdleAsync(); // a projection that is still starting would park at the fault
         records.BeforeUpdate = _ => throw new DaybookException(ErrorCode.StoreFailed, "No updates.");
 
         var error = await ClubBook.FailsAsync(ErrorCode.Unavailable, club.Book.Admin.SuspendTenantAsync("north").AsTask());

@@ -24,6 +24,7 @@ internal static class ReadingCommands
         ["transactions", "list"],
         ["transactions", "show", "0.1.1"],
         ["dead-letters", "list"],
+        ["subscriptions", "list"],
         ["ledgers", "list"],
         ["tenants", "list"],
         ["upgrade", "status"], ["side-effects", "status"],
