@@ -38,7 +38,7 @@ internal sealed class Conventions
     /// <summary>Whether a method decides commands, as a static handler or as one of MediatR.</summary>
     public bool IsHandler(IMethodSymbol method)
     {
-        if (IsQuery(method) || ReturnsEvents(method))
+        if (IsQuery(method) || (ReturnsEvents(method) && IsIntended(method)))
             return true;
         if (method is not { Name: "Handle", IsGenericMethod: false, DeclaredAccessibility: Accessibility.Public, Parameters.Length: > 0 })
             return false;
@@ -58,6 +58,20 @@ internal sealed class Conventions
         && method.ReturnType.Name != "Decision" && AreEvents(method.ReturnType) && !EventSymbols.IsEvent(method.Parameters[0].Type)
         && method.Parameters.Skip(1).Select(each => each.Type is INamedTypeSymbol { TypeArguments: [_, var state] } ? state : each.Type)
             .OfType<INamedTypeSymbol>().Any(type => new FoldSymbols(type).IsState);
+
+    /// <summary>Whether a method that returns events cannot be a helper: see HandlerIntent in Daybook.Core.</summary>
+    public static bool IsIntended(IMethodSymbol method) => method.Parameters.Any(each => LookedUpBy(each) is not null)
+        || new ISymbol[] { method, method.ContainingType, method.ContainingAssembly }.Any(place => place.Has("DaybookHandlerAttribute"))
+        || method.ContainingType.GetMembers("Handle").OfType<IMethodSymbol>().Any(other =>
+            other is { IsStatic: true, DeclaredAccessibility: Accessibility.Public, ReturnType.Name: "Decision" }
+            && other.Parameters.Skip(1).Any(parameter => IsNew(other.Parameters[0].Type, parameter)));
+
+    private static bool IsNew(ITypeSymbol command, IParameterSymbol parameter) =>
+        parameter.Type is INamedTypeSymbol { Name: not "CommandContext" } type && !parameter.Has("PreparedAttribute")
+        && (LookedUpBy(parameter) is not null
+            || new FoldSymbols(type.TypeArguments is [_, INamedTypeSymbol each] ? each : type) is { IsState: true, IsPlainClass: true }
+            || !(parameter.Has("KeyedByAttribute") || parameter.Has("FixedKeyAttribute")
+                || KeyNameOf(command, parameter) == parameter.Name));
 
     /// <summary>The state of an <c>IAggregates</c> parameter; null for any other parameter.</summary>
     public static INamedTypeSymbol? LookedUpBy(IParameterSymbol parameter) =>

@@ -16,7 +16,7 @@ internal sealed class FoldSymbols
         var usable = _named.Where(method => WhyUnusable(method, state) is null).ToLookup(method => method.Name);
         IsPlainClass = !usable["Create"].Any() || usable["Apply"].Any(method => method.ReturnsVoid);
         Applies = OnePerEvent(usable["Apply"].Concat(_named.Where(method => IsStaticApply(method)
-            && (IsPlainClass || (!IsHelper(method) && (IsOwn(method.Parameters[1]) || !usable["Apply"].Any()))))));
+            && (IsPlainClass || (!IsHelper(method) && IsOwn(method.Parameters[1]))))));
         IsPlainClass |= Applies.Any(method => method.ReturnsVoid);
         var constructors = IsPlainClass && !state.IsAbstract ? state.InstanceConstructors.ToArray() : [];
         Creates = OnePerEvent(usable["Create"].Concat(constructors.Where(each =>
@@ -45,6 +45,10 @@ internal sealed class FoldSymbols
         where (EventSymbols.IsFolded(method.Parameters[0].Type) && !IsHelper(method)) || method is
         { Name: "Apply", IsStatic: false, DeclaredAccessibility: Accessibility.Public, IsGenericMethod: false, Parameters.Length: 1 }
         select (method, why);
+
+    /// <summary>The static methods that would be folds if they took the event first.</summary>
+    public IEnumerable<IMethodSymbol> Reversed =>
+        _named.Where(method => !Applies.Contains(method, SymbolEqualityComparer.Default) && IsStaticApply(method) && !IsHelper(method));
 
     /// <summary>The parameter that takes the event.</summary>
     public static IParameterSymbol EventOf(IMethodSymbol fold) => fold.Parameters is [var first, var second]

@@ -37,6 +37,17 @@ public sealed class ModelTests
         Assert.All(messages, message => Assert.Contains("can also mean", message, StringComparison.Ordinal));
     }
 
+    [Theory, InlineData("", 0), InlineData("[DaybookHandler]", 1)]
+    public async Task Method_that_returns_events_is_a_helper_unless_it_is_marked(string mark, int errors)
+    {
+        var messages = await Code.Of(With($$"""
+            public sealed record Step(int Count);
+            {{mark}} public static class Steps { public static object[] Handle(Step withoutKey, Account account) => []; }
+            """)).MessagesAsync("DAYBOOK010");
+
+        Assert.Equal(errors, messages.Length);
+    }
+
     [Fact]
     public async Task Registration_compiles_and_is_written_anew_only_when_it_changes()
     {

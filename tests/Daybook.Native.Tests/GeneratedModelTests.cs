@@ -67,6 +67,7 @@ public sealed class GeneratedModelTests
         var (form, basket) = (s_generated.Aggregate(typeof(Basket)).Form, (await book.ReadAsync<Basket>(("a,b", 1))).State!);
 
         Assert.Equal("wishes: pen", await book.QueryAsync<string>(new BasketContent(new("a,b", 1))));
+        Assert.Equal(@"a\,b,1", basket.Id);
         Assert.Equivalent(basket, form.Read(form.Serialized(basket)), strict: true);
     }
 

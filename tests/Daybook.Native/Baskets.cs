@@ -15,6 +15,8 @@ public sealed record BasketContent(BasketKey Basket);
 /// <summary>A mutable state that JSON cannot restore by itself.</summary>
 public sealed class Basket(BasketOpened opened)
 {
+    public string Id { get; private set; } = "";
+
     public string Label { get; private set; } = opened.Label;
 
     public List<ItemId> Items { get; } = [];
@@ -22,6 +24,7 @@ public sealed class Basket(BasketOpened opened)
     public void Apply(Picked e) => Items.Add(e.Item);
 }
 
+[DaybookHandler]
 public static class Baskets
 {
     public static (BasketOpened?, Picked) Handle(Pick c, Basket? basket) => (basket is null ? new("wishes") : null, new(c.Item));

@@ -23,7 +23,7 @@ Console.WriteLine((await book.ReadAsync<Customer>("ann")).State);
 Console.WriteLine((await book.ReadAsync<Order>("order-0")).State?.Total);
 while ((await book.ReadModel<Sales>().GetAsync("all"))?.Reminders != orders + 1)
     await Task.Delay(10);
-Console.WriteLine(await book.ReadModel<Sales>().GetAsync("all"));
+Console.WriteLine((await book.ReadModel<Sales>().Query().NumberedPageAsync(1, 10)).Items[0].Value);
 
 async Task SendAsync<TCommand>(string id, TCommand command)
     where TCommand : notnull => Console.WriteLine(await book.SendAsync(command, CommandId.From("shop", id)) switch

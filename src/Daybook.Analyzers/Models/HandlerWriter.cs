@@ -32,6 +32,12 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
     /// <summary>Writes one handler.</summary>
     public void Add(IMethodSymbol method)
     {
+        if (Conventions.ReturnsEvents(method) && !Conventions.IsIntended(method))
+        {
+            findings.WarnAtStart($"The method {method.ContainingType.Name}.Handle for '{method.Parameters[0].Type.Name}' is skipped, " +
+                "because it may be a helper. If it is a handler, mark it, its class or its assembly with [DaybookHandler].");
+            return;
+        }
         if (WhyUnusable(method) is { } why)
         {
             findings.Refuse(method, why);

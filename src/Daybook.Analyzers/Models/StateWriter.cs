@@ -27,6 +27,9 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
         var (creates, applies) = (folds.StartsEmpty ? folds.Applies : folds.Creates, folds.Applies);
         foreach (var (method, why) in folds.Unusable)
             findings.Refuse(method, why);
+        foreach (var method in folds.Reversed)
+            findings.WarnAtStart($"The static method {state.Name}.Apply does not fold '{FoldSymbols.EventOf(method).Type.Name}'. " +
+                "If it should, make the event its first parameter. Otherwise rename it.");
         if (creates.Length == 0)
             findings.Refuse(state, $"it has no 'public static {state.Name} Create(TEvent)', so no event can create it");
         foreach (var fold in creates.Concat(applies))
@@ -43,7 +46,7 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
                 new() { {{string.Join(", ", applied)}} }{{Unique(state)}});
             """);
         if (isPlainClass)
-            findings.Write($"model.AsPlainClass<{type}>();");
+            findings.Write($"model.AsPlainClass<{type}>(setsId: {(folds.IsPlainClass ? "true" : "false")});");
     }
 
     private static bool IsOwn(ITypeSymbol type) => !PlainTypes.IsOfFramework(type);

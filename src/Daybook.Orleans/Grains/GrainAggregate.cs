@@ -40,7 +40,7 @@ internal sealed class GrainAggregate<TState>(IDaybook book, BookCatalog catalog,
         {
             case Outcome.Accepted accepted:
                 if (Known.Version < accepted.Version)
-                    Known = before with { Version = accepted.Version, State = _aggregate.Fold(before.State, stored) };
+                    Known = before with { Version = accepted.Version, State = _aggregate.Fold(before.Stream, before.State, stored) };
                 break;
             case Outcome.Conflict conflict:
                 throw new InconsistentStateException(

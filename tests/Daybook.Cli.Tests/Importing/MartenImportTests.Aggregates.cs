@@ -21,7 +21,7 @@ public sealed partial class MartenImportTests
         SharedWallet?[] both =
             [await session.Events.AggregateStreamAsync<SharedWallet>(id), (await book.ReadAsync<SharedWallet>(id)).State];
 
-        Assert.All(both, wallet => Assert.Equal("amy", wallet!.Owner));
+        Assert.All(both, wallet => Assert.Equal((id, "amy"), (wallet!.Id, wallet.Owner)));
         Assert.All(both, wallet => Assert.Equal([0.5m, 3], wallet!.Amounts));
     }
 }

@@ -29,7 +29,7 @@ public sealed class MutableStateTests
     public void Snapshot_restores_private_members(Type form)
     {
         var (model, kept) = (Builder(form).BuildModel().Aggregate(form), (object?)null);
-        Assert.True(model.TryFold(ref kept, new Started("ann")) && model.TryFold(ref kept, new Added(3)));
+        Assert.True(model.TryFold(ref kept, new Started("ann"), default) && model.TryFold(ref kept, new Added(3), default));
 
         var line = ((ICart)model.Form.Read(model.Form.Serialized(model.Form.Open(kept)!))).Lines.Single();
 

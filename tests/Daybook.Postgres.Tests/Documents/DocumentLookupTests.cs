@@ -6,6 +6,7 @@ using Daybook.Projections.Memory;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Testing;
+using Daybook.Testing.Scenarios;
 using static Daybook.Postgres.Tests.Documents.Folders;
 
 namespace Daybook.Postgres.Tests.Documents;
@@ -68,6 +69,11 @@ public sealed class DocumentLookupTests(SharedPostgres postgres) : IDisposable
         var fold = Planned([new("root", "a"), new("child", "", "root"), new("orphan", "", "nobody")]);
         Assert.Equal("orphan", Assert.Throws<PoisonEventException>(() => fold.Steps(() => 0).ToList()).Recorded.Stream.Key);
     }
+
+    [Fact]
+    public async Task Scenario_serves_lookups() => await ProjectionScenario.For(new Folders())
+        .Given("folder/root", new Titled("a", null)).Given("folder/child", new Titled("c", "root"))
+        .Given("folder/root", new Titled("b", null)).Then("child", new("c", "a>b", [])).And("root", new("b", "", ["child"]));
 
     private static DocumentFold<Page> Planned(IEnumerable<Entitle> commands)
     {

@@ -104,7 +104,12 @@ public sealed class ModelRegistration
         where TResult : notnull => decision.Whole;
 
     /// <summary>Declares that a registered state is stored with its private members.</summary>
-    public void AsPlainClass<TState>() => _model.AggregateOf(typeof(TState))!.IsPlainClass = true;
+    /// <param name="setsId">Whether an empty <c>Id</c> property gets the aggregate's key.</param>
+    public void AsPlainClass<TState>(bool setsId)
+    {
+        var aggregate = _model.AggregateOf(typeof(TState))!;
+        (aggregate.IsPlainClass, aggregate.Id) = (true, setsId ? IdProperty.Of(typeof(TState)) : null);
+    }
 
     /// <summary>Calls the parameterless constructor of a state, which may be private.</summary>
     public static TState Empty<[DynamicallyAccessedMembers(Shape)] TState>() =>

@@ -46,12 +46,12 @@ internal sealed class AggregateInfo(AggregateModel model)
     public void Write(object state, IBufferWriter<byte> destination) => model.Form.Write(model.Form.Keep(state)!, destination);
 
     /// <summary>Applies events that the partition has accepted to a state.</summary>
-    public TState? Fold<TState>(TState? state, IEnumerable<EventData> events)
+    public TState? Fold<TState>(StreamId stream, TState? state, IEnumerable<EventData> events)
         where TState : class
     {
         var kept = model.Form.Keep(state);
         foreach (var e in events)
-            model.TryFold(ref kept, model.Codec.Take(e).Read);
+            model.TryFold(ref kept, model.Codec.Take(e).Read, stream);
         return (TState?)model.Form.Open(kept);
     }
 }

@@ -39,6 +39,9 @@ internal sealed class AggregateModel
     /// <summary>Whether it is stored with its private members (<see cref="PrivateMembers"/>), and every use of it gets a copy.</summary>
     public bool IsPlainClass { get; set; }
 
+    /// <summary>Receives the key when a state is created; null if nothing does.</summary>
+    public IdProperty? Id { get; set; }
+
     /// <summary>The types of the keys by which commands and tags name it; several in one entry where they form a key together.</summary>
     public List<Type[]> KeyTypes { get; } = [];
 
@@ -126,12 +129,15 @@ internal sealed class AggregateModel
     /// <summary>The state after an event, both in the form in which states are kept. Pure as far as the user's methods are.</summary>
     /// <param name="kept">The state before, then the state after; null when there is none.</param>
     /// <param name="event">The event as it is read from the journal.</param>
+    /// <param name="stream">The aggregate's stream.</param>
     /// <returns>False when no method takes the event, which leaves the state as it is.</returns>
-    public bool TryFold(ref object? kept, object @event)
+    public bool TryFold(ref object? kept, object @event, StreamId stream)
     {
         var state = Form.Open(kept);
         if (!TryFoldOpen(ref state, @event))
             return false;
+        if (kept is null && Id is not null && state is not null)
+            state = Id.Fill(state, Codec.Reserved.ScopeOf(stream).Local(stream).Value[(Category.Length + 1)..]);
         kept = Form.Keep(state);
         return true;
     }
@@ -142,7 +148,7 @@ internal sealed class AggregateModel
     /// <returns>False when no method takes the event.</returns>
     /// <exception cref="DaybookException">The event cannot be read.</exception>
     public bool TryFold(ref object? kept, RecordedEvent recorded) =>
-        Codec.IsIgnored(recorded.Type) || TryFold(ref kept, Codec.Read(recorded.Type, recorded.Data.Span));
+        Codec.IsIgnored(recorded.Type) || TryFold(ref kept, Codec.Read(recorded.Type, recorded.Data.Span), recorded.Stream);
 
     /// <summary>The state after an event, as the user's methods return it.</summary>
     public bool TryFoldOpen(ref object? state, object @event)

@@ -24,6 +24,7 @@ internal static class FoldCompiler
         return new(state, AggregateModel.CategoryOf(state), new(state, "Create", creates), new(state, "Apply", applies))
         {
             IsPlainClass = forms.IsPlainClass,
+            Id = forms.IsPlainClass ? IdProperty.Of(state) : null,
         };
     }
 

@@ -27,7 +27,7 @@ internal sealed class FoldForms
         [
             .. usable["Apply"],
             .. _named.Where(method => IsStaticApply(method) && (IsPlainClass
-                || (!IsHelper(method, state) && (method.GetParameters()[1].ParameterType == state || !usable["Apply"].Any())))),
+                || (!IsHelper(method, state) && method.GetParameters()[1].ParameterType == state))),
         ];
         IsPlainClass |= Array.Exists(Applies, method => method.ReturnType == typeof(void));
         var constructors = IsPlainClass && !state.IsAbstract ? state.GetConstructors(All & ~BindingFlags.Static) : [];
@@ -54,6 +54,9 @@ internal sealed class FoldForms
 
     /// <summary>Whether an event with a stable name creates the state.</summary>
     public bool IsState => (Empty is null ? Creates : Applies).Any(member => IsFolded(EventOf(member, _state)));
+
+    /// <summary>The static methods that would be folds if they took the event first. 0.4.0 ignored them.</summary>
+    public IEnumerable<MethodInfo> Reversed => _named.Except(Applies).Where(method => IsStaticApply(method) && !IsHelper(method, _state));
 
     public static Type EventOf(MethodBase member, Type? state) =>
         member.GetParameters() is var all && all[^1].ParameterType == state ? all[0].ParameterType : all[^1].ParameterType;

@@ -23,7 +23,7 @@ internal static class HandlerFinder
         [.. assembly.GetTypes().Where(EventTypes.IsVisible)
             .SelectMany(type => type.GetMethods(All))
             .Where(method => method.Name is "Handle" or "HandleAsync" && (Decides(method) || ReturnsEvents(method)))],
-        type => type is { IsVisible: true, IsClass: true });
+        type => type is { IsVisible: true, IsClass: true }, isOneClass: false);
 
     /// <summary>The handlers of one class, inherited ones included.</summary>
     /// <inheritdoc cref="In(Assembly)"/>
@@ -36,7 +36,7 @@ internal static class HandlerFinder
         if (named.Length == 0 && methods.Where(Decides).Select(method => $"'{method.Name}'").ToArray() is not [] and var others)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{NoneIn(type)} It has {string.Join(", ", others)}; rename the handler methods to Handle.");
-        return Sort(named, declaring => declaring == type);
+        return Sort(named, declaring => declaring == type, isOneClass: true);
     }
 
     /// <summary>The queries that some types declare.</summary>
@@ -54,8 +54,11 @@ internal static class HandlerFinder
         method is { Name: "Handle", IsPublic: true, IsStatic: true, ContainsGenericParameters: false }
         && !Decides(method) && HandlerReturn.AreEvents(method.ReturnType)
         && method.GetParameters() is [var command, .. var others] && !EventTypes.IsNamed(command.ParameterType)
-        && others.Select(each => each.ParameterType).Any(type =>
-            new FoldForms(type.IsInterface ? type.GenericTypeArguments.LastOrDefault(type) : type).IsState);
+        && others.Any(each => FormsOf(each).IsState);
+
+    /// <summary>The folds of the type that a parameter takes one or several of.</summary>
+    public static FoldForms FormsOf(ParameterInfo parameter) =>
+        new(parameter.ParameterType is { IsInterface: true, GenericTypeArguments: [.., var state] } ? state : parameter.ParameterType);
 
     public static bool IsQuery(MethodBase method) => method is { Name: "Read", IsPublic: true, IsStatic: true }
         && method.GetParameters().Skip(1).Any(parameter => LookedUpBy(parameter) is not null);
@@ -78,7 +81,8 @@ internal static class HandlerFinder
 
     /// <param name="methods">The methods that look like handlers.</param>
     /// <param name="isPrimary">Whether a type is one whose public static <c>Handle</c> methods are certainly meant as handlers.</param>
-    private static FoundHandlers Sort(MethodInfo[] methods, Func<Type, bool> isPrimary)
+    /// <param name="isOneClass">Whether their class was registered by name, and so must have a handler.</param>
+    private static FoundHandlers Sort(MethodInfo[] methods, Func<Type, bool> isPrimary, bool isOneClass)
     {
         var direct = Array.FindAll(methods, ReturnsEvents);
         methods = [.. methods.Except(direct)];
@@ -90,7 +94,8 @@ internal static class HandlerFinder
                 : methods;
         if (certain.Select(Refusal).FirstOrDefault(refusal => refusal is not null) is { } refused)
             throw new DaybookException(ErrorCode.InvalidArgument, refused);
-        return new(certain, [.. methods.Except(certain).Concat(direct).Select(method => (method, Refusal(method)))]);
+        return new(certain, [.. methods.Except(certain).Concat(direct).Select(method =>
+            (method, Refusal(method) ?? (isOneClass && certain is [] ? null : HandlerIntent.Doubt(method, certain))))]);
     }
 
     private static string? Refusal(MethodInfo method) =>

@@ -44,7 +44,7 @@ internal sealed class EventFolder(bool checks)
             if (checks && isKnown && emitted is not EventData)
                 FoldCheck.Run(target.Model, state, emitted);
             var isFirst = state is null;
-            if (isKnown ? target.Model.TryFold(ref state, read) : target.Model.Knows(read.GetType()))
+            if (isKnown ? target.Model.TryFold(ref state, read, target.Stream) : target.Model.Knows(read.GetType()))
                 return isKnown;
             if (changesState && isFirst && isKnown && target.Model.Knows(read.GetType()))
                 throw NotCreated(target, read.GetType());

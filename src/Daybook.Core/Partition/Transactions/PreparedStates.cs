@@ -42,7 +42,7 @@ internal static class PreparedStates
                 if ((written is TaggedEvent tagged ? tagged.Event : written) is not EventData stored)
                     return write;
                 if (!model.Codec.IsIgnored(stored.Type))
-                    model.TryFold(ref state, model.Codec.Read(stored.Type, stored.Data.Span));
+                    model.TryFold(ref state, model.Codec.Read(stored.Type, stored.Data.Span), write.Stream);
             }
 
             return write with { State = state, StateIsKnown = true };
