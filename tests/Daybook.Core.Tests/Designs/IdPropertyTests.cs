@@ -24,7 +24,7 @@ public sealed class IdPropertyTests
     private static async Task<T> CreateAsync<T>(string? tenant) where T : class
     {
         await using var whole = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers<T>)).OpenAsync();
-        var book = tenant is null ? whole : whole.ForTenant(tenant);
+        IDaybook book = tenant is null ? whole : whole.ForTenant(tenant);
         await book.SendAsync(new Start(7), CommandId.From("cart", "1"));
         await book.SendAsync(new Add(7, [1]), CommandId.From("cart", "2"));
         var cached = (await book.ReadAsync<T>(7)).State!;

@@ -22,7 +22,7 @@ internal static class HandlerFinder
     public static FoundHandlers In(Assembly assembly) => Sort(
         [.. assembly.GetTypes().Where(EventTypes.IsVisible)
             .SelectMany(type => type.GetMethods(All))
-            .Where(method => method.Name is "Handle" or "HandleAsync" && (Decides(method) || ReturnsEvents(method)))],
+            .Where(method => method.Name is "Handle" or "HandleAsync" && (Decides(method) || ReturnsEvents(method) || IsMarked(method)))],
         type => type is { IsVisible: true, IsClass: true }, isOneClass: false);
 
     /// <summary>The handlers of one class, inherited ones included.</summary>
@@ -92,11 +92,15 @@ internal static class HandlerFinder
             certain = Array.FindAll(methods, method => WhyUnusable(method) is null) is var usable && usable.Length + direct.Length > 0
                 ? usable
                 : methods;
-        if (certain.Select(Refusal).FirstOrDefault(refusal => refusal is not null) is { } refused)
+        if (certain.Concat(methods.Where(IsMarked)).Select(Refusal).FirstOrDefault(refusal => refusal is not null) is { } refused)
             throw new DaybookException(ErrorCode.InvalidArgument, refused);
         return new(certain, [.. methods.Except(certain).Concat(direct).Select(method =>
             (method, Refusal(method) ?? (isOneClass && certain is [] ? null : HandlerIntent.Doubt(method, certain))))]);
     }
+
+    /// <summary>Whether it must be usable. An assembly's attribute is not enough, since that may have other libraries' handlers.</summary>
+    private static bool IsMarked(MethodInfo method) => method.IsDefined(typeof(DaybookHandlerAttribute))
+        || (method.IsPublic && method.DeclaringType!.IsDefined(typeof(DaybookHandlerAttribute)));
 
     private static string? Refusal(MethodInfo method) =>
         WhyUnusable(method) is { } why ? $"The handler {method.DeclaringType}.{method.Name} cannot be used: {why}." : null;
@@ -108,7 +112,11 @@ internal static class HandlerFinder
                 || method.ReturnType.Name.StartsWith("ValueTask", StringComparison.Ordinal)
                 ? $"it is asynchronous; a handler decides from its command and states alone, so return Decision. {Preparing}, or rename " +
                     "the method if it is not a handler"
-                : $"it returns {method.ReturnType.Name}; return Decision, or rename it if it is not a handler";
+                : HandlerReturn.AreEvents(method.ReturnType)
+                ? "to return events, it must be public and static, and take the command and then a state (nullable to create one). The " +
+                    "state needs a public constructor, Create or Apply whose parameter type has [EventType]"
+                : $"it returns {method.ReturnType.Name}; return Decision, or rename it if it is not a handler. To return events, declare " +
+                    "their type, a tuple of event types, or object[]";
         if (method.Name != "Handle")
             return "it waits for nothing; call it Handle";
         if (!method.IsStatic)

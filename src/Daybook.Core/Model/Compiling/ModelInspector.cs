@@ -52,6 +52,8 @@ internal static class ModelInspector
         foreach (var method in new FoldForms(state).Reversed)
             model.Warnings.Add($"The static method {state.Name}.Apply does not fold '{FoldForms.EventOf(method, state).Name}'. " +
                 "If it should, make the event its first parameter. Otherwise rename it.");
+        if (aggregate.IsPlainClass && state.GetMember("ShouldDelete") is not [])
+            model.Warnings.Add($"{state.Name}.ShouldDelete is never called. Set a property in Apply, and check it in the handlers.");
         foreach (var type in aggregate.Parameters)
             AddEventsOf(model, type);
         return aggregate;
@@ -65,11 +67,14 @@ internal static class ModelInspector
         var handled = found.Certain.Select(method => method.GetParameters()[0].ParameterType).ToHashSet();
         foreach (var (method, refusal) in found.Possible)
         {
-            if (method.GetParameters() is not [{ ParameterType: var command }, _, ..] || handled.Contains(command))
+            if (method.GetParameters() is not [{ ParameterType: var command }, .. var others] || handled.Contains(command)
+                || (others is [] && !HandlerReturn.AreEvents(method.ReturnType)))
                 continue;
             if (HandlerFinder.ReturnsEvents(method) && model.Bindings.Any(other => other.CommandType == command && !other.ReturnsEvents))
                 continue;
-            if ((refusal ?? TryAddHandler(model, method, command)) is { } why)
+            if (refusal is null && HandlerFinder.ReturnsEvents(method))
+                model.AddHandler(method);
+            else if ((refusal ?? TryAddHandler(model, method, command)) is { } why)
                 model.Warnings.LeaveOut(command, why);
         }
     }

@@ -34,12 +34,18 @@ internal static class PrivateMembers
             var isPassed = !isReplaced && passed?.Any(parameter => Passes(parameter, member)) == true;
             if (!isPassed && (member.Set is null || isReplaced) && member.AttributeProvider is PropertyInfo property)
                 member.Set = SetterOf(property);
-            if (isPassed || member.Set is not null)
+            if ((isPassed || member.Set is not null) && !HasCode(member))
                 restored.Add(member.ClrName().Trim('_'));
+            else if (member.Set is not null)
+                member.Order = -1; // what its setter changes is overwritten by the other members
         }
         if (TypeReflection.IsSupported)
             AddFields(contract, restored);
     }
+
+    /// <summary>Such a property may not give back what it was given, so its field is stored too.</summary>
+    private static bool HasCode(JsonPropertyInfo member) => member.AttributeProvider is PropertyInfo property
+        && !property.GetAccessors(nonPublic: true).All(accessor => accessor.IsDefined(typeof(CompilerGeneratedAttribute)));
 
     private static bool Passes(ParameterInfo parameter, JsonPropertyInfo member) =>
         parameter.ParameterType == member.PropertyType && member.ClrName().Equals(parameter.Name, StringComparison.OrdinalIgnoreCase);

@@ -32,8 +32,8 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
 
     private ComparerSearch? Comparers { get; init; }
 
-    /// <summary>Whether a state that cannot be copied is an error, because its fold would change the cached one.</summary>
-    private bool MustCopy { get; init; }
+    /// <summary>Set if a state that cannot be copied is an error, because its fold would change the cached one.</summary>
+    private CopyCheck? Copies { get; init; }
 
     /// <summary>Finds the private members that a custom serializer loses.</summary>
     private ValueCheck? Check { get; init; }
@@ -45,7 +45,7 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     public static StateForm OfPlainClass(Type type, IEventSerializer serializer, Func<object, object>? copy, bool verifies = false) =>
         new(type, serializer, isIdentity: false)
         {
-            MustCopy = true,
+            Copies = new(losesTypes: serializer is JsonEventSerializer),
             Copy = copy,
             Comparers = new(),
             Check = verifies ? new ValueCheck(type, serializer) : null,
@@ -69,9 +69,10 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             return state;
         try
         {
+            Copies?.Run(state);
             return TryCopy(state) ?? (object)Store(state);
         }
-        catch (Exception e) when (!MustCopy && e is not DaybookException { Code: ErrorCode.InvalidArgument })
+        catch (Exception e) when (Copies is null && e is not DaybookException { Code: ErrorCode.InvalidArgument })
         {
             return state; // it comes of its events alone: no snapshot of it is written either
         }
@@ -213,8 +214,9 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             throw new DaybookException(ErrorCode.HandlerFailed, $"A '{type}' would lose data if it were stored. {loss}");
         if (TypeReflection.IsSupported && Comparers?.Lost(state, read) is { } comparer)
             throw new DaybookException(ErrorCode.HandlerFailed,
-                $"A state of type '{type}' cannot be stored: a collection in it would lose its comparer '{comparer}'. Set the comparer " +
-                "in the constructor of the state, or normalize the values before adding them.");
+                $"A state of type '{type}' cannot be stored: a collection in it would lose its comparer '{comparer}'. " + (Copies is null
+                    ? "Set the comparer in the constructor of the state, or normalize the values before adding them."
+                    : "Use the default comparer, and normalize the keys, for example with ToUpperInvariant."));
         return new StoredState(bytes.ToArray(), read);
     }
 

@@ -35,7 +35,9 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
                 CheckState(type, roundTrip);
         }
         foreach (var type in results)
-            Check("result", type, RoundTrip.Of(type, _json, isExact: false));
+            Check("result", type, RoundTrip.Of(type, _json, isExact: false),
+                " A result is stored without private members. If these belong to an aggregate, leave it as it is, and return a record " +
+                "with the values that the caller needs.");
     }
 
     /// <summary>Whether values of a type are equal to what is read back, for ever.</summary>

@@ -58,7 +58,8 @@ internal sealed class KeySelection
             var mayFold = type is not null && model.Knows(type);
             if (model != named.Model && (emission.Key is null ? mayFold && !isFolded : mayFold || !isFolded))
                 throw new DaybookException(ErrorCode.HandlerFailed, $"The aggregate of '{emission.Event.GetType().Name}' is ambiguous. " +
-                    $"Name the state: On<{named.Model.StateType.Name}>(key) or On<{model.StateType.Name}>(key).");
+                    $"Name the state: On<{named.Model.StateType.Name}>(key) or On<{model.StateType.Name}>(key)." +
+                    (binding.ReturnsEvents ? " A returned event has no key, so return a Decision." : ""));
         }
     }
 
