@@ -18,6 +18,16 @@ public sealed class BatchingTests
         Assert.Equal(("abe=100, amy=94", "ben=100, bob=106"), (await book.StatusAsync(0), await book.StatusAsync(1)));
     }
 
+    [Theory, InlineData(1), InlineData(1 << 20)]
+    public async Task Wide_commands_queue_behind_the_first_even_while_ledgers_roll(long ledgerBytes)
+    {
+        var book = await BatchingBook.OpenAsync(new PartitionLimits { LedgerBytes = ledgerBytes });
+        await book.RunAsync([.. Enumerable.Range(1, 4).Select(id => $"post amy -4 bob +1 ben +1 cat +1 cara +1 as {id}"), "rest"]);
+
+        Assert.Equal([1, 3], book.Lines("p1 prepare ").Select(line => line.Split('|').Length));
+        Assert.Equal("ben=104, bob=104", await book.StatusAsync(1));
+    }
+
     [Fact]
     public async Task Command_without_a_conflict_does_not_queue()
     {

@@ -13,6 +13,9 @@ internal sealed class LedgerRoll(PartitionContext context)
     /// <summary>What was held back.</summary>
     public IEnumerable<PartitionInput> Held => _held;
 
+    /// <summary>Whether no record may be written now.</summary>
+    public bool IsUnderWay => _isUnderWay;
+
     /// <summary>Begins a roll before the ledger is full; an empty one stays.</summary>
     public void Begin() => _isUnderWay |= context.Batches.LedgerBytes > 0;
 

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
@@ -10,6 +11,8 @@ namespace Daybook.Core.Partition;
 /// </summary>
 internal static class InputPrefetch
 {
+    private const int LeastTargets = 3, MostTargets = 128;
+
     [ThreadStatic]
     private static List<StreamHead>? t_heads;
 
@@ -24,6 +27,26 @@ internal static class InputPrefetch
         var heads = t_heads ??= [];
         Commands(state.Commands, guard, inputs, most);
         Heads(state.Streams, inputs, most, heads);
+        States(CollectionsMarshal.AsSpan(heads));
+        heads.Clear();
+    }
+
+    /// <summary>The same for the streams that a transaction is about to lock.</summary>
+    public static void Run(StreamTable streams, ReadOnlySpan<Target> targets)
+    {
+        if (targets.Length < LeastTargets)
+            return;
+        var heads = t_heads ??= [];
+        Span<uint> hashes = stackalloc uint[Math.Min(targets.Length, MostTargets)];
+        for (var i = 0; i < hashes.Length; i++)
+            streams.Prefetch(hashes[i] = StreamTable.Hash(targets[i].Stream.Value));
+        foreach (var hash in hashes)
+        {
+            if (streams.Likely(hash) is not { } head)
+                continue;
+            CacheHint.Prefetch(head);
+            heads.Add(head);
+        }
         States(CollectionsMarshal.AsSpan(heads));
         heads.Clear();
     }

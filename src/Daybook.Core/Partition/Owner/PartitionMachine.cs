@@ -92,6 +92,11 @@ internal sealed class PartitionMachine
     public void EndTurn(PartitionOutput output)
     {
         _outbox.Output = output;
+        while (_coordinator.HasGathered && !_roll.IsUnderWay)
+        {
+            _coordinator.StartGathered();
+            RunReleased();
+        }
         _coordinator.EndTurn();
         _participant.EndTurn();
         var isRolling = _roll.Continue();
@@ -126,6 +131,11 @@ internal sealed class PartitionMachine
         if (_roll.Holds(input) || (input is WriteRequest write && _heads.Holds(write)))
             return;
         Take(input);
+        RunReleased();
+    }
+
+    private void RunReleased()
+    {
         while (true)
         {
             if (_context.Locks.TryNext(out var grant))

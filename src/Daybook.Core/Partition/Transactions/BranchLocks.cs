@@ -14,6 +14,8 @@ internal sealed class BranchLocks(PartitionContext context)
     /// <returns>True when the branch is settled.</returns>
     public bool Acquire(Branch branch)
     {
+        if (branch.Taken == 0)
+            InputPrefetch.Run(context.State.Streams, branch.Targets.Span);
         for (; branch.Taken < branch.Targets.Length; branch.Taken++)
         {
             if (!TryTakeNext(branch))
@@ -39,6 +41,8 @@ internal sealed class BranchLocks(PartitionContext context)
     public bool TryWiden(Branch branch, ReadOnlyMemory<Target> targets, out LockHolder holder)
     {
         holder = default;
+        if (targets.Length > 2 * branch.Targets.Length)
+            InputPrefetch.Run(context.State.Streams, targets.Span);
         var heads = new StreamHead[targets.Length];
         var known = 0;
         for (var i = 0; i < heads.Length; i++)

@@ -73,9 +73,27 @@ internal sealed class LocalPartitionClient(
         await Pause.PassAsync(cancellationToken).ConfigureAwait(false);
         var owner = router.OwnerOf(Map.Of(read.Targets[0].Stream));
         var moment = await AskAsync(owner, read, cancellationToken).ConfigureAwait(false);
-        foreach (var (partition, epoch) in moment.Unconfirmed)
-            await AskAsync(router.OwnerOf(partition), new ConfirmRequest(epoch), cancellationToken).ConfigureAwait(false);
+        if (moment.Unconfirmed is not [])
+            await ConfirmAsync(moment.Unconfirmed).WaitAsync(cancellationToken).ConfigureAwait(false);
         return (owner, moment);
+    }
+
+    /// <summary>Asks all at once, as one request in flight. One after another, each would wait for a commit of its own.</summary>
+    private async Task ConfirmAsync((PartitionId Partition, Epoch Epoch)[] participants)
+    {
+        admission.Enter();
+        try
+        {
+            var requests = Array.ConvertAll(participants, static each => new ConfirmRequest(each.Epoch));
+            for (var i = 0; i < requests.Length; i++)
+                router.OwnerOf(participants[i].Partition).Post(requests[i]);
+            foreach (var request in requests)
+                await request.Task.ConfigureAwait(false);
+        }
+        finally
+        {
+            admission.Leave();
+        }
     }
 
     public async ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken)

@@ -36,6 +36,8 @@ internal enum MemberStatus
 /// </summary>
 internal sealed class BatchMember
 {
+    private const int LeastWide = 5;
+
     private StreamWrite[] _ownWrites = [];
 
     /// <summary>The command. The first aggregate that it names is in the coordinator's partition. Null for a plain read.</summary>
@@ -46,6 +48,9 @@ internal sealed class BatchMember
 
     /// <summary>The aggregates that it needs now.</summary>
     public Target[] Wanted => Request?.All ?? Reads![0].Targets;
+
+    /// <summary>Whether it is a command that needs so many messages that even two such should share them.</summary>
+    public bool IsWide => Reads is null && (Request.HasLookups || Request.Named >= LeastWide);
 
     /// <inheritdoc cref="LastDecision"/>
     public LastDecision? Last { get; set; }

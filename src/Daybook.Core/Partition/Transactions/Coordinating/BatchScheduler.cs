@@ -14,6 +14,7 @@ internal sealed class BatchScheduler(PartitionContext context)
     private readonly Contention _stalled = new(context.Limits.BatchThreshold);
     private readonly HashSet<PartitionId> _silent = [];
     private readonly Queue<Queue<BatchMember>> _ready = [];
+    private readonly Dictionary<string, Queue<BatchMember>> _gathered = [];
     private readonly List<BatchMember> _members = [];
     private readonly Dictionary<string, Target> _streams = [];
 
@@ -23,14 +24,25 @@ internal sealed class BatchScheduler(PartitionContext context)
     /// <summary>Whether <see cref="TakeNext"/> has a batch.</summary>
     public bool HasReady => _ready.Count > 0;
 
+    /// <summary>Whether commands wait for <see cref="StartGathered"/>.</summary>
+    public bool HasGathered => _gathered.Count > 0;
+
     /// <returns>False if the command should run at once.</returns>
     public bool TryQueue(BatchMember member)
     {
-        if (ContentionOf(member).Ahead(member.Wanted) is not { } ahead)
-            return false;
+        if (ContentionOf(member).Ahead(member) is not { } ahead)
+            return TryGather(member);
         (ahead.Queue ??= []).Enqueue(member);
         Queued++;
         return true;
+    }
+
+    /// <summary>Starts the wide commands of this turn. Those with the same first stream share a batch.</summary>
+    public void StartGathered()
+    {
+        foreach (var (_, group) in _gathered)
+            _ready.Enqueue(group);
+        _gathered.Clear();
     }
 
     /// <summary>Has commands run as soon as possible, in as few batches as the limits allow.</summary>
@@ -108,6 +120,15 @@ internal sealed class BatchScheduler(PartitionContext context)
 
     /// <summary>A partition has responded.</summary>
     public void Heard(PartitionId partition) => _silent.Remove(partition);
+
+    /// <summary>Messages leave at the end of a turn, so waiting for it costs a command nothing.</summary>
+    private bool TryGather(BatchMember member)
+    {
+        if (!member.IsWide || _silent.Count > 0)
+            return false;
+        (CollectionsMarshal.GetValueRefOrAddDefault(_gathered, member.Wanted[0].Stream.Value, out _) ??= []).Enqueue(member);
+        return true;
+    }
 
     private Contention ContentionOf(BatchMember member) => _silent.Count > 0 && NeedsSilent(member) ? _stalled : _running;
 

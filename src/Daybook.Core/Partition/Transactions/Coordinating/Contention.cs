@@ -10,15 +10,17 @@ internal sealed class Contention(int threshold)
     private readonly Dictionary<string, Demand> _streams = [];
 
     /// <summary>The batch that a new command should queue behind; null if none of its streams is contended.</summary>
-    public TransactionBatch? Ahead(Target[] targets)
+    public TransactionBatch? Ahead(BatchMember member)
     {
         Demand highest = default;
-        foreach (var target in targets)
+        foreach (var target in member.Wanted)
         {
             if (_streams.TryGetValue(target.Stream.Value, out var demand) && demand.Ahead is not null && demand.Commands > highest.Commands)
                 highest = demand;
         }
-        return highest.Commands >= threshold ? highest.Ahead : null;
+        return highest.Commands >= threshold || (highest.Ahead is { } ahead && member.IsWide && ahead.Members[0].IsWide)
+            ? highest.Ahead
+            : null;
     }
 
     public void Add(TransactionBatch batch)

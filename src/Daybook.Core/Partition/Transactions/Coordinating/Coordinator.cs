@@ -47,6 +47,12 @@ internal sealed class Coordinator
     /// <summary>The batches that commands are queued behind.</summary>
     public IEnumerable<TransactionBatch> Queues => _active.All.Where(batch => batch.Queue is not null);
 
+    /// <inheritdoc cref="BatchScheduler.HasGathered"/>
+    public bool HasGathered => _scheduler.HasGathered;
+
+    /// <inheritdoc cref="BatchScheduler.StartGathered"/>
+    public void StartGathered() => _scheduler.StartGathered();
+
     /// <summary>Sends again what was decided and not yet resolved everywhere.</summary>
     public void Start() => _committed.Resend(static (_, _) => true);
 
@@ -118,14 +124,14 @@ internal sealed class Coordinator
             _committed.SendOutcome(message.Transaction, message.From);
             return;
         }
-        if (batch.IsLocked || batch.Locking.Partition != message.From)
+        if (!batch.AwaitsGrant(message.From))
             return;
         _resender.Responded(message.From, batch.Id);
         if (message.Error is not null)
             _ending.Refused(batch, message.From, message.Error);
         else if (message.Targets.Length == 0)
             _ending.Restart(batch);
-        else if (message.Targets.Length == batch.Locking.Targets.Length) // else it is late, and has the streams that it had before
+        else if (message.Targets.Length == batch.PartIn(message.From).Targets.Length) // else it is from before a widening
             Granted(batch, message);
     }
 
@@ -204,8 +210,10 @@ internal sealed class Coordinator
 
     private void Granted(TransactionBatch batch, GrantMessage? grant)
     {
+        var isNext = grant is null || grant.From == batch.Locking.Partition;
         batch.Granted(grant);
-        LockNext(batch);
+        if (isNext)
+            LockNext(batch);
     }
 
     private void LockNext(TransactionBatch batch)
@@ -217,8 +225,10 @@ internal sealed class Coordinator
         }
         ref var part = ref batch.Locking;
         part.IsAsked = true;
+        if (part.Partition != _context.Id && batch.IsWidened)
+            return; // all were asked at once
         if (part.Partition != _context.Id)
-            SendLock(batch);
+            SendLocks(batch);
         else if (batch.IsWidened && !_locks.TryWiden(batch, part.Targets, out _))
             _ending.Restart(batch);
         else if (_locks.Acquire(batch))
@@ -236,7 +246,7 @@ internal sealed class Coordinator
     }
 
     /// <summary>Takes the further streams that the members need, then decides once more. It waits for none of them, so that no cycle
-    /// of waits can form (invariant T10).</summary>
+    /// of waits can form (invariant T10), and all partitions can be asked at once.</summary>
     private void Widen(TransactionBatch batch, Target[] streams)
     {
         if (batch.Members is [{ Request.MustRestart: true }])
@@ -245,6 +255,7 @@ internal sealed class Coordinator
             return;
         }
         batch.Widen(TransactionPart.Split(streams, _context.Map, []));
+        SendLocks(batch);
         LockNext(batch);
     }
 
@@ -280,12 +291,20 @@ internal sealed class Coordinator
     {
         if (batch.IsLocked)
             SendPrepares(batch);
-        else if (batch.Awaited != _context.Id)
-            SendLock(batch);
+        else
+            SendLocks(batch);
     }
 
-    private void SendLock(TransactionBatch batch) =>
-        _context.Outbox.Send(new LockMessage(batch.Id, batch.Locking.Partition, batch.Locking.Targets) { IsWider = batch.IsWidened });
+    private void SendLocks(TransactionBatch batch)
+    {
+        foreach (ref var part in batch.IsWidened ? batch.Parts : new Span<TransactionPart>(ref batch.Locking))
+        {
+            if (part.IsLocked || part.Partition == _context.Id)
+                continue;
+            part.IsAsked = true;
+            _context.Outbox.Send(new LockMessage(batch.Id, part.Partition, part.Targets) { IsWider = batch.IsWidened });
+        }
+    }
 
     private void SendPrepares(TransactionBatch batch)
     {

@@ -106,12 +106,17 @@ internal sealed class TransactionBatch : Branch
         (_parts, _locking, Widenings) = (wider, 0, Widenings + 1);
     }
 
-    /// <summary>Marks the current part as locked.</summary>
+    /// <summary>Whether it has asked a partition for locks, and not got them yet.</summary>
+    public bool AwaitsGrant(PartitionId from) =>
+        TransactionPart.PlaceOf(from, _parts) is var place and >= 0 && _parts[place] is { IsAsked: true, IsLocked: false };
+
+    /// <summary>Marks a part as locked.</summary>
     /// <param name="grant">What the participant answered; null for the coordinator's own streams.</param>
     public void Granted(GrantMessage? grant)
     {
         Resends.Reset();
-        (Locking.Grant, Locking.IsLocked) = (grant, true);
+        ref var part = ref _parts[grant is null ? _locking : TransactionPart.PlaceOf(grant.From, _parts)];
+        (part.Grant, part.IsLocked) = (grant, true);
     }
 
     /// <summary>Its part in a partition that it has streams in.</summary>
