@@ -70,7 +70,7 @@ internal static class Carts
             return cart;
         }
 
-        public static void Apply(Queued cart, Added e) => cart.Waiting.Peek().Add(e.Count);
+        public static void Apply(Added e, Queued cart) => cart.Waiting.Peek().Add(e.Count);
     }
 
     internal sealed record Immutable(int Count)

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
