@@ -69,7 +69,8 @@ public sealed class LookupTests
                         ? new Outcome.Rejected(id, $"{second.Value.Value} of {page.TotalCount}", null) : await n(o);
             }
             """);
-        await using var book = await new DaybookBuilder().UseMemory().AddPlugins(folder.Root).OpenAsync();
+        await using var book = await new DaybookBuilder().UseMemory()
+            .AddPlugins(folder.Root, options => options.SharedAssemblies.Add("Daybook.Core")).OpenAsync();
         await book.SendAsync("Visit");
         await book.Projections.WaitForAsync("rows", Assert.IsType<Outcome.Accepted>(await book.SendAsync("Visit")).Position);
 
