@@ -1,5 +1,3 @@
-using Daybook.Projections;
-
 namespace Daybook.Plugins.Tests;
 
 public sealed class LookupTests
