@@ -1,6 +1,7 @@
 namespace Daybook.Benchmarks.OrderEntry;
 
 /// <summary>The commands that fill a book.</summary>
+[DaybookHandler]
 internal static class InitialRows
 {
     public static WarehouseOpened Handle(Put<int, WarehouseOpened> c, Warehouse? key) => c.Event;

@@ -3,6 +3,7 @@ using Daybook.Benchmarks.Measuring;
 namespace Daybook.Benchmarks.Scenarios;
 
 /// <summary>The same commands on a record and on a mutable class, in alternating rounds.</summary>
+[DaybookHandler]
 internal sealed class MutableScenario : IScenario
 {
     public static Changed Handle(FillPurse c, Purse? purse) => new(c.Amount);
