@@ -50,6 +50,22 @@ public sealed class ToolStatusTests
         Assert.Equal("No subscriptions found.", (await ToolAsync("subscriptions", "list", "--book", folder.Path)).Output.Trim());
     }
 
+    [Fact]
+    public async Task Subscription_with_a_parked_event_fails_the_list_until_it_is_retired_through_the_node()
+    {
+        await using var shop = await RunningShop.StartWithOperatorAsync();
+        await shop.SendAsync(new Order("ink", 1));
+        await foreach (var next in shop.Book.Streams.SubscribeAsync("exports").Take(1))
+            next.Park("It is poison.");
+        string[] node = ["--book", $"{shop.Address}"];
+
+        Assert.Equal(2, (await ToolAsync(["subscriptions", "retire", "exports", .. node])).Code);
+        var (code, output) = await ToolAsync(["subscriptions", "list", .. node]);
+        Assert.Equal((1, true), (code, output.Contains("has parked events", StringComparison.Ordinal)));
+        Assert.Equal(0, (await ToolAsync(["subscriptions", "retire", "exports", "--token", "ada", .. node])).Code);
+        Assert.Equal(0, (await ToolAsync(["subscriptions", "list", .. node])).Code);
+    }
+
     [Reaction("mail")]
     private sealed class Mail : IReaction
     {

@@ -55,5 +55,18 @@ public sealed class SurfaceTests
             $"These files use {type}. Add what they need to StoredBook, StoredJournal or JournalRecord.");
     }
 
+    [Fact]
+    public void Operations_and_features_find_consumers_only_through_the_registry()
+    {
+        string[] folders = ["Core/Operations", "Core/Features/Optional", "Cli", "Dashboard"];
+        const string Direct = @"\.(List|Read)Subscriptions?Async|\.Progress\.(List|Read|Retire)Async";
+
+        Assert.Matches(Direct, Repository.Read("src/Daybook.Core/Book/Host/ConsumerRegistry.cs"));
+        Repository.ExpectNone(
+            folders.SelectMany(folder => Repository.Files($"src/Daybook.{folder}", ".cs"))
+                .Where(file => Regex.IsMatch(Repository.Read(file), $@"{Direct}|rojections\.Status\b")),
+            "Ask ConsumerRegistry, so that no kind of consumer is left out.");
+    }
+
     private static string Describe(IGrouping<Type, string> users) => $"{users.Key.Name}: {string.Join(", ", users)}";
 }

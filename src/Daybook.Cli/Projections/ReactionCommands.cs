@@ -33,7 +33,7 @@ internal static class ReactionCommands
         retire.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
-            await book.Stored.RetireReactionAsync(words.GetRequiredValue(name), token).ConfigureAwait(false);
+            await ConsumerRegistry.Of(book.Stored).RetireReactionAsync(words.GetRequiredValue(name), token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync($"'{words.GetRequiredValue(name)}' is retired.")
                 .ConfigureAwait(false);
         });

@@ -1,7 +1,6 @@
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Upgrade;
-using Daybook.Projections;
 
 namespace Daybook;
 
@@ -78,27 +77,27 @@ public sealed class BookAdmin
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
-        var reaction = new ProjectionId(ProgressRecords.WithPrefix(name), 1);
-        if (hosted.Runs(reaction))
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"{reaction.Label} is registered in this program. Remove it from the application before you retire it.");
-        await hosted.RecordProgressAsync(cancellationToken).ConfigureAwait(false); // a late write for a removed plugin would undo it
-        await hosted.Storage.RetireReactionAsync(name, cancellationToken).ConfigureAwait(false);
+        await hosted.Consumers.RetireReactionAsync(name, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
     /// Deletes a named subscription that is no longer used, with its position and its parked events. If the name is used again later, it
     /// starts as a new subscription. After a subscriber has crashed, the call takes ten seconds.
     /// </summary>
-    /// <param name="name">The name, as <c>daybook subscriptions list</c> shows it.</param>
+    /// <param name="name">The name, as <c>daybook subscriptions list</c> shows it; in a tenant's scope, as its subscribers pass
+    /// it.</param>
     /// <param name="cancellationToken">Cancels the call. It is safe to call again.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a subscriber is running, or this process is a client
     /// of silos. <see cref="ErrorCode.UnknownType"/>: the book has no such subscription.</exception>
     public async ValueTask RetireSubscriptionAsync(string name, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        var hosted = await HostedStorage.OfAsync(Book, cancellationToken).ConfigureAwait(false);
-        await StoredSubscription.RetireAsync(hosted.Storage, name, hosted.Scheduler, hosted.Time, cancellationToken).ConfigureAwait(false);
+        var host = (Book as TenantBook)?.Host ?? ITenantHost.Behind(Book);
+        var scope = (Book as TenantBook)?.Scope ?? host?.Ambient.Scope ?? default;
+        using var outside = host?.Ambient.Enter(scope: default);
+        var hosted = await HostedStorage.OfAsync(host as IDaybook ?? Book, cancellationToken).ConfigureAwait(false);
+        await hosted.Consumers.RetireSubscriptionAsync(scope.IsNone ? name : scope.SubscriptionPrefix + name, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>

@@ -139,6 +139,10 @@ internal abstract partial class BookOperations : IAsyncDisposable
     /// <inheritdoc cref="BookAdmin.FinalizeUpgradeAsync"/>
     public virtual Task FinalizeUpgradeAsync(CancellationToken cancellationToken) => ActAsync("finalize", [], cancellationToken);
 
+    /// <inheritdoc cref="BookAdmin.RetireSubscriptionAsync"/>
+    public virtual Task RetireSubscriptionAsync(string name, CancellationToken cancellationToken) =>
+        ActAsync("retire-subscription", new() { ["subscription"] = name }, cancellationToken);
+
     public abstract ValueTask DisposeAsync();
 
     /// <returns>The node's note, if the action has not done all that was asked.</returns>

@@ -44,6 +44,7 @@ internal static class Catalog
     {
         OwnerQueries.Register(StatusQuery.Number, StatusQuery.Read);
         OwnerQueries.Register(JobsQuery.Number, JobsQuery.Read);
+        OwnerQueries.Register(SubscriptionsQuery.Number, SubscriptionsQuery.Read);
         OwnerQueries.Register(SettledQuery.Number, SettledQuery.Read);
         OwnerQueries.Register(AcceptQuery.Number, AcceptQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -135,6 +136,16 @@ internal sealed partial class HostedOperations(IServiceProvider services, string
     {
         await RecordAsync(new OperatorAction(user, "finalize"), cancellationToken).ConfigureAwait(false);
         await _book.Admin.FinalizeUpgradeAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="BookAdmin.RetireSubscriptionAsync"/>
+    public async Task RetireSubscriptionAsync(string user, string name, CancellationToken cancellationToken)
+    {
+        if (string.IsNullOrEmpty(name))
+            throw new DaybookException(ErrorCode.InvalidArgument, "Specify the subscription to retire.");
+        var action = new OperatorAction(user, "retire") { Projection = ProgressRecords.OfSubscription(name) };
+        await RecordAsync(action, cancellationToken).ConfigureAwait(false);
+        await _book.Admin.RetireSubscriptionAsync(name, cancellationToken).ConfigureAwait(false);
     }
 
     public void Dispose() => _book.Dispose();

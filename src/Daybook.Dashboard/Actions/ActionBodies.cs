@@ -53,6 +53,9 @@ internal sealed record Letter(string Reaction, string Stream, long Version);
 /// <param name="Tenant">Its name.</param>
 internal sealed record TenantChange(string Tenant);
 
+/// <summary>Which named subscription is to be deleted.</summary>
+internal sealed record Retirement(string Subscription);
+
 /// <summary>A request to finalize an upgrade. It has no arguments.</summary>
 internal sealed record Finalization;
 
@@ -71,6 +74,7 @@ internal sealed record ActionResult(string? Note = null);
 [JsonSerializable(typeof(Settlement))]
 [JsonSerializable(typeof(Letter))]
 [JsonSerializable(typeof(TenantChange))]
+[JsonSerializable(typeof(Retirement))]
 [JsonSerializable(typeof(Finalization))]
 [JsonSerializable(typeof(ActionResult))]
 internal sealed partial class ActionJson : JsonSerializerContext;

@@ -1,6 +1,7 @@
 using System.Text;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 
@@ -83,6 +84,10 @@ public sealed class LevelFiveBytesTests
             [$"29 0301{Id}0501", $"30 03{Id}05", "31 03020900000000000000", "32 0301610204060108", "33 03016101020900000000000000"],
             requests.Select(request => $"{(int)request.Kind} {HexOf(request.Write)}"));
     }
+
+    [Fact]
+    public void Requests_of_readers_and_operators_keep_their_bytes() => Assert.Equal(("last.removal", 119, "03020507"),
+        (ISubscriptionRecords.LastRemoval, (int)SubscriptionsQuery.Number, HexOf(new SubscriptionsQuery(new(3), [5, 7]).Write)));
 
     private static string HexOf(Action<RecordEncoder> write)
     {

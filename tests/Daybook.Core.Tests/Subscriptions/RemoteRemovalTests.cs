@@ -1,33 +1,86 @@
+using Daybook.Core.Model;
+
 namespace Daybook.Core.Tests.Subscriptions;
 
-/// <summary>Readers in a process that does not learn of removals.</summary>
+/// <summary>Readers in a process that neither orders a removal nor carries it out.</summary>
 public sealed class RemoteRemovalTests
 {
-    [Theory, InlineData(true), InlineData(false)]
-    public void Slow_reader_gets_a_deleted_tenant_for_seconds_at_most_and_all_else_once(bool isNamed) => SharedBook.Run(async shared =>
+    private static readonly EventFilter s_filter = new() { Category = "log" };
+
+    [Theory]
+    [InlineData("named", false), InlineData("all", false), InlineData("endless", false), InlineData("transactions", false)]
+    [InlineData("named", true), InlineData("all", true), InlineData("endless", true), InlineData("transactions", true)]
+    public void Reader_gets_nothing_of_a_tenant_after_its_deletion_and_all_else_once(string way, bool isClient) => Run(async shared =>
+    {
+        await using var standby = shared.StandBy().Book;
+        var (others, deletion) = (new HashSet<Position>(), default(Task));
+
+        await foreach (var recorded in Read(way, isClient ? ClientOf(shared.Owner) : standby.Streams))
+        {
+            deletion ??= shared.Owner.Admin.DeleteTenantAsync("north").AsTask();
+            Assert.True(recorded.Metadata.Tenant is null ? others.Add(recorded.Position) : !deletion.IsCompleted);
+            if (others.Count == 30)
+                break;
+            await Task.WhenAny(deletion, shared.WaitAsync(shared.Random.NextDouble() / 2));
+        }
+
+        Assert.Equal((30, true), (others.Count, deletion!.IsCompletedSuccessfully));
+    });
+
+    [Fact]
+    public void Reader_that_cannot_reach_the_coordinator_waits_instead_of_delivering() => Run(async shared =>
+    {
+        var (standby, records) = shared.StandBy();
+        await using var disposing = standby;
+        await using var events = Read("endless", standby.Streams).Skip(20).GetAsyncEnumerator();
+        await events.MoveNextAsync();
+        Assert.Equal("north", events.Current.Metadata.Tenant);
+        records.BeforeRead = () => throw new DaybookException(ErrorCode.Unavailable, "The coordinator is down.");
+
+        await shared.Owner.Admin.DeleteTenantAsync("north");
+        var next = events.MoveNextAsync().AsTask();
+        await shared.WaitAsync(100);
+
+        Assert.False(next.IsCompleted);
+        records.BeforeRead = () => shared.WaitAsync(3);
+        Assert.True(await next);
+        Assert.Null(events.Current.Metadata.Tenant);
+    });
+
+    [Fact]
+    public void Readers_of_a_process_share_their_checks() => Run(async shared =>
+    {
+        var ((standby, records), reads) = (shared.StandBy(), 0);
+        await using var disposing = standby;
+        var readers = Enumerable.Range(0, 20).Select(_ => Read("all", standby.Streams).GetAsyncEnumerator()).ToList();
+        await Task.WhenAll(readers.Select(each => each.MoveNextAsync().AsTask()));
+        await shared.WaitAsync(10);
+        records.BeforeRead = () => Task.FromResult(reads++);
+
+        await Task.WhenAll(readers.Select(each => each.MoveNextAsync().AsTask()));
+
+        Assert.InRange(reads, 1, 3);
+        await Task.WhenAll(readers.Select(each => each.DisposeAsync().AsTask()));
+    });
+
+    private static void Run(Func<SharedBook, Task> test) => SharedBook.Run(async shared =>
     {
         await shared.FillAsync(10);
         for (var i = 0; i < 100; i++)
             await shared.Owner.ForTenant("north").Streams.AppendAsync(new StreamId($"log/{i}"), ExpectedVersion.Any,
                 new[] { new EventData("noted", "{}"u8.ToArray()) }, CommandId.From("north", $"{i}"));
         await shared.FillAsync(20);
-        await using var standby = shared.StandBy().Book;
-        var (filter, others, late, deletion) = (new EventFilter { Category = "log" }, new HashSet<Position>(), 0, default(Task));
+        await test(shared);
+    }, seeds: 3, isCluster: true);
 
-        await foreach (var recorded in isNamed ? standby.Streams.SubscribeAsync("mails", filter).Select(next => next.Recorded)
-            : standby.Streams.ReadAllAsync(null, filter).Select(next => next.Recorded))
-        {
-            deletion ??= shared.Owner.Admin.DeleteTenantAsync("north").AsTask();
-            if (recorded.Metadata.Tenant is null)
-                Assert.True(others.Add(recorded.Position));
-            else if (deletion.IsCompleted)
-                late++;
-            if (others.Count == 30)
-                break;
-            await shared.WaitAsync(1);
-        }
+    private static IEventStore ClientOf(Book book) => BookClient.Remote(new(book.Client.Models.Now, new InjectedObjects(null)),
+        book.Node.Book, new LoopbackNetwork(book.Node), new(), book.Options, book.Scheduler, book.Time, null).Streams;
 
-        Assert.Equal((30, true), (others.Count, deletion!.IsCompletedSuccessfully));
-        Assert.InRange(late, 0, 5 + SharedBook.Partitions);
-    }, seeds: 2);
+    private static IAsyncEnumerable<RecordedEvent> Read(string way, IEventStore streams) => way switch
+    {
+        "named" => streams.SubscribeAsync("mails", s_filter).Select(next => next.Recorded),
+        "all" => streams.ReadAllAsync(null, s_filter).Select(next => next.Recorded),
+        "endless" => streams.SubscribeAsync(filter: s_filter).Select(next => next.Recorded),
+        _ => streams.ReadTransactionsAsync(filter: s_filter).Select(next => next.Events[0].Recorded),
+    };
 }

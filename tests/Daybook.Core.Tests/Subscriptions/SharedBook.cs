@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Journals;
 using Daybook.Core.Tests.Reading;
 using Daybook.Memory;
@@ -25,6 +26,9 @@ internal sealed class SharedBook
     /// <summary>Whether books that open from now on cannot read entries, for as long as it stays set.</summary>
     public bool FailsReads { get; set; }
 
+    /// <summary>Whether the store does not appear to be local.</summary>
+    public bool IsCluster { get; init; }
+
     public TimeProvider Time => _scheduler.Time;
 
     public Random Random { get; }
@@ -33,11 +37,11 @@ internal sealed class SharedBook
     public Book Owner { get; private set; } = null!;
 
     /// <summary>Runs a test under some seeds.</summary>
-    public static void Run(Func<SharedBook, Task> test, int seeds = 10)
+    public static void Run(Func<SharedBook, Task> test, int seeds = 10, bool isCluster = false)
     {
         for (var seed = 0; seed < seeds; seed++)
         {
-            var shared = new SharedBook(seed);
+            var shared = new SharedBook(seed) { IsCluster = isCluster };
             shared._scheduler.Run(async () =>
             {
                 await using (shared.Owner = await shared.Builder(shared._coordinator).OpenAsync(time: shared.Time))
@@ -79,7 +83,8 @@ internal sealed class SharedBook
     }
 
     private DaybookBuilder Builder(ICoordinator coordinator) => new DaybookBuilder().UseScheduler(_scheduler)
-        .UseLedgers(_ => new(!FailsReads ? _ledgers : new FaultyLedgerStore(_ledgers, _scheduler)
+        .UseLedgers(_ => new(IsCluster ? new ForwardingLedgers(_ledgers)
+            : !FailsReads ? _ledgers : new FaultyLedgerStore(_ledgers, _scheduler)
         {
             ThrowFromReads = _ => FailsReads ? new DaybookException(ErrorCode.Unavailable, "The store is away.") : null,
         }))

@@ -71,7 +71,7 @@ public sealed class SharingTests
         await shared.FillAsync(100);
         await shared.UntilAsync(() => handled.Count == 100, "every event was handled");
         await shared.WaitAsync(2); // and saved
-        records.BeforeRead = () => throw new DaybookException(ErrorCode.Unavailable, "The process is cut off.");
+        records.BeforeUpdate = _ => throw new DaybookException(ErrorCode.Unavailable, "The process is cut off.");
         await shared.FillAsync(20);
         await shared.UntilAsync(() => handled.Count == 120, "the dying one handled its last");
         await shared.WaitAsync(10);

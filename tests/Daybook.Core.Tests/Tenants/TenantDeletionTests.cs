@@ -109,7 +109,7 @@ public sealed class TenantDeletionTests
         for (; (await club.Book.Admin.GetTenantAsync("north")).State != TenantState.Deleted && interruptions < 100; interruptions++)
         {
             await club.ReopenAsync();
-            await club.PassAsync(TimeSpan.FromMilliseconds(2 * interruptions));
+            await club.PassAsync(TimeSpan.FromMilliseconds((interruptions < 40 ? 2 : 40) * interruptions)); // it waits 1 s for readers
         }
 
         Assert.InRange(interruptions, 3, 99);

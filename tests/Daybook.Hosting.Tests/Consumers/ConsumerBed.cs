@@ -108,7 +108,7 @@ internal sealed class ConsumerBed(Subject subject, Action<DaybookBuilder>? confi
         builder.AddDaybook(book =>
         {
             book.UseEmbedded(_folder.Path).AddHandlers(typeof(NoteHandlers));
-            book.Configure(options => (options.Partitions, options.HandlerTimeout) = (1, 5 * Wait.Limit));
+            book.Configure(options => (options.Partitions, options.HandlerTimeout) = (subject.Partitions, 5 * Wait.Limit));
             subject.Add?.Invoke(book, Witness);
             configure?.Invoke(book);
         });

@@ -66,12 +66,29 @@ public sealed class ConsumerContractTests
         await (holds ? Task.CompletedTask : bed.SeenAsync("new"));
     }
 
+    [Fact]
+    public async Task Failed_timer_does_not_hold_up_the_expiry_of_other_events()
+    {
+        await using var bed = await ConsumerBed.StartAsync("timers", book => book.WithRetention(r => r.Category<Note>(Retention.Last(1))));
+        await bed.WriteAsync(Witness.Poison);
+        await Wait.UntilAsync(() => bed.Book.Projections.Status.Any(status => status.ParkedAt is not null), "it parked");
+        foreach (var text in (string[])["old", "new"])
+            await bed.Book.SendAsync(new Write("b", text, 0, Rings: false), new CommandId(Guid.NewGuid()));
+        await bed.RestartAsync();
+
+        await bed.Book.Expiry!.WorkAsync(rests: false, default);
+
+        Assert.False(await bed.Book.Streams.ReadAllAsync().AnyAsync(next => next.Deserialize() is Written { Text: "old" }));
+        await bed.RestartAsync();
+        await Wait.UntilAsync(() => bed.Book.Projections.Status.Any(status => status.ParkedAt is not null), "the timer was still there");
+    }
+
     [Theory, MemberData(nameof(RegisteredWithCode))]
     public async Task Poison_event_is_reported_and_stops_it_only_if_that_is_declared(string subject)
     {
         await using var bed = await ConsumerBed.StartAsync(subject);
         var poison = await bed.WriteAsync(Witness.Poison);
-        await bed.WriteAsync("after", note: "b");
+        await bed.WriteAsync("after", note: bed.Subject.Partitions > 1 ? "a" : "b");
         if (!bed.Subject.Kind.Has(ConsumerTraits.StopsAtPoison))
             await bed.SeenAsync("after");
         else

@@ -66,13 +66,16 @@ internal sealed class NoteRows(Witness witness) : IRelationalProjection
 }
 
 [Reaction(Subject.Own, Start = ReactionStart.Beginning)]
-internal sealed class NoteReaction(Witness witness) : IReaction
+internal class NoteReaction(Witness witness) : IReaction
 {
     public bool Concerns(ProjectedEvent projected) => projected.Body is Written;
 
     public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
         new(witness.SeeAsync(context.Event, cancellationToken));
 }
+
+[Reaction(Subject.Own, Start = ReactionStart.Beginning, InOrder = true)]
+internal sealed class OrderedReaction(Witness witness) : NoteReaction(witness);
 
 internal sealed class NoteOutlet(Witness witness) : Outlet(projected => projected.Body as Written)
 {

@@ -1,6 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using Daybook.Core.Consumers;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Logging;
 using Xunit.Abstractions;
 
 namespace Daybook.Hosting.Tests.Consumers;
@@ -9,6 +13,8 @@ namespace Daybook.Hosting.Tests.Consumers;
 [CollectionDefinition(nameof(StalledReaderTests), DisableParallelization = true), Collection(nameof(StalledReaderTests))]
 public sealed class StalledReaderTests(ITestOutputHelper output)
 {
+    private const int Streams = 2000;
+
     private static readonly Subject s_none = new(ConsumerKind.Reader, null, null);
 
     [Fact, Integration]
@@ -45,16 +51,33 @@ public sealed class StalledReaderTests(ITestOutputHelper output)
         Assert.Equal(HttpStatusCode.OK, later.StatusCode);
     }
 
+    [Fact, Integration]
+    public async Task Stream_that_resumes_before_expired_events_skips_them()
+    {
+        await using var bed = await ConsumerBed.StartAsync("http", book => book.WithRetention(r => r.Category<Note>(Retention.Last(1))));
+        foreach (var text in (string[])["before", Witness.Hold, "new"])
+            await bed.WriteAsync(text);
+        await bed.HeldAsync();
+        await bed.RestartAsync();
+        await bed.Book.Expiry!.WorkAsync(rests: false, default);
+
+        await bed.RestartAsync();
+
+        await bed.SeenAsync("new");
+        Assert.Equal(["before", "new"], bed.Seen);
+    }
+
     [Fact, Soak]
     public async Task Heap_stays_within_the_budget_with_2000_stalled_streams_and_200_subscriptions_that_catch_up()
     {
-        const long Budget = 128 << 20, KestrelEach = 96 << 10; // its response buffer of 64 KiB, and the connection
+        const long Budget = 128 << 20;
+        var kestrel = await MeasureKestrelAsync();
         await using var bed = await new ConsumerBed(s_none, book => book.Configure(o => (o.Partitions, o.MemoryBudget) = (8, Budget)))
             .RestartAsync();
         for (var round = 0; round < 16; round++)
             await bed.WriteManyAsync(500, "large", padding: 2000);
         var (before, clients, got) = (GC.GetTotalMemory(true), new List<Socket>(), new int[200]);
-        while (clients.Count < 2000)
+        while (clients.Count < Streams)
             clients.AddRange((await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => TryStallAsync(bed.Events)))).OfType<Socket>());
         await Wait.UntilAsync(() => BytesOf(bed, "event-streams") == 0, "all streams had stalled");
         var stalled = GC.GetTotalMemory(true);
@@ -71,7 +94,41 @@ public sealed class StalledReaderTests(ITestOutputHelper output)
         await bed.StopConsumerAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => reading);
         output.WriteLine($"Heap: {before >> 20} MiB before, {stalled >> 20} with streams, {heap >> 20} with subscriptions too");
-        Assert.InRange(heap, 0, Budget + (64 << 20) + (clients.Count * KestrelEach));
+        output.WriteLine($"Kestrel alone: {kestrel >> 20} MiB");
+        Assert.InRange(heap - kestrel, 0, Budget + (64 << 20));
+        Assert.InRange((stalled - before - kestrel) / clients.Count, long.MinValue, 24 << 10);
+    }
+
+    /// <summary>What as many stalled responses add to the heap of a server without a book.</summary>
+    private static async Task<long> MeasureKestrelAsync()
+    {
+        var (builder, clients, chunk) = (WebApplication.CreateSlimBuilder(), new List<Socket>(), new byte[2200]);
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Logging.ClearProviders();
+        builder.WebHost.ConfigureKestrel(options => options.Limits.MinResponseDataRate = null);
+        await using var app = builder.Build();
+        var (blocked, writes, seen) = (0, 0, -1);
+        app.MapGet("/daybook/events", async context =>
+        {
+            context.Features.Get<IConnectionSocketFeature>()!.Socket.SendBufferSize = 4096;
+            for (; !context.RequestAborted.IsCancellationRequested; Interlocked.Increment(ref writes))
+            {
+                var writing = context.Response.Body.WriteAsync(chunk, context.RequestAborted);
+                Interlocked.Increment(ref blocked);
+                await writing;
+                Interlocked.Decrement(ref blocked);
+                await Task.Yield(); // after an abort, writes succeed at once, and the token needs a pool thread
+            }
+        });
+        await app.StartAsync();
+        var before = GC.GetTotalMemory(true);
+        while (clients.Count < Streams)
+            clients.Add((await TryStallAsync(new Uri(app.Urls.First())))!);
+        await Wait.UntilAsync(() => blocked == Streams && Interlocked.Exchange(ref seen, writes) == writes, "all responses had stalled");
+        var share = GC.GetTotalMemory(true) - before;
+        clients.ForEach(client => client.Dispose());
+        await app.StopAsync();
+        return share;
     }
 
     private static long BytesOf(ConsumerBed bed, string holder) => bed.Book.Engine.Plan.Account.Holder(holder).Bytes;

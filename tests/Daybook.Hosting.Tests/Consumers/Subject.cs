@@ -14,7 +14,7 @@ internal sealed record Subject(
 {
     public const string Own = "subject";
 
-    public static Dictionary<string, Subject> All { get; } = new()
+    public static Dictionary<string, Subject> All { get; } = WithOrdered(new()
     {
         ["documents"] = new(ConsumerKind.Projection, Own, (book, _) => book.AddProjection<NoteDocuments, Note>()),
         ["atomic"] = new(ConsumerKind.Projection, Own, (book, _) => book.AddProjection<AtomicDocuments, Note>()),
@@ -29,10 +29,21 @@ internal sealed record Subject(
         ["reader"] = new(ConsumerKind.Reader, null, null, ReadAsync),
         ["transactions"] = new(ConsumerKind.Reader, null, null, ReadTransactionsAsync),
         ["http"] = new(ConsumerKind.Reader, null, null, RequestAsync),
-    };
+        ["ordered reaction"] = new(ConsumerKind.Reaction, $"reaction:{Own}", (book, _) => book.AddReaction<OrderedReaction>()),
+    });
+
+    public int Partitions { get; init; } = 1;
 
     /// <summary>The events table runs none of the application's code, so nothing can hold it up or make it fail.</summary>
     public bool HasCode => Name != "events";
+
+    /// <summary>With several partitions, these merge the journals, which is other code.</summary>
+    private static Dictionary<string, Subject> WithOrdered(Dictionary<string, Subject> all)
+    {
+        foreach (var name in (string[])["documents", "relational", "reaction", "subscription", "reader"])
+            all[$"ordered {name}"] = all.GetValueOrDefault($"ordered {name}", all[name]) with { Partitions = 3 };
+        return all;
+    }
 
     private static async Task SubscribeAsync(ConsumerBed bed, CancellationToken stop)
     {

@@ -35,7 +35,7 @@ internal static class FilterAudit
             var expected = kept.SelectMany(selection.CountedIn).Where(selection.Has).Select(selection.Present)
                 .Where(each => each.Type != DataSubjectForgotten.Type || selection.Partitions.Contains(each.Position.Partition));
             var found = await book.Streams.ReadAllAsync(filter: filter).Select(each => each.Recorded).ToListAsync();
-            inspection.Expect(Subject, $"of {selection}", Describe(expected), Describe(found));
+            inspection.Expect(Subject, $"of {selection.Stored}", Describe(expected), Describe(found));
         }
         await CompareWithPlainScanAsync(inspection, kept, Scope.All[step % Scope.All.Count], s_plain[step % s_plain.Length]);
         await CompareTransactionsAsync(inspection, step % 2 == 0 ? "life.moved" : "life.measured");

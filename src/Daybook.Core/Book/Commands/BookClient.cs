@@ -70,8 +70,11 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var retries = new Retries(options.RequestTimeout, scheduler, time);
         var transactions = new TransactionReaders(
             feeds, () => new JournalSteps(partitions, partitions is LocalPartitionClient ? feeds as BookFeeds : null), retries, scheduler,
-            time);
-        var reader = new BookReader(feeds, models, retries, scheduler, time) { Journals = transactions.Source };
+            time)
+        {
+            Removals = new(models, partitions, retries, feeds.Closing, scheduler, time),
+        };
+        var reader = new BookReader(transactions, models);
         var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time)
         {
             IsObserved = observedAs is not null, Jobs = jobs,

@@ -88,11 +88,19 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{direction} is not a valid read direction. Read forwards or backwards.");
         var isAbsent = from is null;
-        await foreach (var recorded in partitions.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
+        for (var (session, isStale) = (reader.NewSession(), true); isStale;)
         {
-            isAbsent = false;
-            if (EngineEvents.IsShownInStream(recorded))
-                yield return recorded;
+            isStale = false;
+            session.Begin();
+            await foreach (var recorded in partitions.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
+            {
+                (isAbsent, from) = (false, recorded.Version);
+                isStale = !await session.MayDeliverAsync(cancellationToken).ConfigureAwait(false);
+                if (isStale)
+                    break;
+                if (EngineEvents.IsShownInStream(recorded))
+                    yield return recorded;
+            }
         }
         if (isAbsent && Misspelling.OfCategory(models.Now, stream.Value.Split('/')[0]) is { IsCertain: true } mistake)
             models.UnknownNames.Report(nameof(ReadAsync), mistake, mayFail: false); // the caller may be about to create the stream

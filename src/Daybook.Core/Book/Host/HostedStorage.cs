@@ -1,7 +1,6 @@
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
-using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using Daybook.Subjects;
@@ -23,6 +22,8 @@ internal sealed partial class HostedStorage : IAsyncDisposable
     private HostedStorage(Book book, StoredBook storage) => (_book, Storage) = (book, storage);
 
     public StoredBook Storage { get; }
+
+    public ConsumerRegistry Consumers => _book.Engine.Consumers;
 
     public CurrentLevel Level => _book.Level;
 
@@ -80,10 +81,6 @@ internal sealed partial class HostedStorage : IAsyncDisposable
         await Storage.TurnOnSideEffectsAsync(cancellationToken).ConfigureAwait(false);
         _book.Running.Progress.Switch.NoteTurnedOn();
     }
-
-    /// <summary>Whether the program or one of its plugins has registered a reaction.</summary>
-    public bool Runs(ProjectionId reaction) =>
-        _book.ReadModels.Reactions.ContainsKey(reaction.Name) || _book.Projections.Registered.Contains(reaction);
 
     /// <summary>The checkpoints of reactions in a shared sink. Those of other processes are a few seconds ahead of the book.</summary>
     public async Task<IReadOnlyList<ReactionProgress>> ReactionsAsync() =>

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Projections;
 
 namespace Daybook;
@@ -21,7 +22,7 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
     public async ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
     {
         var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        await client.Replies.Projections.ForPositionAsync(projection, position, cancellationToken).ConfigureAwait(false);
+        await client.Replies.Projections.ForPositionAsync(Stored(projection, client), position, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask WaitForAsync(string projection, Outcome outcome, CancellationToken cancellationToken = default)
@@ -35,7 +36,8 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
         if (outcome is not Outcome.Accepted accepted)
             return;
         var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        await client.Replies.Projections.ForCommandAsync(projection, accepted, sinceRound: null, cancellationToken).ConfigureAwait(false);
+        await client.Replies.Projections.ForCommandAsync(Stored(projection, client), accepted, sinceRound: null, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     public ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default)
@@ -53,4 +55,10 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
 
     public ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default) =>
         Running.AcceptIncompleteAsync(projection, partition, cancellationToken);
+
+    /// <summary>Each tenant has its own subscriptions.</summary>
+    private static string Stored(string consumer, BookClient client) =>
+        ProgressRecords.SubscriptionOf(consumer) is { } name && client.Models.Ambient.Scope is { IsNone: false } scope
+            ? ProgressRecords.OfSubscription(scope.SubscriptionPrefix + name)
+            : consumer;
 }

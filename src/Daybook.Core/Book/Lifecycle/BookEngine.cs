@@ -43,16 +43,13 @@ internal sealed class BookEngine
             _readiness, _closing, time, plan.Logging));
         _atomic = new AtomicSource(options.Partitions);
         Projections = Parts.Own(
-            new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing)
-            {
-                OtherStatus = plan.Features.Status,
-            });
+            new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
         Services = NewServices(new HeadMemory(Plan.Memory, Plan.Scheduler));
         Leaks = new LeakSweeper(Storage, Services);
         Router = Parts.Own(new PartitionRouter(Services,
             (Action<PartitionOwner>)TellFeatures + Projections.Attach + Upgrade.Owned + Leaks.Owned));
         Parts.Own(plan.Features);
-        Projections.Registry = new ConsumerRegistry(this);
+        Projections.Registry = plan.Features.Services.Add(new RunningRegistry(this));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
@@ -94,7 +91,7 @@ internal sealed class BookEngine
 
     public BookProjections Projections { get; }
 
-    public ConsumerRegistry Consumers => Projections.Registry;
+    public RunningRegistry Consumers => Projections.Registry;
 
     public PartitionServices Services { get; }
 

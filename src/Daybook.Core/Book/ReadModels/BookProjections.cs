@@ -27,20 +27,16 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     public IReadOnlyList<ProjectionId> Registered => [.. _sets.SelectMany(set => set.Host?.Registered ?? [])];
 
-    public IReadOnlyList<ProjectionStatus> Status =>
-        [.. _sets.SelectMany(set => set.Host?.Status ?? []).Select(DeadLetters.Annotate), .. OtherStatus.SelectMany(rows => rows())];
+    public IReadOnlyList<ProjectionStatus> Status => Registry.Status;
 
     /// <summary>Set before the book starts.</summary>
     public LocalDeadLetters DeadLetters { get; set; } = null!;
 
     /// <inheritdoc cref="DeadLetters"/>
-    public ConsumerRegistry Registry { get; set; } = null!;
+    public RunningRegistry Registry { get; set; } = null!;
 
     /// <summary>Reaches the process that runs the atomic projections. Set before the book starts.</summary>
     public IPartitionClient Owners { get; set; } = null!;
-
-    /// <inheritdoc cref="FeatureParts.Status"/>
-    public required IReadOnlyList<Func<IEnumerable<ProjectionStatus>>> OtherStatus { get; init; }
 
     /// <summary>Why some read models cannot be read; null when all can.</summary>
     public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);
@@ -194,10 +190,6 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     /// <summary>Waits until the program's projections run on every partition that is owned now.</summary>
     public Task AttachedAsync() => own.AttachedAsync();
-
-    /// <summary>Waits until all sinks are open, so that <see cref="Registered"/> is complete.</summary>
-    public Task AllOpenedAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        Task.WhenAll(_sets.Select(set => set.OpenedAsync(partition, cancellationToken).AsTask()));
 
     /// <inheritdoc cref="ProjectionHost.SettleAsync"/>
     public ValueTask SettleAsync(string projection, Position last, CancellationToken cancellationToken) => IsAtomic(projection)

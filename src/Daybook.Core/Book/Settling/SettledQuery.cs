@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -43,8 +44,9 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
         }
         var last = new Position(Partition, await ResolveAllAsync(owner, cancellationToken).ConfigureAwait(false));
         var projections = (BookProjections)owner.Projections;
-        await projections.AllOpenedAsync(Partition, cancellationToken).ConfigureAwait(false);
-        var consumers = last.Offset.Value < 0 ? [] : projections.Registered;
+        var running = await projections.Registry.RunningAsync(ConsumerTraits.IsRegistered, Partition, cancellationToken)
+            .ConfigureAwait(false);
+        var consumers = last.Offset.Value < 0 ? [] : running;
         var behind = await Task.WhenAll(consumers.Select(id => WaitAsync(projections, id, last, cancellationToken))).ConfigureAwait(false);
         var pending = string.Join(' ', behind.OfType<string>());
         if (pending.Length == 0 && projections.Models.Opened().Reactions.OfType<TimerWriter>().FirstOrDefault() is { } timers

@@ -64,7 +64,6 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
         RunnerSetup SetupOf(ProjectionBuild run, bool readsAll, Func<CancellationToken, ValueTask> beforeClaim)
         {
             var guard = run.Feed is null ? GuardOf(run.Writer, readsAll ? Source!.Partitions : [Partition]) : null;
-            guard?.BeforeClaim = beforeClaim;
             var completeness = run.Feed is null ? CompletenessOf(run.Writer) : null;
             return new(run, Partition, context, random) { Guard = guard, Completeness = completeness, BeforeClaim = beforeClaim };
         }

@@ -125,7 +125,7 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
         {
             return Guard is null
                 ? await PerformAsync(step, stop).ConfigureAwait(false)
-                : await Guard.PerformAsync(step, PerformAsync, stop).ConfigureAwait(false);
+                : await Guard.PerformAsync(_setup, step, PerformAsync, stop).ConfigureAwait(false);
         }
         catch (Exception error)
         {

@@ -1,42 +1,39 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Core.Rpc;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Consumers;
 
 /// <summary>Reads the events of all streams, merged over the partitions.</summary>
-internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries retries, Scheduler scheduler, TimeProvider time)
+internal sealed class BookReader(TransactionReaders journals, CurrentModel models)
 {
     /// <summary>About the most records that all partitions together read ahead.</summary>
     private const int RecordsAhead = 65_536;
 
     public CurrentModel Models => models;
 
-    public ReadSession NewSession() => new(models, feeds, time);
+    private IFeedSource Feeds => journals.Feeds;
 
-    /// <inheritdoc cref="TransactionReaders.Source"/>
-    public required Func<IStepSource> Journals { private get; init; }
+    public ReadSession NewSession(bool isEndless = false) => new(journals.Removals, isEndless);
 
     /// <summary>Makes one reader's access to the bounds of the journals.</summary>
-    public IStepSource NewBounds() => new OutlastingSteps(Journals(), feeds.Closing);
+    public IStepSource NewBounds() => new OutlastingSteps(journals.Source(), Feeds.Closing);
 
     /// <summary>Checks a filter.</summary>
-    public EventSelection SelectionOf(EventFilter? filter) => new(filter, feeds.Map, models);
+    public EventSelection SelectionOf(EventFilter? filter) => new(filter, Feeds.Map, models);
 
     /// <summary>The position after the last event of each partition.</summary>
     public async ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken)
     {
         var all = SelectionOf(null);
-        var (book, opened) = (await feeds.BookAsync(cancellationToken).ConfigureAwait(false),
+        var (book, opened) = (await Feeds.BookAsync(cancellationToken).ConfigureAwait(false),
             await OpenAsync(all, null, cancellationToken).ConfigureAwait(false));
         return new BookPosition(book, Array.ConvertAll(opened, feed => new ReadPlace(feed.End)));
     }
 
     /// <summary>The offset after the last record of a partition.</summary>
     public async ValueTask<JournalOffset> EndOfAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        (await feeds.MeasureAsync(partition, default, null, cancellationToken).ConfigureAwait(false)).End;
+        (await Feeds.MeasureAsync(partition, default, null, cancellationToken).ConfigureAwait(false)).End;
 
     /// <summary>Reads from a position on.</summary>
     /// <param name="from">The position; null for the first event that is kept.</param>
@@ -47,15 +44,15 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await FilterNames.CheckAsync(this, filter, mayFail: true, cancellationToken).ConfigureAwait(false);
-        for (var (session, isStale) = (NewSession(), true); isStale;)
+        for (var (session, isStale) = (NewSession(isEndless), true); isStale;)
         {
             isStale = false;
-            await foreach (var batch in ReadBatchesAsync(from, filter, isEndless, session, cancellationToken).ConfigureAwait(false))
+            await foreach (var batch in ReadBatchesAsync(from, filter, session, cancellationToken).ConfigureAwait(false))
             {
                 BookEvent? last = null;
                 foreach (var found in batch.Events)
                 {
-                    isStale = !session.MayDeliver(found.Recorded.Position.Partition);
+                    isStale = !await session.MayDeliverAsync(cancellationToken).ConfigureAwait(false);
                     if (isStale)
                     {
                         from = last?.Checkpoint ?? found.Before;
@@ -70,8 +67,8 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
     }
 
     /// <summary>The same in batches, each of one partition; those without a wanted event are among them.</summary>
-    public async IAsyncEnumerable<EventBatch> ReadBatchesAsync(BookPosition? from, EventFilter? filter, bool isEndless,
-        ReadSession session, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<EventBatch> ReadBatchesAsync(
+        BookPosition? from, EventFilter? filter, ReadSession session, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         session.Begin();
         cancellationToken.ThrowIfCancellationRequested();
@@ -80,14 +77,15 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         var (ends, fromCut) = session.First ??= (opened.ToDictionary(feed => feed.Partition, feed => feed.End),
             [.. opened.Where(feed => feed.Start.Value > 0 && position.Places[feed.Partition.Value].Next == feed.Start)
                 .Select(feed => feed.Partition)]);
-        var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler, feeds.Memory)
+        var merged = new MergedFeeds(
+            Math.Clamp(RecordsAhead / opened.Length, 16, 512), journals.Retries, Feeds.Closing, journals.Scheduler, Feeds.Memory)
         {
-            Bounds = isEndless ? NewBounds() : Journals().WithoutDelays,
+            Bounds = session.IsEndless ? NewBounds() : journals.Source().WithoutDelays,
         };
         await using var disposing = merged.ConfigureAwait(false);
         foreach (var feed in opened)
-            merged.Add(feed, position.Places[feed.Partition.Value].Next, isEndless ? new(long.MaxValue) : ends[feed.Partition]);
-        while (await session.WaitAsync(merged.NextAsync(cancellationToken)).ConfigureAwait(false) is { } next)
+            merged.Add(feed, position.Places[feed.Partition.Value].Next, session.IsEndless ? new(long.MaxValue) : ends[feed.Partition]);
+        while (await merged.NextAsync(cancellationToken).ConfigureAwait(false) is { } next)
         {
             if (!fromCut.Contains(next.Partition))
                 CutCommits.RequireNone(next.Batch, next.Partition);
@@ -118,11 +116,11 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
     private async ValueTask<(BookPosition Position, MeasuredFeed[] Opened)> BeginAsync(BookPosition? from, EventSelection selection,
         CancellationToken cancellationToken)
     {
-        var book = await feeds.BookAsync(cancellationToken).ConfigureAwait(false);
-        if (from is not null && from.Book != book && await feeds.FormerAsync(cancellationToken).ConfigureAwait(false) is { } former
+        var book = await Feeds.BookAsync(cancellationToken).ConfigureAwait(false);
+        if (from is not null && from.Book != book && await Feeds.FormerAsync(cancellationToken).ConfigureAwait(false) is { } former
             && former.Book == from.Book)
             from = former.Find(selection.GroupIn(former.FormerMap()) is { } only ? FormerPositions.OnlyIn(from, only) : from, book);
-        PositionCheck.Book(from, book, feeds.Partitions);
+        PositionCheck.Book(from, book, Feeds.Partitions);
         var opened = await OpenAsync(selection, from, cancellationToken).ConfigureAwait(false);
         var position = from ?? Start(book, opened);
         foreach (var feed in opened)
@@ -131,13 +129,13 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
     }
 
     private Task<MeasuredFeed[]> OpenAsync(EventSelection selection, BookPosition? from, CancellationToken cancellationToken) =>
-        Task.WhenAll(selection.Partitions.Select(partition => retries.RunAsync(
-            _ => feeds.MeasureAsync(partition, from?.Places[partition.Value].Next ?? default, selection.Ranges, cancellationToken),
+        Task.WhenAll(selection.Partitions.Select(partition => journals.Retries.RunAsync(
+            _ => Feeds.MeasureAsync(partition, from?.Places[partition.Value].Next ?? default, selection.Ranges, cancellationToken),
             isEndless: false, cancellationToken).AsTask()));
 
     private BookPosition Start(Guid book, MeasuredFeed[] opened)
     {
-        var places = new ReadPlace[feeds.Partitions];
+        var places = new ReadPlace[Feeds.Partitions];
         foreach (var feed in opened)
             places[feed.Partition.Value] = new ReadPlace(feed.Start);
         return new BookPosition(book, places);

@@ -85,32 +85,17 @@ internal sealed class EventSelection
 
     /// <summary>Whether it can continue from where another filter has read to: it is the same but for its types, and selects each type of
     /// the other that the program does not ignore.</summary>
-    /// <param name="other">The other filter in words (<see cref="ToString"/>).</param>
-    public bool CanContinue(string other)
-    {
-        var (head, tail) = ($"{StreamsText}, types '", $"'{PartitionText}");
-        if (_types is null || other.Length < head.Length + tail.Length || !other.StartsWith(head, StringComparison.Ordinal)
-            || !other.EndsWith(tail, StringComparison.Ordinal))
-            return other == ToString();
-        return other == ToString()
-            || other[head.Length..^tail.Length].Split("', '")
-                .All(type => Expanded(_types).Contains(type) || _models.Now.Codec.IsIgnored(type));
-    }
+    /// <param name="other">The text of the other's <see cref="Stored"/>.</param>
+    public bool CanContinue(string other) => other == Stored.ToString()
+        || (_types is not null && StoredFilter.Parse(other)?.Types is { } types && other == (Stored with { Types = types }).ToString()
+            && types.All(type => Expanded(_types).Contains(type) || _models.Now.Codec.IsIgnored(type)));
 
-    /// <summary>In words that are the same for equal filters. Named subscriptions store them.</summary>
-    public override string ToString() =>
-        $"{StreamsText}{(_types is null ? "" : $", types '{string.Join("', '", _types.Order(StringComparer.Ordinal))}'")}{PartitionText}";
+    public StoredFilter Stored => new(_prefix, _scope.Tenant, _group?.Name, _types?.ToArray(), _only?.Value);
 
     /// <summary>What the names of a category's streams begin with.</summary>
     public static string Prefix(string category) => !string.IsNullOrEmpty(category) && !category.Contains('/', StringComparison.Ordinal)
         ? category + "/"
         : throw Bad($"'{category}' is not a valid category. A category is the part of a stream's name before the first '/'");
-
-    private string StreamsText =>
-        (_prefix is not null ? $"streams '{_prefix}…'" : _scope.IsNone ? "all streams" : $"streams of tenant '{_scope.Tenant}'")
-        + (_group is null ? "" : $" in group '{_group.Name}'");
-
-    private string PartitionText => _only is null ? "" : $", partition {_only}";
 
     private bool IsInCategory(RecordedEvent recorded) => recorded.Stream.Value.StartsWith(_prefix!, StringComparison.Ordinal);
 

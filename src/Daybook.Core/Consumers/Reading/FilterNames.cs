@@ -26,7 +26,7 @@ internal static class FilterNames
         {
             if (!reader.Models.UnknownNames.NeedsSearch(suspect))
                 return;
-            var isStored = await reader.ReadBatchesAsync(null, only, isEndless: false, reader.NewSession(), cancellationToken)
+            var isStored = await reader.ReadBatchesAsync(null, only, reader.NewSession(), cancellationToken)
                 .AnyAsync(batch => batch.Events.Any(), cancellationToken).ConfigureAwait(false);
             if (isStored || !suspect.IsCertain)
                 reader.Models.UnknownNames.Accept(suspect);

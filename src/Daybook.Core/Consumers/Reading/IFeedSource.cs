@@ -17,8 +17,6 @@ internal interface IFeedSource
     /// <summary>Counts the batches of readers.</summary>
     MemoryAccount Memory { get; }
 
-    bool IsOwned(PartitionId partition) => false;
-
     /// <summary>The id of the book.</summary>
     ValueTask<Guid> BookAsync(CancellationToken cancellationToken);
 

@@ -145,6 +145,23 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
         }
     }
 
+    /// <summary>Checks that no removal has changed the event in hand. Otherwise its run ends, and is read again.</summary>
+    public async ValueTask<bool> MayDeliverAsync(CancellationToken cancellationToken)
+    {
+        var (run, isValid) = (InHand!, false);
+        try
+        {
+            isValid = await run.Session.MayDeliverAsync(cancellationToken).ConfigureAwait(false);
+            if (!isValid)
+                run.TrySetResult(null);
+        }
+        finally
+        {
+            isValid = KeepOrReturn(isValid);
+        }
+        return isValid;
+    }
+
     private async ValueTask<DeliveredEvent> WaitAsync(CancellationToken cancellationToken)
     {
         await _changed.WaitForAsync(TryTake, cancellationToken).ConfigureAwait(false);
@@ -177,11 +194,6 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
                 return false;
             var run = _ready[next];
             _ready.RemoveAt(next);
-            if (!run.Session.MayDeliver(run.Held.Partition))
-            {
-                run.TrySetResult(null);
-                return TryTake();
-            }
             (_inHand, _since) = (run, time.GetTimestamp());
             (_delivery, IsSuspect) = (_inHand.Deliver(), _inHand.IsSuspect());
             return true;

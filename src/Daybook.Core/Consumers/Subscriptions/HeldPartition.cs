@@ -129,10 +129,10 @@ internal sealed class HeldPartition : IAsyncDisposable
         if (_isSuspect)
             Suspects ??= new SuspectEvents(await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false), _context.Time);
         progress.Idle();
-        for (var session = _context.Reader.NewSession(); ;)
+        for (var session = _context.Reader.NewSession(isEndless: true); ;)
         {
-            await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(Partition, Place), _filter, isEndless: true, session,
-                token).ConfigureAwait(false))
+            await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(Partition, Place), _filter, session, token)
+                .ConfigureAwait(false))
             {
                 progress.Begin("waiting for the subscriber's loop to accept an event");
                 if (!await HandleAsync([.. batch.Events], session, isReplay: false).ConfigureAwait(false))
@@ -162,7 +162,7 @@ internal sealed class HeldPartition : IAsyncDisposable
         Func<SubscriptionState, SubscriptionState> settle = state => state.AfterReplay(parked, _context.Time.GetUtcNow());
         try
         {
-            for (var (session, isDone) = (_context.Reader.NewSession(), false); !isDone;)
+            for (var (session, isDone) = (_context.Reader.NewSession(isEndless: true), false); !isDone;)
             {
                 session.Begin();
                 var found = await ParkedSearch.FindAsync(_context, _start, parked, mayHaveLetter, Lost).ConfigureAwait(false);

@@ -37,7 +37,7 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         };
         var first = new SubscriptionState
         {
-            Filter = selection.ToString(), Position = position, GroupPartition = selection.GroupIn(feeds.Map)?.Value,
+            Filter = selection.Stored.ToString(), Position = position, GroupPartition = selection.GroupIn(feeds.Map)?.Value,
         };
         var subscriber = await Subscriber.JoinAsync(context, selection, first, cancellationToken).ConfigureAwait(false);
         await using var disposing = subscriber.ConfigureAwait(false);
@@ -46,6 +46,8 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         {
             var delivery = await handover.NextAsync(feeds.Closing, cancellationToken).ConfigureAwait(false);
             if (recorder.IsNeeded && !await recorder.TryRecordAsync(delivery, cancellationToken).ConfigureAwait(false))
+                continue;
+            if (!await handover.MayDeliverAsync(cancellationToken).ConfigureAwait(false))
                 continue;
             yield return delivery;
             handover.Settle(); // the loop has asked for the next one

@@ -18,7 +18,7 @@ internal static class ParkedSearch
         var filter = context.Filter with { Partition = partition, Types = types, IncludesEngineEvents = true };
         if (mayHaveLetter && await context.Parked.ReadCopyAsync(stream, version, cancellationToken).ConfigureAwait(false) is { } copy)
             return await context.Reader.PresentAsync(copy.Recorded, from, filter, cancellationToken).ConfigureAwait(false);
-        return await context.Reader.ReadBatchesAsync(from, filter, isEndless: false, context.Reader.NewSession(), cancellationToken)
+        return await context.Reader.ReadBatchesAsync(from, filter, context.Reader.NewSession(), cancellationToken)
             .SelectMany(batch => batch.Events)
             .FirstAsync(next => next.Recorded.Version == version && context.Scope.Stored(next.Recorded.Stream) == stream, cancellationToken)
             .ConfigureAwait(false);

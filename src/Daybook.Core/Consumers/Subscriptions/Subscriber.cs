@@ -46,6 +46,13 @@ internal sealed class Subscriber : IAsyncDisposable
         return subscriber;
     }
 
+    /// <summary>Has the subscribers of a name in this process save their progress, without waiting for the clock.</summary>
+    public static void SaveNow(JobSupervisor jobs, string name)
+    {
+        foreach (var job in jobs.All.Where(each => each.Options.Name == "subscription" && each.Options.Instance == name))
+            job.Wake();
+    }
+
     /// <summary>Lets go of all partitions; what is done is noted, and so is an attempt that the loop did not finish.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -96,8 +103,9 @@ internal sealed class Subscriber : IAsyncDisposable
     /// <summary>A subscriber that lacks a type of the subscription must not take part: it would mark those events as done.</summary>
     private SubscriptionState Checked(SubscriptionState found) => _selection.CanContinue(found.Filter) ? found
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The subscription '{_context.Record.Name}' was created for {found.Filter}, not for {_selection}; use the same filter, or " +
-            "another name. You can add types to a filter, but remove a type only if it is ignored or upcast to one of the others.");
+            $"The subscription '{_context.Record.Name}' was created for {found.Filter}, not for {_selection.Stored}; use the same " +
+            "filter, or another name. You can add types to a filter, but remove a type only if it is ignored or upcast to one of the " +
+            "others.");
 
     /// <summary>Begins with the partitions that it holds now, and ends with those that it has lost.</summary>
     private void Keep(SubscriptionState state)

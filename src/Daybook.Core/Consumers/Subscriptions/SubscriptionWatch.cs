@@ -7,7 +7,8 @@ namespace Daybook.Core.Consumers;
 
 /// <summary>Finds the subscriptions that fall behind or have lost events in the partitions that are owned here. It reads their records,
 /// because a subscriber may be stopped, or run in another process. Safe for many threads.</summary>
-internal sealed partial class SubscriptionWatch(Opening<StoredBook> storage, PartitionRouter router, TimeProvider time, ILogger logger)
+internal sealed partial class SubscriptionWatch(
+    Func<CancellationToken, Task<List<StoredSubscription>>> list, PartitionRouter router, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(5), s_patience = TimeSpan.FromSeconds(2);
 
@@ -29,10 +30,10 @@ internal sealed partial class SubscriptionWatch(Opening<StoredBook> storage, Par
     /// <summary>Renews the <see cref="Findings"/> every few seconds. They stay as they are while the coordinator fails.</summary>
     public async Task LookAsync(CancellationToken cancellationToken)
     {
-        if (storage.Value is not { } book || !router.Owners.Any() || (_lookedAt != 0 && time.GetElapsedTime(_lookedAt) < s_fresh))
+        if (!router.Owners.Any() || (_lookedAt != 0 && time.GetElapsedTime(_lookedAt) < s_fresh))
             return;
         _lookedAt = time.GetTimestamp();
-        var reading = StoredSubscription.ListAsync(book, cancellationToken).WaitAsync(s_patience, TimeProvider.System, cancellationToken);
+        var reading = list(cancellationToken).WaitAsync(s_patience, TimeProvider.System, cancellationToken);
         await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (reading.IsCompletedSuccessfully)
             Judge(await reading.ConfigureAwait(false));

@@ -27,25 +27,24 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
         token.ThrowIfCancellationRequested();
         var (readers, models) = await _store.TransactionsAsync(token).ConfigureAwait(false);
         var selection = new EventSelection(_request.Filter, readers.Feeds.Map, models);
-        var events = new BookReader(readers.Feeds, models, readers.Retries, readers.Scheduler, readers.Time) { Journals = readers.Source };
+        var events = new BookReader(readers, models);
         await FilterNames.CheckAsync(events, _request.Filter, mayFail: true, token).ConfigureAwait(false);
         Func<RecordedEvent, object> decode = recorded => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
         var filtered = readers with { Ranges = selection.Ranges };
-        var session = events.NewSession();
-        session.Expires = _request.IsEndless; // each new start moves the end, so a slow reader might never reach it
+        var session = events.NewSession(_request.IsEndless);
         session.Begin();
         var reader = _reader = await filtered.OpenAsync(_request.From, _request.IsEndless, token).ConfigureAwait(false);
         try
         {
             for (var before = reader.Position;
-                await session.WaitAsync(reader.ReadAsync(UnitsOfRun, token)).ConfigureAwait(false) is { } run;
+                await reader.ReadAsync(UnitsOfRun, token).ConfigureAwait(false) is { } run;
                 before = reader.Position)
             {
                 List<RecordedEvent>[] selected = [.. run.Units.Select(unit => Select(unit, selection))];
                 await models.Now.Codec.Transform.PrepareAsync(selected.SelectMany(each => each), token).ConfigureAwait(false);
                 foreach (var (index, unit) in selected.Index().Where(each => each.Item.Count > 0))
                 {
-                    if (!unit.TrueForAll(recorded => session.MayDeliver(recorded.Position.Partition)))
+                    if (!await session.MayDeliverAsync(token).ConfigureAwait(false))
                     {
                         await ReadAgainAsync(index == 0 ? before : run.PositionAfter(index - 1)).ConfigureAwait(false);
                         break;

@@ -16,6 +16,8 @@ internal sealed record TransactionReaders(
     /// <summary>Returns the filter for the events that the reader selects; null for a reader of all events.</summary>
     public Func<RangeFilter?>? Ranges { get; init; }
 
+    public required RemovalCheck Removals { get; init; }
+
     public MergeRules Rules { get; init; } = MergeRules.ByCommand;
 
     /// <summary>Checks a position, and opens a reader there.</summary>

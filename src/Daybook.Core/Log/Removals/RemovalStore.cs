@@ -8,6 +8,13 @@ namespace Daybook.Core.Log;
 /// <summary>The unfinished orders of a book, and the progress of each partition. Layout in docs/internals/journal-format.md.</summary>
 internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
 {
+    /// <summary>How long before its end a removal is announced to the readers in other processes.</summary>
+    public static readonly TimeSpan Notice = TimeSpan.FromSeconds(1);
+
+    /// <summary>The record whose version changes with each announcement.</summary>
+    public static ValueTask<CoordinationRecord?> ReadLastAsync(ICoordinator records, CancellationToken cancellationToken) =>
+        records.ReadAsync(BookKeys.LastRemoval, cancellationToken);
+
     /// <summary>Stores an order.</summary>
     /// <returns>False if an unfinished order with other content has its id.</returns>
     public async ValueTask<bool> TryPlaceAsync(RemovalOrder order, CancellationToken cancellationToken)
@@ -72,16 +79,17 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
         await IgnoreRaceAsync(coordinator.PutAsync(key, bytes, before?.Version, cancellationToken).AsTask()).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes an order that all partitions have finished, and the progress of all orders that are gone.</summary>
-    public async ValueTask CompleteAsync(RemovalOrder order, CancellationToken cancellationToken)
+    /// <summary>Announces and deletes an order that all partitions have finished, and deletes the progress of earlier ones.</summary>
+    public async ValueTask CompleteAsync(RemovalOrder order, Func<Task> waitForReaders, CancellationToken cancellationToken)
     {
         var record = await coordinator.ReadAsync(KeyOf(order.Id), cancellationToken).ConfigureAwait(false);
         if (Parse(record, RemovalJson.Default.RemovalOrder)?.Token == order.Token)
         {
-            var last = await coordinator.ReadAsync(BookKeys.LastRemoval, cancellationToken).ConfigureAwait(false);
+            var last = await ReadLastAsync(coordinator, cancellationToken).ConfigureAwait(false);
             var token = Encoding.ASCII.GetBytes(order.Token.ToString());
             await IgnoreRaceAsync(coordinator.PutAsync(BookKeys.LastRemoval, token, last?.Version, cancellationToken).AsTask())
                 .ConfigureAwait(false);
+            await waitForReaders().ConfigureAwait(false);
             await DeleteAsync(record!, cancellationToken).ConfigureAwait(false);
         }
         var keys = await coordinator.ListAsync(BookKeys.RemovalProgress, cancellationToken).ConfigureAwait(false);

@@ -245,10 +245,6 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
         string name, ReadOnlyMemory<byte> value, long? version, CancellationToken cancellationToken) =>
         Coordinator.PutAsync($"{BookKeys.Subscriptions}/{name}", value, version, cancellationToken);
 
-    /// <inheritdoc cref="ProgressRecords.RetireAsync"/>
-    public ValueTask RetireReactionAsync(string name, CancellationToken cancellationToken) =>
-        Progress.RetireAsync(ProgressRecords.WithPrefix(name), cancellationToken);
-
     /// <summary>The same book, whose copies also get the checkpoints of reactions that were just read from its sink.</summary>
     public StoredBook Adopting(IReadOnlyList<ReactionProgress> reactions, TimeProvider time) =>
         this with { SinkProgress = (reactions, time.GetUtcNow()) };

@@ -23,7 +23,8 @@ internal static class SubscribedTenants
             if (name.Length <= length || !seen.Add(name[..length])
                 || await book.ReadSubscriptionAsync(name, cancellationToken).ConfigureAwait(false) is not { } record)
                 continue;
-            found.AddRange(SubscriptionState.Parse(record).Filter.Split('\'', ':', '/').Where(word => TenantScope.IsName(word))
+            var filter = StoredFilter.Parse(SubscriptionState.Parse(record).Filter);
+            found.AddRange((filter?.Tenant ?? filter?.StreamPrefix ?? "").Split(':', '/').Where(word => TenantScope.IsName(word))
                 .Select(TenantScope.Named).Where(scope => name.StartsWith(scope.SubscriptionPrefix, StringComparison.Ordinal)));
         }
         return found.ConvertAll(scope => scope.Tenant!);

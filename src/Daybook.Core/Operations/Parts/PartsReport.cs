@@ -1,8 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Daybook.Core.Consumers;
-using Daybook.Core.Log;
-using Daybook.Reactions;
 
 namespace Daybook.Core.Operations;
 
@@ -17,36 +14,32 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
         async (book, _, token) =>
             new(await SubscriptionsAsync(book, token).ConfigureAwait(false), [.. book.Plugins()], book.Failures.Rows));
 
-    /// <summary>A client of silos cannot list them, and shows none.</summary>
-    private static async Task<List<SubscriptionRow>> SubscriptionsAsync(RunningBook book, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<SubscriptionRow>> SubscriptionsAsync(RunningBook book, CancellationToken token)
     {
-        if (book.Stored is not { } stored)
+        if (book is { Local: not null, Stored: null })
             return [];
-        var partitions = (await book.Watch.LookAsync(cancellationToken).ConfigureAwait(false)).Report.Partitions;
-        return await SubscriptionsAsync(stored, [.. partitions.Select(each => each.Head?.Value)], cancellationToken).ConfigureAwait(false);
+        var look = await book.Watch.LookAsync(token).ConfigureAwait(false);
+        var rows = await ListAsync(book, look.Report.Partitions, token).ConfigureAwait(false);
+        return [.. rows.Select(row => row with { Problem = look.TroubleOf(row) ?? row.Problem })];
     }
 
-    public static async Task<List<SubscriptionRow>> SubscriptionsAsync(StoredBook book, long?[] heads, CancellationToken token)
+    private static async Task<IReadOnlyList<SubscriptionRow>> ListAsync(
+        RunningBook book, IReadOnlyList<PartitionStatus> partitions, CancellationToken token)
     {
-        var rows = new List<SubscriptionRow>();
-        foreach (var each in await StoredSubscription.ListAsync(book, token).ConfigureAwait(false))
+        long[] heads = [.. partitions.Select(each => each.Head?.Value ?? 0)];
+        if (book.Consumers is { } registry)
+            return await registry.DescribeSubscriptionsAsync(heads, token).ConfigureAwait(false);
+        try
         {
-            var parked = ParkedEvents.Merge(each.State,
-                each.State.HasLetters ? await ParkedLetters.ListAsync(new(book.Coordinator), each.Name, token).ConfigureAwait(false) : []);
-            var lag = heads.Index().Sum(head => Math.Max(0, head.Item - each.NextIn(new(head.Index))?.Value ?? 0));
-            rows.Add(new(each.Name, each.State.Members.Count, lag, parked.Count, parked is [.., var last] ? last.Reason : null));
+            return partitions.FirstOrDefault(each => each.OwnedBy is not null) is not { } served ? []
+                : await book.QueryAsync(new SubscriptionsQuery(served.Partition, heads), token).ConfigureAwait(false);
         }
-        return rows;
+        catch (DaybookException e) when (e.Code == ErrorCode.Corrupted)
+        {
+            return []; // a silo before 0.5.0 does not know the request
+        }
     }
 }
-
-/// <summary>A named subscription.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Subscribers">How many share it now.</param>
-/// <param name="Behind">How many records they have not seen yet.</param>
-/// <param name="Parked">How many events it has set aside.</param>
-/// <param name="Reason">Why the last of them was refused.</param>
-internal sealed record SubscriptionRow(string Name, int Subscribers, long Behind, int Parked, string? Reason);
 
 /// <summary>A plugin.</summary>
 /// <param name="Name">Its name.</param>

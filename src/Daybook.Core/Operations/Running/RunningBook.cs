@@ -49,6 +49,9 @@ internal sealed class RunningBook : IBookSource, IDisposable
     /// <summary>The ledgers and records; null in a client of silos, and while the stores are not open.</summary>
     public StoredBook? Stored => Local?.Storage.Value;
 
+    /// <summary>Null whenever <see cref="Stored"/> is.</summary>
+    public ConsumerRegistry? Consumers => Stored is null ? null : Local!.Engine.Consumers;
+
     /// <summary>Rebuilds read models while they are read; null where that is not supported.</summary>
     public ISupervisedSink? Builds => Host.Builds;
 
@@ -116,8 +119,8 @@ internal sealed class RunningBook : IBookSource, IDisposable
     public async Task<IEnumerable<string>?> ReactionsAsync(CancellationToken cancellationToken)
     {
         var running = (await Watch.LookNowAsync(cancellationToken).ConfigureAwait(false)).Report.Projections;
-        var recorded = Stored is { } stored ? await stored.Progress.ListAsync(cancellationToken).ConfigureAwait(false) : [];
-        return running.Select(status => status.Projection.Name).Concat(recorded.Select(each => each.Reaction))
+        var recorded = Consumers is { } registry ? await registry.ReactionsAsync(cancellationToken).ConfigureAwait(false) : [];
+        return running.Select(status => status.Projection.Name).Concat(recorded)
             .Where(name => name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal))
             .Concat(Host.Local?.Features.Services.OfType<ILetterSource>().Select(source => source.Name) ?? []);
     }

@@ -22,6 +22,11 @@ internal sealed record BookLook(
     public string? TroubleOf(PartitionStatus partition) =>
         Troubles.GetValueOrDefault($"partition {partition.Partition}") as string ?? (partition.OwnedBy is null ? partition.Error : null);
 
+    /// <summary>What this process has found about a subscription or its jobs; null for nothing.</summary>
+    public string? TroubleOf(SubscriptionRow subscription) => Troubles.FirstOrDefault(each =>
+        each.Key.StartsWith($"subscription {subscription.Name} on ", StringComparison.Ordinal)
+        || each.Key.StartsWith($"job subscription-events {subscription.Name} on ", StringComparison.Ordinal)).Value as string;
+
     /// <summary>How many records some partitions get in a second. One that has just got its owner does not count.</summary>
     public double? Recorded(IEnumerable<PartitionStatus> partitions) => PerSecond(before => partitions.Sum(
         now => now.Head is { } head && before.Report.Partitions[now.Partition.Value].Head is { } earlier

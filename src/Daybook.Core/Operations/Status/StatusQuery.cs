@@ -21,7 +21,7 @@ internal sealed class StatusQuery(PartitionId partition) : RpcRequest<ProcessSta
         if (owner.Router.Closing.HasBegun)
             throw BookClosing.Error();
         var partitions = owner.Router.Status().Where(status => status.IsOwned || status.Error is not null);
-        return new(new ProcessStatus(RunningProcess.Here.Name, [.. partitions], owner.Projections.Status));
+        return new(new ProcessStatus(RunningProcess.Here.Name, [.. partitions], owner.Features.Get<RunningRegistry>().Status));
     }
 
     public override ProcessStatus ReadResponse(ref RecordDecoder decoder) => SentStatus.Read(ref decoder);

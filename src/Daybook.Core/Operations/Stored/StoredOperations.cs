@@ -35,9 +35,12 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
 
     public override async Task<IReadOnlyList<SubscriptionRow>> SubscriptionsAsync(CancellationToken cancellationToken)
     {
-        var ends = (await PartitionsAsync(withJournals: true, cancellationToken).ConfigureAwait(false)).Select(each => each.Next);
-        return await PartsReport.SubscriptionsAsync(book, [.. ends], cancellationToken).ConfigureAwait(false);
+        var ends = (await PartitionsAsync(withJournals: true, cancellationToken).ConfigureAwait(false)).Select(each => each.Next ?? 0);
+        return await ConsumerRegistry.Of(book).DescribeSubscriptionsAsync([.. ends], cancellationToken).ConfigureAwait(false);
     }
+
+    public override Task RetireSubscriptionAsync(string name, CancellationToken cancellationToken) =>
+        ConsumerRegistry.Of(book).RetireSubscriptionAsync(name, cancellationToken);
 
     public override Task FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
         new LevelRaise(book, Scheduler.ThreadPool, TimeProvider.System).RunAsync(cancellationToken).AsTask();

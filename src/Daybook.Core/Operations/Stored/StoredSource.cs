@@ -65,7 +65,7 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
 
     public async Task<IEnumerable<string>?> ReactionsAsync(CancellationToken cancellationToken) =>
         await book.PredatesProgressAsync(cancellationToken).ConfigureAwait(false) ? null
-            : (await book.Progress.ListAsync(cancellationToken).ConfigureAwait(false)).Select(each => each.Reaction);
+            : await ConsumerRegistry.Of(book).ReactionsAsync(cancellationToken).ConfigureAwait(false);
 
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => book.AreSideEffectsOffAsync(cancellationToken);
 

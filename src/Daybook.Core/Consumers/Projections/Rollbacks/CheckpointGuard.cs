@@ -31,9 +31,6 @@ internal sealed class CheckpointGuard(
     /// <summary>The stored checkpoints whose sum is the runner's. Only an atomic projection has several.</summary>
     public IReadOnlyList<CheckpointKey> Keys { get; init; } = [new(writer.Projection, writer.Build, feed.Partition)];
 
-    /// <inheritdoc cref="RunnerSetup.BeforeClaim"/>
-    public Func<CancellationToken, ValueTask> BeforeClaim { get; set; } = static _ => default;
-
     /// <summary>How often the runner has gone back.</summary>
     public int Rollbacks => Volatile.Read(ref _rollbacks);
 
@@ -135,7 +132,7 @@ internal sealed class CheckpointGuard(
     /// <summary>Performs a step of the runner. A sink that has lost the claim rejects a write as stale, just as it does for an owner that
     /// was overtaken. Claiming again tells the two apart.</summary>
     public async ValueTask<RunnerInput> PerformAsync(
-        RunnerStep step, Func<RunnerStep, CancellationToken, ValueTask<RunnerInput>> perform, CancellationToken stop)
+        RunnerSetup setup, RunnerStep step, Func<RunnerStep, CancellationToken, ValueTask<RunnerInput>> perform, CancellationToken stop)
     {
         if (step.Act is RunnerAct.Start or RunnerAct.Apply)
             TakeRequest();
@@ -145,7 +142,7 @@ internal sealed class CheckpointGuard(
         }
         catch (DaybookException e) when (e.Code == ErrorCode.StaleEpoch && step.Act is RunnerAct.Apply or RunnerAct.TellCaughtUp)
         {
-            await BeforeClaim(stop).ConfigureAwait(false);
+            await setup.BeforeClaim(stop).ConfigureAwait(false);
             await writer.StartAsync(feed.Partition, feed.Epoch, stop).ConfigureAwait(false);
             throw new DaybookException(ErrorCode.VersionMismatch,
                 $"The sink has lost the claim of projection {writer.Projection} on partition {feed.Partition}.", e);

@@ -1,3 +1,4 @@
+using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 
 namespace Daybook.Reactions;
@@ -9,16 +10,13 @@ namespace Daybook.Reactions;
 /// </summary>
 internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncDisposable
 {
-    /// <summary>Limits the cost in a long backlog. If the culprit comes later, the next owners start nearer to it.</summary>
-    private static readonly TimeSpan s_suspicion = TimeSpan.FromMinutes(1);
-
     private readonly Lock _lock = new();
     private readonly AttemptTable _table = new(run.Status.Attempts, book);
-    private long? _firstDelivery;
+    private readonly SuspectEvents _events = new(run.Feed.TakenOverAt, run.Context.Time);
     private int _suspects;
     private bool _hasPassedSuspects;
 
-    private bool IsInTime => _firstDelivery is not { } first || run.Context.Time.GetElapsedTime(first) < s_suspicion;
+    private bool IsInTime => _events.IsInTime;
 
     /// <summary>Whether the event may have ended an earlier process. The reaction's code must then get it only in a watched attempt.
     /// Otherwise the record is marked, because asking whether the event concerns the reaction may end this process.</summary>
@@ -30,8 +28,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
             return true;
         lock (_lock)
         {
-            _firstDelivery ??= run.Context.Time.GetTimestamp();
-            if (!IsInTime || !_table.Mark(true))
+            if (!_events.Includes(recorded) || !_table.Mark(true))
                 return false;
         }
         await _table.SaveAsync(run.Ending).ConfigureAwait(false);
@@ -51,8 +48,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
         }
         lock (_lock)
         {
-            _firstDelivery ??= run.Context.Time.GetTimestamp();
-            if (!(delivery.IsSuspect = IsInTime))
+            if (!(delivery.IsSuspect = _events.Includes(recorded)))
                 return;
             _suspects++;
             _table.Mark(true);

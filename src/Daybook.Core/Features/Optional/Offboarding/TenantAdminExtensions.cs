@@ -85,9 +85,7 @@ public static class TenantAdminExtensions
                 throw new DaybookException(ErrorCode.Unavailable,
                     $"Tenant '{tenant}' is stuck at the step '{status.Step}'. The book continues once the cause is fixed: {error}");
             if (status.Step is null)
-                break;
+                return;
         }
-        if (order == TenantOrder.Delete && ITenantHost.Behind(admin.Book) is IBookHost host)
-            (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Models.NoteRemoval();
     }
 }

@@ -21,7 +21,7 @@ internal sealed class TenantConsumers(BookProjections projections, IReactingBook
             await projections.WaitForAsync(name, last, cancellationToken).ConfigureAwait(false);
     }
 
-    public bool AreReactionsWorking(Position last) => projections.Error is null && !projections.Status.Any(status =>
+    public bool AreReactionsWorking(Position last) => projections.Error is null && !projections.Registry.Status.Any(status =>
         status.Projection.IsReaction && status.Partition == last.Partition && status.Checkpoint <= last.Offset
         && (status.IsOverdue || status.FailedAttempts > 5));
 
@@ -35,7 +35,7 @@ internal sealed class TenantConsumers(BookProjections projections, IReactingBook
 
     public void Unpark(PartitionId partition)
     {
-        foreach (var status in projections.Status.Where(status => status.Partition == partition))
+        foreach (var status in projections.Registry.Status.Where(status => status.Partition == partition))
         {
             if (status.ParkedAt is { } parked && (book.Tenants.IsDeleted(parked.Stream)
                 || (EngineEvents.IsPartitionStream(parked.Stream) && book.Tenants.IsDeleted(parked.Metadata.Tenant))))

@@ -43,12 +43,10 @@ internal sealed class RedactionClient(
             if (plan?.ToOrder() is not { } order)
             {
                 await WaitForAllAsync(cancellationToken).ConfigureAwait(false);
-                models.NoteRemoval();
                 return report;
             }
             var isPlaced = await _removals.PlaceAsync(order, cancellationToken).ConfigureAwait(false);
             await _removals.WaitAsync(order.Id, null, cancellationToken).ConfigureAwait(false);
-            models.NoteRemoval();
             if (isPlaced)
                 return report;
         }

@@ -22,6 +22,11 @@ internal sealed record RemovalHost(
     public TimeProvider Time => Services.Scheduler.RunningClock(Services.Time);
 
     public Scheduler Scheduler => Services.Scheduler;
+
+    /// <summary>Without a network, no other process can read a local store.</summary>
+    public Task WaitForReadersAsync(CancellationToken cancellationToken) =>
+        Partitions is LocalPartitionClient && Storage.Value!.Ledgers.ListsLocally ? Task.CompletedTask
+        : Scheduler.DelayAsync(RemovalStore.Notice, Time, cancellationToken);
 }
 
 /// <summary>One partition of a <see cref="RemovalHost"/>.</summary>

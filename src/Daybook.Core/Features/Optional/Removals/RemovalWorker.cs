@@ -132,7 +132,7 @@ internal sealed partial class RemovalWorker
             unfinished.AddRange(progress.Where(each => each.Step != RemovalStep.Done).Select(each => each with { Error = null }));
             if (!Array.TrueForAll(progress, each => each.Step == RemovalStep.Done))
                 continue;
-            await Store.CompleteAsync(order, cancellationToken).ConfigureAwait(false);
+            await Store.CompleteAsync(order, () => _host.WaitForReadersAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
             LogDone(_logger, order.Kind, order.Id);
         }
         if (_pass.Failure is { } failure)

@@ -11,7 +11,7 @@ namespace Daybook.Core.Features;
 /// </summary>
 internal sealed class LedgerExpiry(
     PartitionOwner owner, PartitionServices services, RetentionRules rules, SharedEvents shared,
-    ConsumerRegistry consumers,
+    RunningRegistry consumers,
     Func<CancellationToken, ValueTask> pace)
 {
     private const int StreamsAtOnce = 256;

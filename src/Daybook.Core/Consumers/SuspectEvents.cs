@@ -13,6 +13,8 @@ internal sealed class SuspectEvents(JournalOffset end, TimeProvider time)
 
     private long? _firstDelivery;
 
+    public bool IsInTime => _firstDelivery is not { } first || time.GetElapsedTime(first) < s_longest;
+
     /// <summary>Called for each event as it is delivered.</summary>
     public bool Includes(RecordedEvent recorded) =>
         recorded.Position.Offset < end && time.GetElapsedTime(_firstDelivery ??= time.GetTimestamp()) < s_longest;

@@ -8,11 +8,30 @@ namespace Daybook;
 
 /// <summary>All consumers of a book: those that run in this process, and those that only have progress in the book. Whatever deletes
 /// events, or waits for consumers, asks here.</summary>
-internal sealed class ConsumerRegistry(BookEngine engine)
+internal sealed class RunningRegistry(BookEngine engine)
+    : ConsumerRegistry(() => engine.Storage.Value!, engine.Plan.Scheduler, engine.Plan.Time)
 {
     private static readonly Backoff s_looks = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(1));
 
-    public SubscriptionWatch Subscriptions { get; } = new(engine.Storage, engine.Router, engine.Plan.Time, engine.Plan.Logger);
+    public SubscriptionWatch Subscriptions =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(SubscriptionsAsync, engine.Router, engine.Plan.Time, engine.Plan.Logger));
+
+    /// <inheritdoc cref="IProjections.Status"/>
+    public IReadOnlyList<ProjectionStatus> Status =>
+    [
+        .. engine.Projections.Sets.SelectMany(set => set.Host?.Status ?? []).Select(engine.DeadLetters.Annotate),
+        .. engine.Plan.Features.Status.SelectMany(rows => rows()),
+    ];
+
+    public override async ValueTask RetireReactionAsync(string name, CancellationToken token)
+    {
+        var reaction = new ProjectionId(ProgressRecords.WithPrefix(name), 1);
+        if (engine.Projections.Models.Reactions.ContainsKey(reaction.Name) || engine.Projections.Registered.Contains(reaction))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{reaction.Label} is registered in this program. Remove it from the application before you retire it.");
+        await engine.Progress.FlushAsync(token).ConfigureAwait(false); // a late write for a removed plugin would undo it
+        await base.RetireReactionAsync(name, token).ConfigureAwait(false);
+    }
 
     /// <summary>The consumers with a trait that run on an owned partition, once their sinks are open.</summary>
     public async ValueTask<List<ProjectionId>> RunningAsync(ConsumerTraits trait, PartitionId partition, CancellationToken token)
@@ -27,12 +46,10 @@ internal sealed class ConsumerRegistry(BookEngine engine)
     }
 
     /// <summary>Waits until they have handled a record and all before it, and keep that through a power loss.</summary>
-    public async ValueTask<List<ProjectionId>> SettleAsync(ConsumerTraits trait, Position last, CancellationToken cancellationToken)
+    public async ValueTask SettleAsync(ConsumerTraits trait, Position last, CancellationToken cancellationToken)
     {
-        var running = await RunningAsync(trait, last.Partition, cancellationToken).ConfigureAwait(false);
-        foreach (var (name, _) in running)
+        foreach (var (name, _) in await RunningAsync(trait, last.Partition, cancellationToken).ConfigureAwait(false))
             await engine.Projections.SettleAsync(name, last, cancellationToken).ConfigureAwait(false);
-        return running;
     }
 
     /// <summary>Waits until events before an offset may be deleted, and reports the subscriptions that lose some.</summary>
@@ -44,12 +61,14 @@ internal sealed class ConsumerRegistry(BookEngine engine)
     public ValueTask ReleaseAsync(PartitionId partition, JournalOffset next, IExpiresEvents? expiry, CancellationToken cancellationToken) =>
         engine.Router.Closing.EndsAsync(async token =>
         {
-            var running = await SettleAsync(ConsumerTraits.IsRegistered, new(partition, next.Plus(-1)), token).ConfigureAwait(false);
+            var holding = expiry is null ? ConsumerTraits.IsRegistered : ConsumerTraits.HoldsExpiry;
+            var running = await RunningAsync(ConsumerTraits.IsRegistered, partition, token).ConfigureAwait(false);
+            await SettleAsync(holding, new(partition, next.Plus(-1)), token).ConfigureAwait(false);
             running.Add(FailedTimers.Id); // its events never expire, and the TimerCarrier checks a cut for them
             await RequireReactionsAsync(partition, next, running, token).ConfigureAwait(false);
-            foreach (var each in await StoredSubscription.ListAsync(engine.Storage.Value!, token).ConfigureAwait(false))
+            foreach (var each in await SubscriptionsAsync(token).ConfigureAwait(false))
             {
-                if (!(each.NextIn(partition) < next) || (each.StreamPrefix is { } prefix && expiry?.Expires(prefix) == false))
+                if (!(each.NextIn(partition) < next) || (each.Filter?.StreamPrefix is { } prefix && expiry?.Expires(prefix) == false))
                     continue;
                 if (expiry is { WaitsForSubscriptions: true })
                     throw new DaybookException(ErrorCode.InvalidArgument,
@@ -65,16 +84,21 @@ internal sealed class ConsumerRegistry(BookEngine engine)
         for (var (record, looks) = (new SubscriptionRecord(engine.Local, name), 1); ; looks++)
         {
             var state = await record.ReadAsync(cancellationToken).ConfigureAwait(false) ?? throw new DaybookException(
-                ErrorCode.UnknownType, $"The book has no subscription '{name}'. It is created when its first subscriber starts.");
+                ErrorCode.UnknownType,
+                $"The book has no subscription '{name}'. It is created when its first subscriber starts, in that subscriber's tenant.");
             if (!(new StoredSubscription(name, state).NextIn(position.Partition) <= position.Offset))
                 return;
-            await engine.Plan.Scheduler.DelayAsync(s_looks.After(looks), engine.Plan.Time, cancellationToken).ConfigureAwait(false);
+            var (plan, before) = (engine.Plan, engine.Plan.Time.GetTimestamp());
+            await plan.Scheduler.DelayAsync(s_looks.After(looks), plan.Scheduler.RunningClock(plan.Time), cancellationToken)
+                .ConfigureAwait(false);
+            if (plan.Time.GetTimestamp() == before) // a test has stopped the clock
+                Subscriber.SaveNow(plan.Jobs, name);
         }
     }
 
     private async Task RequireReactionsAsync(PartitionId partition, JournalOffset next, List<ProjectionId> running, CancellationToken token)
     {
-        var records = engine.Storage.Value!.Progress;
+        var records = Stored.Progress;
         var all = await records.ListAsync(token).ConfigureAwait(false);
         foreach (var (reaction, _) in all.Where(each => each.Partition == partition && running.All(id => id.Name != each.Reaction)))
         {
