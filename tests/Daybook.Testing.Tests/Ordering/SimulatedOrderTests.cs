@@ -58,7 +58,7 @@ public sealed class SimulatedOrderTests
     }
 
     private static void ExpectWrongOrder(ClusterSettings settings) =>
-        Assert.NotNull(Failures(40, settings).FirstOrDefault(failure => failure.Contains("order: ", StringComparison.Ordinal)));
+        Assert.NotNull(Failures(400, settings).FirstOrDefault(failure => failure.Contains("order: ", StringComparison.Ordinal)));
 
     private static IEnumerable<string> Failures(int seeds, ClusterSettings settings)
     {
