@@ -77,8 +77,8 @@ internal sealed class MentionedEvents(Type? reader)
         _tested.UnionWith(TestedBy(method, isReader: depth == 0));
         _names.UnionWith(CodeReader.TextsOf(method).Where(EngineEvents.Has));
         var members = CodeReader.MembersOf(method, withTypes: true).ToList();
-        _offsets |= OffsetUses.In(method, members);
         var escapes = new EventEscapes(_isOneMethod ? null : reader, assembly => TypesOf(assembly).Length > 0);
+        _offsets |= OffsetUses.In(method, members, escapes);
         _isComplete &= !escapes.AreIn([.. members.OfType<MethodInfo>()])
             && (depth < Depth || members.SelectMany(ReachedBy).All(_seen.Contains));
         foreach (var member in members)

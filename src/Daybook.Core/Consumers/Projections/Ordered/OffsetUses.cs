@@ -20,9 +20,13 @@ internal static class OffsetUses
 {
     private static readonly string[] s_adapters = ["Daybook.Core", "Daybook.EntityFrameworkCore", "Daybook.Marten", "Daybook.Postgres"];
 
-    public static OffsetUse In(MethodBase method, IEnumerable<MemberInfo> used) =>
-        s_adapters.Contains(method.Module.Assembly.GetName().Name) ? OffsetUse.None
-            : used.Aggregate(OffsetUse.None, static (all, member) => all | Of(member));
+    /// <summary>Code that cannot be read may use the offsets of whatever it is given.</summary>
+    public static OffsetUse In(MethodBase method, IReadOnlyList<MemberInfo> used, EventEscapes escapes) =>
+        s_adapters.Contains(method.Module.Assembly.GetName().Name)
+            ? OffsetUse.None
+            : escapes.EventsHandedOverBy(used.OfType<MethodInfo>())
+                .Select(static type => type == typeof(ProjectionBatch) ? OffsetUse.Batch : OffsetUse.Event)
+                .Concat(used.Select(Of)).Aggregate(OffsetUse.None, static (all, use) => all | use);
 
     private static OffsetUse Of(MemberInfo member) => member.Name switch
     {
