@@ -44,8 +44,7 @@ internal sealed class RemoteLead(IProjectionWriter writer, OrderSite site)
             if (_orders.IsEmpty && (isSettled || site.Order.Lead is not null))
                 continue;
             var (order, at) = _orders.TryPeek(out var queued) ? queued : (AtomicOrder.Status, null);
-            await TrySendAsync(order, at, stop).ConfigureAwait(false);
-            if (order != AtomicOrder.Status)
+            if (await TrySendAsync(order, at, stop).ConfigureAwait(false) && order != AtomicOrder.Status)
                 _orders.TryDequeue(out _);
             asked = _time.GetTimestamp();
         }
@@ -75,7 +74,8 @@ internal sealed class RemoteLead(IProjectionWriter writer, OrderSite site)
         return false;
     }
 
-    private async Task TrySendAsync(AtomicOrder order, Position? at, CancellationToken cancellationToken)
+    /// <returns>False after an error that may pass.</returns>
+    private async Task<bool> TrySendAsync(AtomicOrder order, Position? at, CancellationToken cancellationToken)
     {
         try
         {
@@ -85,7 +85,9 @@ internal sealed class RemoteLead(IProjectionWriter writer, OrderSite site)
         catch (DaybookException e)
         {
             _known = Status with { State = ProjectionState.Retrying, Error = e.Message, Code = e.Code, ParkedAt = null };
+            return !e.IsTransient && e.Code != ErrorCode.Closed;
         }
+        return true;
     }
 
     /// <returns>False if the owner of the lead partition does not run the build.</returns>
