@@ -45,6 +45,8 @@ internal sealed record MergedUnit(
     /// <summary>Joins the records of a command; the first gives the position.</summary>
     public static MergedUnit Of(ReadOnlySpan<JournalStep> parts, bool lacksParts)
     {
+        if (parts is [{ Events: [{ IsCopy: false }] } only])
+            return new MergedUnit(only.Position, only.Events, null, lacksParts || only.LacksEvents);
         var (count, hasCopies) = (0, false);
         foreach (var part in parts)
             (count, lacksParts) = (count + part.Events.Count, lacksParts || part.LacksEvents);

@@ -14,7 +14,7 @@ internal sealed class AtomicReader(
     TransactionReader merge, string projection, AtomicHeads heads, Func<RecordedEvent, bool> skips, ProjectionRunnerContext context)
     : IAsyncDisposable
 {
-    /// <summary>How long a batch collects records that are known to exist.</summary>
+    /// <summary>How long a batch waits for further records that are known to exist.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
 
     private readonly EventAudience _audience = EventAudience.In(context, projection);
@@ -62,7 +62,7 @@ internal sealed class AtomicReader(
 
     private TimeProvider Time => context.Scheduler.RunningClock(context.Time);
 
-    private long MostBytes => _holder.Share.Size / 8;
+    private long MostBytes => _holder.Share.Size / 4;
 
     private bool IsFarBehind => heads.Behind(_read) >= context.Options.BatchRecords;
 
@@ -72,7 +72,7 @@ internal sealed class AtomicReader(
         var lease = _ofReading = BatchLease.Begin();
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
-        var batch = new Gathering { Room = Documents.Fitting(context.Options.RecordsOf(heads.Behind(_read))) };
+        var batch = new Gathering { Room = Documents.Fitting(MostRecords()) };
         await AddAsync(batch, (await merge.ReadAsync(batch.Room, end).ConfigureAwait(false))!, end).ConfigureAwait(false);
         if (context.Rounds is { Load.IsBusy: true } && heads.AreRemote && !IsFarBehind)
             await TryMeasureAsync(end).ConfigureAwait(false);
@@ -88,12 +88,24 @@ internal sealed class AtomicReader(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, end);
         while (!IsComplete() && batch.Bytes < grant.Bytes
             && await TryMergeAsync(batch.Room, either.Token).ConfigureAwait(false) is { } run)
+        {
             await AddAsync(batch, run, end).ConfigureAwait(false);
+            late.CancelAfter(s_patience);
+        }
         WasCut = batch.Room <= 0 || batch.Bytes >= grant.Bytes;
         grant.Resize(batch.Bytes);
         return batch.Until(_read);
 
         bool IsComplete() => batch.Room <= 0 || batch.Decoded.Poison is not null || _read.Reaches(ends);
+    }
+
+    /// <summary>A catch-up costs mostly writes of documents. A batch of all partitions touches more of them, so it takes as many records
+    /// as several partitions would. Other kinds of projections see their batches, which keep the configured size.</summary>
+    private int MostRecords()
+    {
+        var behind = heads.Behind(_read);
+        var factor = _audience.KeepsDocuments && behind >= context.Options.CatchUpRecords ? Math.Min(merge.Position.Partitions, 4) : 1;
+        return int.CreateSaturating((long)context.Options.RecordsOf(behind) * factor);
     }
 
     /// <summary>A busy runner reads once per tick, so that read must find all that other processes have written.</summary>
