@@ -11,6 +11,8 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
     /// <summary>A runner without records reads after this many ticks anyway, to learn whether its feed has ended.</summary>
     private const int MostTicks = 4;
 
+    private const int MostEmptyReads = 2;
+
     private readonly Scheduler _scheduler = source.Setup.Context.Scheduler;
     private readonly Signal _woken = new(source.Setup.Context.Scheduler);
     private CancellationTokenSource? _waiting;
@@ -58,6 +60,7 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
     public async ValueTask<RunnerInput> ReadAsync(CancellationToken stop)
     {
         _isReading = true;
+        var emptyReads = 0;
         for (RunnerInput.BatchRead? passed = null; ;)
         {
             await PauseAsync(stop).ConfigureAwait(false);
@@ -68,7 +71,9 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
                 return input;
             foreach (var partition in source.Partitions)
                 rounds.Load.Count(partition, (passed?.Next ?? source.Setup.Machine.Checkpoint)[partition], read.Next[partition]);
-            if (ReferenceEquals(read, passed) || MustStore || read.Poison is not null || !await ChangesNothingAsync().ConfigureAwait(false))
+            // The journals of one commit advance one after the other, so the events that a caller waits for may be in the next read.
+            var mustStore = MustStore && !(source.Passable is [] && source.HasBatch && ++emptyReads <= MostEmptyReads);
+            if (ReferenceEquals(read, passed) || mustStore || read.Poison is not null || !await ChangesNothingAsync().ConfigureAwait(false))
                 return read;
             if (passed is null)
                 Volatile.Write(ref _flush, rounds.Flushes.Request());
