@@ -11,6 +11,7 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
 
     private readonly Lock _lock = new();
     private readonly List<Run> _ready = [];
+    private readonly HashSet<HeldPartition> _offering = []; // reused for each event
     private readonly Signal _changed = new(scheduler);
     private Run? _inHand;
     private HeldPartition[] _ordered = [];
@@ -171,17 +172,33 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
     /// <returns>The index of the run with the least event; -1 if another partition may still bring an earlier one.</returns>
     private int NextInOrder()
     {
-        if (_ready.MinBy(static run => run.Place) is not { Held.IsPaused: false } least)
+        var (index, place) = (-1, (Number: SequenceNumber.MaxValue, Partition: 0));
+        _offering.Clear();
+        for (var i = 0; i < _ready.Count; i++)
+        {
+            _offering.Add(_ready[i].Held);
+            if (_ready[i].Place is var next && next.CompareTo(place) < 0)
+                (index, place) = (i, next);
+        }
+        if (index < 0 || _ready[index].Held.IsPaused)
             return -1;
-        if (least.IsReplay || Array.TrueForAll(_ordered, held => held.Turn.IsPast(least.Place.Number) || IsOffering(held)))
-            return _ready.IndexOf(least);
+        if (_ready[index].IsReplay || NoneMayPrecede(place.Number))
+            return index;
         var greatest = _ready.Max(static run => SequenceNumber.Max(run.Place.Number, run.Last));
         foreach (var held in _ordered) // one round of requests covers all that is on offer
             held.Turn.Want(greatest);
         return -1;
     }
 
-    private bool IsOffering(HeldPartition held) => _ready.Exists(run => run.Held == held);
+    private bool NoneMayPrecede(SequenceNumber place)
+    {
+        foreach (var held in _ordered)
+        {
+            if (!_offering.Contains(held) && !held.Turn.IsPast(place))
+                return false;
+        }
+        return true;
+    }
 
     private bool TryTake()
     {
