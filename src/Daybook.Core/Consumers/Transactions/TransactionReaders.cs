@@ -29,7 +29,7 @@ internal sealed record TransactionReaders(
     public async ValueTask<TransactionReader> OpenAsync(TransactionPosition? from, bool isEndless, CancellationToken cancellationToken)
     {
         var book = await Feeds.BookAsync(cancellationToken).ConfigureAwait(false);
-        var source = new OutlastingSteps(Source(), Feeds.Closing);
+        IStepSource source = new OutlastingSteps(Source(), Feeds.Closing);
         var extents = await MeasureAsync(source, cancellationToken).ConfigureAwait(false);
         if (from is not null)
             Check(from, book, extents);
@@ -40,6 +40,9 @@ internal sealed record TransactionReaders(
             var later = await MeasureAsync(source, cancellationToken).ConfigureAwait(false);
             extents = [.. extents.Select((extent, i) => extent with { End = later[i].End })];
         }
+        if (Rules.Selects is { } selects && Ranges?.Invoke() is { } filter && new SparseSteps(source, extents, filter) is var sparse
+            && await sparse.SurveyAsync(start, selects, cancellationToken).ConfigureAwait(false))
+            (source, start) = (sparse, TransactionPosition.At(book, extents.Select((_, i) => start.NextOf(new PartitionId(i)))));
         var fetcher = new StepFetcher(source, extents.Length, Retries, Feeds.Closing, Scheduler, Time) { Ranges = Ranges };
         var merge = new TransactionMerge(start, extents, isEndless, Rules) { LimitOf = source.LimitOf };
         return new TransactionReader(merge, fetcher, Feeds.Closing, Time, Feeds.Memory.Holder("transaction-readers"))
@@ -75,7 +78,7 @@ internal sealed record TransactionReaders(
         }
     }
 
-    private ValueTask<JournalExtent[]> MeasureAsync(OutlastingSteps source, CancellationToken token) => Feeds.Closing.EndsAsync(
+    private ValueTask<JournalExtent[]> MeasureAsync(IStepSource source, CancellationToken token) => Feeds.Closing.EndsAsync(
         async (count, end) => await Task.WhenAll(Enumerable.Range(0, count).Select(i =>
             Retries.RunAsync(_ => source.MeasureAsync(new PartitionId(i), end), isEndless: false, end).AsTask())).ConfigureAwait(false),
         Feeds.Partitions, token);

@@ -13,13 +13,20 @@ namespace Daybook.Core.Log;
 /// <param name="also">A range with one of these traits is read whatever its keys are.</param>
 internal sealed class RangeFilter(int[] categories, int[] types, int[] tenants, RangeTraits also)
 {
+    /// <summary>Marks <see cref="WithoutBranches"/> in a request. No range has this trait.</summary>
+    private const RangeTraits NoBranches = (RangeTraits)128;
+
     private RangeFilter? Other { get; init; }
 
     public bool NeedsTenants => tenants.Length > 0;
 
     /// <summary>The filter for a reader by transaction. A decision does not tell what the other partitions have prepared, and a merge
     /// waits for every record of a transaction, so it reads all ranges that have such records.</summary>
-    public RangeFilter WithBranches => field ??= new(categories, types, tenants, also | RangeTraits.Branches);
+    public RangeFilter WithBranches =>
+        field ??= also.HasFlag(NoBranches) ? this : new(categories, types, tenants, also | RangeTraits.Branches);
+
+    /// <summary>The filter for a reader by transaction that knows that it needs no such records.</summary>
+    public RangeFilter WithoutBranches => field ??= new(categories, types, tenants, also | NoBranches);
 
     /// <param name="categories">Those of an event's stream or tags; null for all.</param>
     /// <param name="types">Stored names; null for all.</param>

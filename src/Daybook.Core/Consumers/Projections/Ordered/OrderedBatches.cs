@@ -76,7 +76,12 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
         var left = parked.Partitions;
         _deviates = _seeksCommit || left.Count > 0;
         order.NoteClaimed();
-        return new MergeRules { IsByRecord = _deviates || !HasWholeCommands, IsSequenced = true, Parked = left };
+        var audience = EventAudience.In(Setup.Context, Setup.Writer.Projection.Name);
+        return new MergeRules
+        {
+            IsByRecord = _deviates || !HasWholeCommands, IsSequenced = true, Parked = left,
+            Selects = audience.Declared is null || Setup.Build.Feed is not null ? null : audience.MayGet,
+        };
     }
 
     private void Park(PoisonEventException poison, Position record)

@@ -18,6 +18,9 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
     private readonly bool _isTruncated = Array.Exists(lanes, static lane => lane.Extent.Start.Value > 0);
     private BranchCensus? _census;
 
+    /// <summary>Whether records may have been skipped. It treats them like truncated ones, but reports no loss.</summary>
+    public bool IsSparse { get; init; }
+
     /// <summary>Whether it has stopped at a blocked lane that <see cref="MayWaitInVain"/>, which later records must not pass.</summary>
     public bool IsUnsure { get; private set; }
 
@@ -102,7 +105,7 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
         {
             output.Release(branch);
             if (step.Kind == TransactionStep.Committed) // its decision was truncated
-                output.Emit([branch], lacksParts: true);
+                output.Emit([branch], lacksParts: !IsSparse);
         }
         return true;
     }
@@ -117,7 +120,7 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
             _parts.Add(branch);
             output.Release(branch);
         }
-        output.Emit(CollectionsMarshal.AsSpan(_parts), lacksParts: _parts.Count <= commit.Participants.Length);
+        output.Emit(CollectionsMarshal.AsSpan(_parts), lacksParts: !IsSparse && _parts.Count <= commit.Participants.Length);
         _parts.Clear();
     }
 
@@ -138,7 +141,7 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
     }
 
     /// <summary>A record that such a journal lacks is still to come, even if a census of its ledgers did not see it.</summary>
-    private bool IsUntruncated(PartitionId partition) => lanes[partition.Value].Extent.Start.Value == 0;
+    private bool IsUntruncated(PartitionId partition) => !IsSparse && lanes[partition.Value].Extent.Start.Value == 0;
 
     /// <summary>Members of a batch are decided in order, and one commits only if those before it on its streams have. So if such a member
     /// is still held, it has committed and its decision was truncated. Waiting for its commit record could be circular.</summary>

@@ -11,6 +11,10 @@ internal sealed record MergeRules
     /// <summary>Whether the book is known to have sequence numbers. Records without one then wait for bounds too.</summary>
     public bool IsSequenced { get; init; }
 
+    /// <summary>The events that the reader wants, if it may use <see cref="SparseSteps"/>. Its position can then have passed one record of
+    /// a transaction without the others.</summary>
+    public Func<RecordedEvent, bool>? Selects { get; init; }
+
     /// <summary>The journals that a merge by record neither reads nor waits for.</summary>
     public IReadOnlyCollection<PartitionId> Parked { get; init; } = [];
 }

@@ -26,9 +26,9 @@ internal sealed class TransactionMerge
         (_output, _isEndless, _isAwaited) = (new MergeOutput(from), isEndless, new bool[extents.Count]);
         _lanes = [.. extents.Select((extent, i) => new MergeLane(new PartitionId(i), extent, from, _output))];
         Order = new MergeOrder(_lanes, rules ?? MergeRules.ByCommand, partition => LimitOf(partition));
-        _commits = new CommitMerge(_lanes, _output, Order);
+        _commits = new CommitMerge(_lanes, _output, Order) { IsSparse = rules?.Selects is not null };
         _records = rules is { IsByRecord: true } ? new RecordMerge(_lanes, _output, Order) : null;
-        _mayLackRecords = extents.Any(extent => extent.Start.Value > 0);
+        _mayLackRecords = _commits.IsSparse || extents.Any(extent => extent.Start.Value > 0);
         IsInCopies = _records is null && Array.Exists(_lanes, lane => lane.Cursor < lane.Extent.CopiedEnd);
     }
 
