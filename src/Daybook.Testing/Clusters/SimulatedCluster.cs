@@ -180,6 +180,13 @@ public sealed class SimulatedCluster
             node.Heal();
     }
 
+    /// <summary>Crashes all processes, and starts them again with one owner instead of several, or the reverse.</summary>
+    internal void SwitchOwnership()
+    {
+        _world.Settings = _world.Settings with { IsSpread = !_world.Settings.IsSpread };
+        CrashAll();
+    }
+
     /// <summary>Truncates a partition at a random place, if that is possible now.</summary>
     internal async Task TryTruncateAsync() => await TryAskAsync(book =>
     {

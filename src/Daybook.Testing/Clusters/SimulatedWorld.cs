@@ -34,7 +34,7 @@ internal sealed class SimulatedWorld
         _books = new BookSimulation(builder, Random) { KeepsLimits = settings.KeepsOptions };
     }
 
-    public ClusterSettings Settings { get; }
+    public ClusterSettings Settings { get; set; }
 
     public SimulatedScheduler Scheduler { get; }
 

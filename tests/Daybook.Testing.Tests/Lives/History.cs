@@ -11,6 +11,9 @@ internal sealed record History(ImmutableSortedDictionary<string, ImmutableSorted
     public static History Empty { get; } =
         new(ImmutableSortedDictionary.Create<string, ImmutableSortedDictionary<long, SeenEvent>>(StringComparer.Ordinal));
 
+    /// <summary>The events of a <see cref="Digest"/>, in the order of their commands.</summary>
+    public ImmutableList<string> Sequence { get; init; } = [];
+
     /// <summary>The events in the journals, in each of their streams. Guests are left out, since they are deleted.</summary>
     public static IEnumerable<RecordedEvent> EventsIn(IEnumerable<FeedBatch> kept) =>
         kept.SelectMany(batch => batch.WithCopies ?? batch.Events).Where(each => IsFollowed(each.Stream));
@@ -27,7 +30,7 @@ internal sealed record History(ImmutableSortedDictionary<string, ImmutableSorted
             if (!seen.ContainsKey(each.Version.Value))
                 streams[each.Stream.Value] = seen.Add(each.Version.Value, SeenEvent.Of(each));
         }
-        return new(streams.ToImmutable());
+        return this with { Streams = streams.ToImmutable() };
     }
 }
 

@@ -98,6 +98,7 @@ internal sealed class Inspection(Life life)
                 inspection.Expect("outbox", "rows and letters", (0, 0),
                     (outbox.Contents.Count, (await inspection.Book.DeadLetters.ListAsync("outbox")).Count));
             await life.Transactions.CompareAsync(inspection);
+            await OrderAudit.CompareAsync(inspection, life.Expected);
             var kept = await inspection.ReadKeptAsync();
             await FilterAudit.CompareAsync(inspection, kept, life.Begun);
             GroupAudit.Compare(inspection, life.Deployment.Site.Layout.Groups, kept);

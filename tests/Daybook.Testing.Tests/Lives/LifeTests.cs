@@ -128,7 +128,8 @@ public sealed class LifeTests(ITestOutputHelper output)
     {
         var (life, rows) = (new Life(seed: 2, new Application(), trace: null), 0);
         life.Deployment.Outbox = new();
-        life.Clients.QueuedId = _ => CommandId.From("row", $"{++rows}");
+        var queued = new HashSet<CommandId>();
+        life.Clients.QueuedId = sent => queued.Add(sent.Id) ? sent.Id : CommandId.From("row", $"{++rows}");
         var steps = Step.OfScript(seed: 2, [.. Enumerable.Repeat(Operation.Work, 5), .. Enumerable.Repeat(Operation.Retry, 15)]);
 
         Assert.Equal("score", Assert.Throws<DifferenceException>(() => life.Run(steps)).Subject);

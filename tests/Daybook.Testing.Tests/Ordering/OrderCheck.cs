@@ -1,3 +1,5 @@
+using Daybook.Messaging;
+using Daybook.Reactions;
 using Daybook.Testing.Clusters;
 using Daybook.Testing.Simulation;
 
@@ -11,19 +13,23 @@ internal sealed class OrderCheck(SimulatedCluster cluster, bool isSpread)
     private readonly List<BookEvent> _followed = [];
     private int _moment;
 
+    /// <summary>Happens three times while the clients send.</summary>
+    public Action? Disturbance { get; init; }
+
     public static DaybookBuilder NewBook() => new DaybookBuilder().AddHandlers(typeof(Bells)).AddReaction<Listener>()
+        .AddOrderedOutlet("belfry", new Belfry(), start: ReactionStart.Beginning)
         .AddProjection<ChainProjection, Chain>().AddProjection<WatermarkProjection, Watermarks>();
 
     public async Task RunAsync()
     {
-        var heard = Listener.Heard = [];
+        var (heard, published) = (Listener.Heard = [], Belfry.Published = []);
         var work = cluster.RunClientsAsync(4, SendAsync);
         while (!work.IsCompleted)
             await FollowAsync().ConfigureAwait(false);
         await work.ConfigureAwait(false);
         await cluster.RestAsync().ConfigureAwait(false);
         var commands = await cluster.InsistAsync(Bells.ByCommandAsync).ConfigureAwait(false);
-        while (_followed.Count < commands.Count || heard.Distinct().Count() < commands.Count
+        while (_followed.Count < commands.Count || heard.Intersect(published).Count() < commands.Count
             || await ShownAsync().ConfigureAwait(false) is not ({ } whole, { } marked) || whole.Count + marked.Count < 2 * commands.Count)
             await FollowAsync().ConfigureAwait(false);
         var records = await cluster.InsistAsync(Bells.ByRecordAsync).ConfigureAwait(false);
@@ -31,6 +37,7 @@ internal sealed class OrderCheck(SimulatedCluster cluster, bool isSpread)
         Expect(await ShownAsync().ConfigureAwait(false) == (Chain.Of(commands), Chain.Of(records)), "a projection differs from a read");
         Expect(_followed.Select(each => each.Deserialize()).SequenceEqual(records), "a subscriber differs from a read");
         Expect(heard.Distinct().SequenceEqual(records), "a reaction differs from a read");
+        Expect(published.Distinct().SequenceEqual(records), "an outlet differs from a read");
         CheckHistory(commands);
     }
 
@@ -65,6 +72,8 @@ internal sealed class OrderCheck(SimulatedCluster cluster, bool isSpread)
                 return book.SendAsync(command, id);
             }).ConfigureAwait(false));
             _history.Add(new Sent(number, ++_moment, senders));
+            if (_history.Count % 21 == 0)
+                Disturbance?.Invoke();
             await Task.Delay(TimeSpan.FromMilliseconds(cluster.Random.Next(2) * 600), cluster.Time).ConfigureAwait(false);
         }
     }

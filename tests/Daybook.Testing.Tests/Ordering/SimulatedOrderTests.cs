@@ -15,6 +15,30 @@ public sealed class SimulatedOrderTests
         Assert.True(failure is null, failure);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void Order_holds_when_the_book_changes_between_one_owner_and_several(bool beginsSpread)
+    {
+        var book = OrderCheck.NewBook();
+        for (var seed = 0; seed < Tier.Size(4, 100); seed++)
+        {
+            SimulatedCluster.Run(seed, book, on => new OrderCheck(on, isSpread: true) { Disturbance = on.SwitchOwnership }.RunAsync(),
+                new() { IsSpread = beginsSpread });
+        }
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Order_holds_when_clocks_jump(bool isSpread)
+    {
+        var book = OrderCheck.NewBook();
+        for (var seed = 0; seed < Tier.Size(3, 100); seed++)
+        {
+            var clock = new StoppedClock();
+            SimulatedCluster.Run(seed, book,
+                on => new OrderCheck(on, isSpread) { Disturbance = () => clock.Hours = on.Random.Next(-9, 10) }.RunAsync(),
+                new() { IsSpread = isSpread, Clock = clock });
+        }
+    }
+
     [Fact]
     public void Check_finds_frames_without_a_clock() => ExpectWrongOrder(new()
     {
@@ -70,6 +94,8 @@ public sealed class SimulatedOrderTests
 
     private sealed class StoppedClock : TimeProvider
     {
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(50);
+        public int Hours { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(50).AddHours(Hours);
     }
 }

@@ -79,6 +79,7 @@ internal sealed class Accounts : Feature
     {
         _ = release < 3 ? book.AddProjection<FirstBalances, Balance>() : book.AddProjection<SecondBalances, Balance>();
         book.AddProjection<Trial, TrialBalance>();
+        book.AddProjection<CommandDigests, CommandDigest>().AddProjection<RecordDigests, RecordDigest>();
         book.AddOutlet("movements", outside.Topic, e => e.Body is Moved moved ? new Message(NameOf(e.Recorded, moved), default) : null);
     }
 

@@ -6,7 +6,7 @@ namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>One projection in a <see cref="LossySink"/>. Its documents are immutable, so they are stored as they are.</summary>
 internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProjection<TDocument> projection)
-    : IAtomicWriter, IReadModel<TDocument>
+    : IAtomicWriter, IOrderedWriter, IReadModel<TDocument>
     where TDocument : class
 {
     private static readonly DocumentForm<TDocument> s_form = new(JsonSerializerOptions.Default);
@@ -14,6 +14,8 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
     public ProjectionId Projection { get; } = ProjectionId.Of(projection.GetType());
 
     public bool IsAtomic { get; } = ProjectionAttribute.IsAtomic(projection.GetType());
+
+    public bool IsShared => true;
 
     private string Position => sink.Now.Positions.GetValueOrDefault(Projection, "");
 
@@ -29,6 +31,17 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
         if (new CheckpointRules(Projection).CheckBatch(batch, claimed, next))
             sink.Commit(Fold(batch, next).At(Projection, batch.Partition, batch.Epoch, batch.Next));
         return ValueTask.CompletedTask;
+    }
+
+    public ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken)
+    {
+        if (Position.Length == 0 && !sink.Now.Checkpoints.Keys.Any(key => key.Id == Projection))
+        {
+            sink.Commit(wantsOrder
+                ? sink.Now with { Positions = sink.Now.Positions.SetItem(Projection, IOrderedWriter.Start) }
+                : sink.Now.At(Projection, partition, epoch, default));
+        }
+        return new(IOrderedWriter.IsOrdered(Position));
     }
 
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) => new(Position);

@@ -36,9 +36,10 @@ internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwa
     public void Rewind(double share)
     {
         var (kept, hidden) = (1 + (int)(share * (_commits.Count - 1)), Now.Checkpoints.Where(each => each.Key.Id.Name == HidesLossOf));
+        var positions = Now.Positions.Where(each => each.Key.Name == HidesLossOf);
         WasRewound = true;
         _commits.RemoveRange(kept, _commits.Count - kept);
-        _commits[^1] = Now with { Checkpoints = Now.Checkpoints.SetItems(hidden) };
+        _commits[^1] = Now with { Checkpoints = Now.Checkpoints.SetItems(hidden), Positions = Now.Positions.SetItems(positions) };
     }
 
     /// <summary>Claims a partition for an epoch.</summary>
@@ -76,7 +77,7 @@ internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwa
         ImmutableDictionary<(ProjectionId Id, PartitionId Partition), (Epoch Epoch, JournalOffset Next)> Checkpoints,
         ImmutableDictionary<ProjectionId, ImmutableSortedDictionary<string, object>> Documents)
     {
-        /// <summary>The positions of atomic projections.</summary>
+        /// <summary>The positions of atomic projections and ordered builds.</summary>
         public ImmutableDictionary<ProjectionId, string> Positions { get; init; } = [];
 
         public Contents At(ProjectionId id, PartitionId partition, Epoch epoch, JournalOffset next) =>

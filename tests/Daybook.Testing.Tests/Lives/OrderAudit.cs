@@ -1,0 +1,35 @@
+using Daybook.Projections;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>Checks that no operation changes the order of commands, and that projections, live or rebuilt, saw what readers see.</summary>
+internal static class OrderAudit
+{
+    public const string Subject = "sequence";
+
+    public static async Task CompareAsync(Inspection inspection, ExpectedBook expected)
+    {
+        var (streams, before) = (inspection.Book.Streams, expected.History.Sequence);
+        var records = NamesOf(await streams.ReadAllAsync().Select(each => each.Recorded).ToListAsync());
+        var commands = NamesOf(await streams.ReadTransactionsAsync()
+            .Where(each => each.IsComplete).SelectMany(each => each.Events).Select(each => each.Recorded).ToListAsync());
+        expected.History = expected.History with { Sequence = before.AddRange(commands.Except(before)) };
+        var moved = expected.History.Sequence.Intersect(commands).Zip(commands).FirstOrDefault(pair => pair.First != pair.Second);
+        inspection.Expect(Subject, "of commands", moved.First, moved.Second);
+        Expect<CommandDigest>(inspection, CommandDigests.Name, expected.History.Sequence, document => document?.Value);
+        Expect<RecordDigest>(inspection, RecordDigests.Name, records, document => document?.Value);
+    }
+
+    private static List<string> NamesOf(List<RecordedEvent> events) => [.. events.Where(Digest.Includes).Select(Digest.NameOf)];
+
+    /// <summary>A build from below level 0.5.0 has no order, and any build may have seen events that no audit has.</summary>
+    private static void Expect<TDocument>(
+        Inspection inspection, string projection, IEnumerable<string> events, Func<TDocument?, Digest?> digestOf) where TDocument : class
+    {
+        var isOrdered = inspection.Book.Projections.Status
+            .Any(status => status.Projection.Name == projection && status.Order != ProjectionOrder.ByPartition);
+        var read = Digest.Of(events);
+        inspection.ExpectDocument<TDocument>(projection, projection, read, document =>
+            digestOf(document) is var found && (found?.Count == read?.Count ? isOrdered : !inspection.HasLostEvents) ? found : read);
+    }
+}
