@@ -64,7 +64,7 @@ public static class PurseBook
 
     /// <summary>Adds all read models, timers and reactions, with their progress in PostgreSQL.</summary>
     public static DaybookBuilder UsePurseConsumers(this DaybookBuilder book, string postgres) =>
-        book.UsePurseTotals(postgres).AddOrders().AddTableProjection<PurseSums, PurseSum>();
+        book.UsePurseTotals(postgres).AddOrders().AddTableProjection<PurseSums, PurseSum>().AddProjection<PurseChains, PurseChain>();
 
     /// <summary>Adds the timers, the reaction and the read model of orders.</summary>
     public static DaybookBuilder AddOrders(this DaybookBuilder book) => book.AddTimers().AddReaction<Invoicing>()

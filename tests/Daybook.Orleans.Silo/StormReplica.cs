@@ -22,7 +22,7 @@ public static class StormReplica
     public static DaybookBuilder UseStormBook(this DaybookBuilder book, string postgres, PlacementRule rule, TimeSpan leaseTime) => book
         .UsePostgres(postgres, options => options with { LeaseTime = leaseTime }).UsePlacement(rule)
         .AddHandlersFrom<Purse>().AddProjection<PurseTotals, PurseTotal>().AddOrders().AddTableProjection<PurseSums, PurseSum>()
-        .Configure(options => options.Partitions = PurseBook.Partitions);
+        .AddProjection<PurseChains, PurseChain>().Configure(options => options.Partitions = PurseBook.Partitions);
 
     public static async Task RunAsync(
         string postgres, bool spreads, PlacementRule rule, string port, (IPEndPoint Advertised, IPEndPoint Listening) peers)

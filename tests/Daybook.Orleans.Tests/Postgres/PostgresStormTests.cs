@@ -60,6 +60,7 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
         var (hot, pots) = (new HotPayments(book, payments), new Pots(book));
 
         await RunPhaseAsync(first);
+        var chain = await PurseChainCheck.ReadAsync(postgres.ConnectionStringTo(_database));
         await orders.PlaceBatchAsync(StormPhase.Pause).WaitAsync(s_patience);
         await RepartitionAsync(postgres, first, second).WaitAsync(3 * s_patience);
         hot.Repartitioned();
@@ -72,6 +73,7 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
         await payments.CheckAsync(inspector.Services.GetRequiredService<IReadModel<PurseTotal>>()).WaitAsync(s_patience);
         await PurseSumCheck.RunAsync(
             postgres.ConnectionStringTo(_database), inspector.Services.GetRequiredService<IReadModel<PurseTotal>>());
+        await PurseChainCheck.RunAsync(postgres.ConnectionStringTo(_database), book, chain).WaitAsync(s_patience);
         await lists.CheckAsync();
         output.WriteLine(await pots.CheckAsync().WaitAsync(s_patience));
         output.WriteLine(await hot.CheckAsync().WaitAsync(s_patience));

@@ -27,6 +27,7 @@ public sealed class StormTests(ITestOutputHelper output)
         var (hot, pots, start) = (new HotPayments(book, payments), new Pots(book), Stopwatch.GetTimestamp());
 
         await RunAsync(first);
+        var chain = await PurseChainCheck.ReadAsync(cluster.ReadModels);
         await orders.PlaceBatchAsync(StormPhase.Pause);
         await cluster.RepartitionAsync(second).WaitAsync(3 * s_patience);
         hot.Repartitioned();
@@ -42,6 +43,7 @@ public sealed class StormTests(ITestOutputHelper output)
         await orders.CheckAsync(cluster.Counts);
         await payments.CheckAsync(cluster.Totals);
         await PurseSumCheck.RunAsync(cluster.ReadModels, cluster.Totals);
+        await PurseChainCheck.RunAsync(cluster.ReadModels, book, chain);
         await lists.CheckAsync();
         output.WriteLine(await pots.CheckAsync());
         output.WriteLine(await hot.CheckAsync());
