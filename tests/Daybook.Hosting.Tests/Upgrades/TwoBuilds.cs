@@ -13,11 +13,14 @@ public class TwoBuilds : IDisposable
 
     private static readonly (string Text, string Instead)[] s_program =
     [
-        (".OnReplicas()", ".AsConfigured(builder.Configuration)"),
-        (".AddReaction<Notifications>()", ".AddReaction<Notifications>().AddWorkloads()"),
+        ("CreateBuilder(args)", "CreateBuilder(args).WithSilo()"),
+        (".UsePostgres(builder.Configuration, \"Daybook\").OnReplicas()", ".AsConfigured(builder.Configuration)"),
+        (".AddReaction<Notifications>()", ".AddReaction<Notifications>().AddWorkloads(builder.Configuration)"),
         (".Expose<Add>()", ".Expose<Add>().Expose<Pay>()"),
         ("await app.RunAsync();", "app.MapWorkloads();\nawait app.RunAsync();"),
     ];
+
+    private static readonly string[] s_packages = [.. ApplicationTemplateTests.Packages, "Daybook.BookKeeper", "Daybook.Tiering"];
 
     private readonly List<TemplateSolution> _solutions = [];
     private Task<(PublishedImage, PublishedImage)>? _images;
@@ -33,8 +36,8 @@ public class TwoBuilds : IDisposable
     }
 
     private async Task<(PublishedImage, PublishedImage)> BuildAsync() => (
-        await PublishAsync(await TemplateSolution.ReleasedAsync(Previous, ApplicationTemplateTests.Packages, "daybook", Name), "PREVIOUS"),
-        await PublishAsync(await TemplateSolution.UpgradedAsync(Previous, ApplicationTemplateTests.Packages, "daybook", Name), "TODAY"));
+        await PublishAsync(await TemplateSolution.ReleasedAsync(Previous, s_packages, "daybook", Name), "PREVIOUS"),
+        await PublishAsync(await TemplateSolution.UpgradedAsync(Previous, s_packages, "daybook", Name), "TODAY"));
 
     private async Task<PublishedImage> PublishAsync(TemplateSolution solution, string symbol)
     {
@@ -43,6 +46,7 @@ public class TwoBuilds : IDisposable
         foreach (var (text, instead) in s_program)
             solution.Replace($"{Name}/{Name}/Program.cs", text, instead);
         solution.Replace($"{Name}/{Name}/{Name}.csproj", "<Nullable>", $"<DefineConstants>{symbol}</DefineConstants><Nullable>");
+        solution.Replace($"{Name}/{Name}/{Name}.csproj", "\"Daybook.Postgres\"", "\"Daybook.Postgres;Daybook.BookKeeper\"");
         var image = new PublishedImage(solution[Name]);
         await image.BuildAsync();
         return image;

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Daybook.Hosting.Tests.Templates;
+using Daybook.Servers.BookKeeper;
 using Daybook.Servers.Packages;
 using Daybook.Servers.Postgres;
 using Xunit.Abstractions;
@@ -31,7 +32,8 @@ internal sealed class UpgradeStage : IAsyncDisposable
 
     public UpgradeTool Tool { get; }
 
-    /// <summary>The mode is <c>replicas</c>, <c>spread</c> or <c>standbys</c> for a book in PostgreSQL, or <c>folder</c>.</summary>
+    /// <summary>The mode is <c>replicas</c>, <c>spread</c> or <c>standbys</c> for a book in PostgreSQL, or else <c>silos</c> or
+    /// <c>folder</c>.</summary>
     public static async Task<UpgradeStage> NewAsync(TwoBuilds builds, string mode, ITestOutputHelper output)
     {
         var images = await builds.ImagesAsync();
@@ -41,6 +43,12 @@ internal sealed class UpgradeStage : IAsyncDisposable
             return new(builds.Previous, images, output, folder["book"], "", $"Daybook__Folder={folder["book"]}", () => RemoveAsync(folder));
         }
         var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
+        if (mode == "silos")
+        {
+            var bookies = await BookieCluster.StartAsync(3);
+            return new(builds.Previous, images, output, bookies.Place, server.ConnectionString, $"ZooKeeper={bookies.ConnectString}",
+                () => new(Task.WhenAll(bookies.DisposeAsync().AsTask(), server.DisposeAsync().AsTask())));
+        }
         return new(builds.Previous, images, output, $"postgres://postgres@127.0.0.1:{server.Port}/postgres", server.ConnectionString,
             $"Mode={mode}", server.DisposeAsync);
     }
@@ -81,6 +89,13 @@ internal sealed class UpgradeStage : IAsyncDisposable
         await pod.Process.WaitForExitAsync().WaitAsync(3 * Wait.Limit);
         await by.PassesAsync("readiness");
     }
+
+    /// <summary>Waits until the read model that hashes events equals a read, in every process. The load has stopped.</summary>
+    /// <param name="member"><c>count</c>, or <c>hash</c> for a build that follows the book's order.</param>
+    public Task ChainEqualsReadAsync(string member) => Task.WhenAll(Deployment.Ready.Select(pod => Wait.UntilAsync(
+        async () => await pod.Client.GetAsync("/chain") is { Status: 200, Body: var body }
+            && body.GetProperty("shown").GetProperty(member).GetInt32() == body.GetProperty("read").GetProperty(member).GetInt32(),
+        $"the read model had the {member} of a read")));
 
     public Task OldReleaseIsRefusedAsync() => IsRefusedAsync(Old,
         $@"(\({ErrorCode.NewerFormat}\)|cannot take ownership of the book): The book was upgraded to level {Release.Today}");

@@ -28,8 +28,7 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
         await stage.Load.RushesDuringAsync(stage.Tool.FinalizeAsync);
         await stage.Load.ContinuesAsync();
         await stage.OldReleaseIsRefusedAsync();
-        await ReplaceAsync(stage, stage.Deployment.Ready[0], by: stage.New, owner: stage.New);
-        await stage.Load.StopAndVerifyAsync();
+        await NextBuildFollowsTheOrderAsync(stage);
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -69,10 +68,10 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
         await stage.Load.StopAndVerifyAsync();
     }
 
-    [SkippableFact(typeof(MissingToolException))]
-    public async Task Spread_replicas_under_load_roll_forward_back_and_forward_and_lose_and_double_nothing()
+    [SkippableTheory(typeof(MissingToolException)), InlineData("spread"), InlineData("silos")]
+    public async Task Several_owners_under_load_roll_forward_back_and_forward_and_lose_and_double_nothing(string mode)
     {
-        await using var stage = await UpgradeStage.NewAsync(builds, "spread", output);
+        await using var stage = await UpgradeStage.NewAsync(builds, mode, output);
         await stage.Deployment.AddAsync(stage.Old);
         await stage.Deployment.AddAsync(stage.Old);
         stage.Load.Start();
@@ -86,7 +85,7 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
 
         await stage.Load.RushesDuringAsync(stage.Tool.FinalizeAsync);
         await stage.Load.ContinuesAsync();
-        await stage.Load.StopAndVerifyAsync();
+        await NextBuildFollowsTheOrderAsync(stage);
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -138,10 +137,23 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
         await stage.OwnsAsync(stage.Deployment.Ready[0], owner);
     }
 
-    private static async Task ReplaceOldestAsync(UpgradeStage stage, PublishedImage by)
+    /// <summary>The build that the old release began is complete. Its successor is deployed under load, over history of both
+    /// levels.</summary>
+    private static async Task NextBuildFollowsTheOrderAsync(UpgradeStage stage)
+    {
+        await stage.Load.StopAndVerifyAsync();
+        await stage.ChainEqualsReadAsync("count");
+        stage.Load.Start();
+        await ReplaceOldestAsync(stage, by: stage.New, "Chain=2");
+        await ReplaceOldestAsync(stage, by: stage.New, "Chain=2");
+        await stage.Load.StopAndVerifyAsync();
+        await stage.ChainEqualsReadAsync("hash");
+    }
+
+    private static async Task ReplaceOldestAsync(UpgradeStage stage, PublishedImage by, params string[] settings)
     {
         await stage.Load.RushesDuringAsync(() => stage.Deployment.StopAsync(stage.Deployment.Ready[0]));
-        await stage.Deployment.AddAsync(by);
+        await stage.Deployment.AddAsync(by, settings);
         await stage.Load.ContinuesAsync();
     }
 
