@@ -30,6 +30,9 @@ internal sealed record ExpectedBook
 
     public History History { get; set; } = History.Empty;
 
+    /// <summary>Whether the book was repartitioned below level 0.5.0. That copy, and later ones, can reorder concurrent events.</summary>
+    public bool WasCopiedWithoutOrder { get; set; }
+
     /// <summary>The cards that were redacted, each with its replacement. A restore to an earlier time does not bring them back.</summary>
     public ImmutableDictionary<string, string> Redacted { get; set; } = [];
 

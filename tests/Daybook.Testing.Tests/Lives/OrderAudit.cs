@@ -10,23 +10,26 @@ internal static class OrderAudit
     public static async Task CompareAsync(Inspection inspection, ExpectedBook expected)
     {
         var (streams, before) = (inspection.Book.Streams, expected.History.Sequence);
-        var records = NamesOf(await streams.ReadAllAsync().Select(each => each.Recorded).ToListAsync());
+        var records = await streams.ReadAllAsync().Select(each => each.Recorded).ToListAsync();
         var commands = NamesOf(await streams.ReadTransactionsAsync()
             .Where(each => each.IsComplete).SelectMany(each => each.Events).Select(each => each.Recorded).ToListAsync());
         expected.History = expected.History with { Sequence = before.AddRange(commands.Except(before)) };
         var moved = expected.History.Sequence.Intersect(commands).Zip(commands).FirstOrDefault(pair => pair.First != pair.Second);
         inspection.Expect(Subject, "of commands", moved.First, moved.Second);
         Expect<CommandDigest>(inspection, CommandDigests.Name, expected.History.Sequence, document => document?.Value);
-        Expect<RecordDigest>(inspection, RecordDigests.Name, records, document => document?.Value);
+        // Without numbers, the order by record depends on the events that a reader filters out.
+        Expect<RecordDigest>(inspection, RecordDigests.Name, NamesOf(records), document => document?.Value,
+            isFixed: records.TrueForAll(each => each.Sequence.IsStored));
     }
 
     private static List<string> NamesOf(List<RecordedEvent> events) => [.. events.Where(Digest.Includes).Select(Digest.NameOf)];
 
     /// <summary>A build from below level 0.5.0 has no order, and any build may have seen events that no audit has.</summary>
     private static void Expect<TDocument>(
-        Inspection inspection, string projection, IEnumerable<string> events, Func<TDocument?, Digest?> digestOf) where TDocument : class
+        Inspection inspection, string projection, IEnumerable<string> events, Func<TDocument?, Digest?> digestOf, bool isFixed = true)
+        where TDocument : class
     {
-        var isOrdered = inspection.Book.Projections.Status
+        var isOrdered = isFixed && inspection.Book.Projections.Status
             .Any(status => status.Projection.Name == projection && status.Order != ProjectionOrder.ByPartition);
         var read = Digest.Of(events);
         inspection.ExpectDocument<TDocument>(projection, projection, read, document =>

@@ -26,6 +26,8 @@ internal sealed class Repartitions(Life life)
         life.Followers.Repartitioned();
         life.Expected.PrefixChanges += before.Groups.HasPrefixesOf(site.Layout.Groups) ? 0 : 1;
         life.Expected.Moments = [];
+        if (life.Expected.WasCopiedWithoutOrder |= life.Expected.Level < Coordination.BookLevels.V05)
+            life.Expected.History = life.Expected.History with { Sequence = [] };
         if (life.Expected.Release > 1)
             life.Expected.Orders.ForEach(orders => orders.Repartitioned());
         return true;
