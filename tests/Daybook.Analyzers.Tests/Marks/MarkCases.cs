@@ -25,6 +25,7 @@ internal static class MarkCases
         ["Authorizes"] = ("", []),
         ["ReceivesEngineEvents"] = ("", []),
         ["BookModel"] = ("", []),
+        ["DaybookHandler"] = ("", []),
     };
 
     public static IEnumerable<Type> Attributes => new[] { typeof(Decision).Assembly, typeof(Book).Assembly }
@@ -39,7 +40,8 @@ internal static class MarkCases
         var (usage, (arguments, homes)) = (attribute.GetCustomAttribute<AttributeUsageAttribute>()!, s_known[name]);
         // Another target, such as a field, needs more declarations.
         Assert.Equal(default, usage.ValidOn & ~(AttributeTargets.Property | AttributeTargets.Parameter | AttributeTargets.Class
-            | AttributeTargets.Struct | (name == "ReceivesEngineEvents" ? AttributeTargets.Method : 0))); // any method may be a selector
+            | AttributeTargets.Struct | (name == "ReceivesEngineEvents" ? AttributeTargets.Method : 0) // any method may be a selector
+            | (name == "DaybookHandler" ? AttributeTargets.Method | AttributeTargets.Assembly : 0)));
         var basic = new MarkCase(name, $"{name}({arguments})", Declaration.Unmarked, Use.Event, IsEffective: false);
         return
         [
