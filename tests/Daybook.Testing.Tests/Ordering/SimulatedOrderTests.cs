@@ -15,6 +15,7 @@ public sealed class SimulatedOrderTests
         Assert.True(failure is null, failure);
     }
 
+    /// <summary>The processes are replicas. A standby on an unordered store only assumes its bounds, and may see an event late.</summary>
     [Theory, InlineData(false), InlineData(true)]
     public void Order_holds_when_the_book_changes_between_one_owner_and_several(bool beginsSpread)
     {
@@ -22,7 +23,7 @@ public sealed class SimulatedOrderTests
         for (var seed = 0; seed < Tier.Size(4, 100); seed++)
         {
             SimulatedCluster.Run(seed, book, on => new OrderCheck(on, isSpread: true) { Disturbance = on.SwitchOwnership }.RunAsync(),
-                new() { IsSpread = beginsSpread });
+                new() { IsSpread = beginsSpread, Forwards = true });
         }
     }
 
