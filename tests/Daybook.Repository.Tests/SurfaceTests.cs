@@ -59,7 +59,7 @@ public sealed class SurfaceTests
     public void Operations_and_features_find_consumers_only_through_the_registry()
     {
         string[] folders = ["Core/Operations", "Core/Features/Optional", "Cli", "Dashboard"];
-        const string Direct = @"\.(List|Read)Subscriptions?Async|\.Progress\.(List|Read|Retire)Async";
+        const string Direct = @"\.(List|Read|Delete)Subscriptions?Async|new SubscriptionRecord|\.Progress\.(List|Read|Retire)Async";
 
         Assert.Matches(Direct, Repository.Read("src/Daybook.Core/Book/Host/ConsumerRegistry.cs"));
         Repository.ExpectNone(

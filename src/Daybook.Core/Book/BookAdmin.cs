@@ -96,8 +96,7 @@ public sealed class BookAdmin
         var scope = (Book as TenantBook)?.Scope ?? host?.Ambient.Scope ?? default;
         using var outside = host?.Ambient.Enter(scope: default);
         var hosted = await HostedStorage.OfAsync(host as IDaybook ?? Book, cancellationToken).ConfigureAwait(false);
-        await hosted.Consumers.RetireSubscriptionAsync(scope.IsNone ? name : scope.SubscriptionPrefix + name, cancellationToken)
-            .ConfigureAwait(false);
+        await hosted.Consumers.RetireSubscriptionAsync(scope.StoredSubscription(name), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>

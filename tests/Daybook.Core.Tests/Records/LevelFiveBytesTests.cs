@@ -86,8 +86,8 @@ public sealed class LevelFiveBytesTests
     }
 
     [Fact]
-    public void Requests_of_readers_and_operators_keep_their_bytes() => Assert.Equal(("last.removal", 119, "03020507"),
-        (ISubscriptionRecords.LastRemoval, (int)SubscriptionsQuery.Number, HexOf(new SubscriptionsQuery(new(3), [5, 7]).Write)));
+    public void Requests_of_readers_and_operators_keep_their_bytes() => Assert.Equal((34, 119, "03020507"),
+        ((int)RpcKind.LastRemoval, (int)SubscriptionsQuery.Number, HexOf(new SubscriptionsQuery(new(3), [5, 7]).Write)));
 
     private static string HexOf(Action<RecordEncoder> write)
     {

@@ -13,10 +13,10 @@ public sealed class ListedSubscriptionTests
         await loop.MoveNextAsync();
         await shared.WaitAsync(90);
 
-        var look = new BookLook(default, null!, ProgressWatch.FindingsOf(shared.Owner), null) { Placement = default!, Load = default! };
+        var problems = shared.Owner.Engine.Consumers.SubscriptionProblems();
 
-        Assert.Contains("loop", look.TroubleOf(new SubscriptionRow("mails", 1, 1, 0, null)), StringComparison.Ordinal);
-        Assert.Null(look.TroubleOf(new SubscriptionRow("mail", 1, 1, 0, null)));
+        Assert.Contains("loop", problems["mails"].First(), StringComparison.Ordinal);
+        Assert.Single(problems);
     }, seeds: 1);
 
     [Theory, InlineData(false), InlineData(true)]
@@ -39,7 +39,7 @@ public sealed class ListedSubscriptionTests
         using (isAmbient ? book.EnterTenant("north") : null)
             await (isAmbient ? book.Admin : north.Admin).RetireSubscriptionAsync("mails");
 
-        Assert.Equal(["mails"], await book.Engine.Consumers.SubscriptionNamesAsync(default));
+        Assert.Equal(["mails"], (await book.Engine.Consumers.SubscriptionsAsync(default)).Select(each => each.Name));
     }
 
     [Fact]

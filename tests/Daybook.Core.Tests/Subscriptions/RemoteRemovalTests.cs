@@ -1,4 +1,6 @@
 using Daybook.Core.Model;
+using Daybook.Core.Rpc;
+using Daybook.Core.Tests.Reading;
 
 namespace Daybook.Core.Tests.Subscriptions;
 
@@ -63,6 +65,42 @@ public sealed class RemoteRemovalTests
         await Task.WhenAll(readers.Select(each => each.DisposeAsync().AsTask()));
     });
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void Slow_read_of_one_stream_ends_while_removals_cannot_be_checked(bool hangs) => Run(async shared =>
+    {
+        for (var i = 0; i < 10; i++)
+            await ReadingBed.AppendAsync(shared.Owner, "log/long");
+        var client = ClientOf(shared.Owner, _ => hangs ? new(new TaskCompletionSource<byte[]>().Task) : Error(ErrorCode.Unavailable));
+        var began = shared.Seconds;
+
+        Assert.Equal(10, await CountSlowlyAsync(shared, client.ReadAsync(new StreamId("log/long"))));
+        Assert.InRange(shared.Seconds - began, 11, 13);
+    });
+
+    [Fact]
+    public void Client_reads_from_a_silo_that_does_not_know_the_check_but_reports_other_damage() => Run(async shared =>
+    {
+        var older = ClientOf(shared.Owner, _ => Error(ErrorCode.Corrupted, "A request cannot be read: its kind is 34."));
+        var damaged = ClientOf(shared.Owner, _ => Error(ErrorCode.Corrupted));
+
+        Assert.Equal(130, await CountSlowlyAsync(shared, Read("all", older)));
+        var error = await Assert.ThrowsAsync<DaybookException>(() => CountSlowlyAsync(shared, Read("all", damaged)));
+        Assert.Equal(ErrorCode.Corrupted, error.Code);
+    });
+
+    private static ValueTask<byte[]> Error(ErrorCode code, string text = "It failed.") => new(ResponseError.ToBytes(new(code, text)));
+
+    private static async Task<int> CountSlowlyAsync(SharedBook shared, IAsyncEnumerable<RecordedEvent> events)
+    {
+        var count = 0;
+        await foreach (var _ in events)
+        {
+            count++;
+            await shared.WaitAsync(1);
+        }
+        return count;
+    }
+
     private static void Run(Func<SharedBook, Task> test) => SharedBook.Run(async shared =>
     {
         await shared.FillAsync(10);
@@ -73,8 +111,9 @@ public sealed class RemoteRemovalTests
         await test(shared);
     }, seeds: 3, isCluster: true);
 
-    private static IEventStore ClientOf(Book book) => BookClient.Remote(new(book.Client.Models.Now, new InjectedObjects(null)),
-        book.Node.Book, new LoopbackNetwork(book.Node), new(), book.Options, book.Scheduler, book.Time, null).Streams;
+    private static IEventStore ClientOf(Book book, Func<byte[], ValueTask<byte[]>>? check = null) => BookClient.Remote(
+        new(book.Client.Models.Now, new InjectedObjects(null)), book.Node.Book, new Network(book.Node, check ?? book.Node.AnswerAsync),
+        new(), book.Options, book.Scheduler, book.Time, null).Streams;
 
     private static IAsyncEnumerable<RecordedEvent> Read(string way, IEventStore streams) => way switch
     {
@@ -83,4 +122,13 @@ public sealed class RemoteRemovalTests
         "endless" => streams.SubscribeAsync(filter: s_filter).Select(next => next.Recorded),
         _ => streams.ReadTransactionsAsync(filter: s_filter).Select(next => next.Events[0].Recorded),
     };
+
+    /// <summary>Lets a test answer the checks for removals.</summary>
+    private sealed class Network(BookNode node, Func<byte[], ValueTask<byte[]>> check) : IPartitionNetwork
+    {
+        public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout) =>
+            request.SequenceEqual(RpcFrame.Of(new LastRemovalRpc(partition), node.Book)) ? check(request) : node.AnswerAsync(request);
+
+        public void Send(PartitionId to, byte[] message) => node.Receive(message);
+    }
 }

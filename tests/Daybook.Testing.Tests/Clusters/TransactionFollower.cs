@@ -129,10 +129,10 @@ internal sealed class TransactionFollower(SimulatedCluster cluster)
         public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
             _journals.MeasureAsync(partition, cancellationToken);
 
-        public async ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords,
-            CancellationToken cancellationToken)
+        public async ValueTask<StepBatch> ReadAsync(
+            PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
         {
-            var batch = await _journals.ReadAsync(partition, from, maxRecords, cancellationToken).ConfigureAwait(false);
+            var batch = await _journals.ReadAsync(partition, from, maxRecords, filter: null, cancellationToken).ConfigureAwait(false);
             return batch with
             {
                 Steps = [.. batch.Steps.Select(step => step.IsBranch && step.Transaction.Number % 8 == 0

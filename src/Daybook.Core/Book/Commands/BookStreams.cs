@@ -88,15 +88,12 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{direction} is not a valid read direction. Read forwards or backwards.");
         var isAbsent = from is null;
-        for (var (session, isStale) = (reader.NewSession(), true); isStale;)
+        for (var session = reader.NewSession(ReadKind.Stream); session.TryBegin();)
         {
-            isStale = false;
-            session.Begin();
             await foreach (var recorded in partitions.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
             {
                 (isAbsent, from) = (false, recorded.Version);
-                isStale = !await session.MayDeliverAsync(cancellationToken).ConfigureAwait(false);
-                if (isStale)
+                if (!await session.MayDeliverAsync(cancellationToken).ConfigureAwait(false))
                     break;
                 if (EngineEvents.IsShownInStream(recorded))
                     yield return recorded;

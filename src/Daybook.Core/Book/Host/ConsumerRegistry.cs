@@ -7,18 +7,15 @@ namespace Daybook;
 
 /// <summary>The consumers of a book. This class needs only the book's records, so the tool can use it for a stopped book.
 /// <see cref="RunningRegistry"/> adds the consumers of this process.</summary>
-internal class ConsumerRegistry(Func<StoredBook> book, Scheduler scheduler, TimeProvider time)
+internal class ConsumerRegistry(Func<StoredBook> book)
 {
     protected StoredBook Stored => book();
 
-    public static ConsumerRegistry Of(StoredBook stored) => new(() => stored, Scheduler.ThreadPool, TimeProvider.System);
+    public static ConsumerRegistry Of(StoredBook stored) => new(() => stored);
 
     /// <summary>The names of the side effects with recorded progress, with their prefix.</summary>
     public async Task<IEnumerable<string>> ReactionsAsync(CancellationToken token) =>
         (await Stored.Progress.ListAsync(token).ConfigureAwait(false)).Select(each => each.Reaction);
-
-    /// <summary>Includes those with a damaged record, which a removal must not overlook.</summary>
-    public ValueTask<IEnumerable<string>> SubscriptionNamesAsync(CancellationToken token) => Stored.ListSubscriptionsAsync(token);
 
     public async Task<List<StoredSubscription>> SubscriptionsAsync(CancellationToken token)
     {
@@ -48,7 +45,7 @@ internal class ConsumerRegistry(Func<StoredBook> book, Scheduler scheduler, Time
 
     /// <summary>Deletes a subscription and its parked events. A subscriber that has crashed is still in the record, so one counts as
     /// running only if it writes within a session, or the clock is stopped.</summary>
-    public async Task RetireSubscriptionAsync(string name, CancellationToken token)
+    public async Task RetireSubscriptionAsync(string name, Scheduler scheduler, TimeProvider time, CancellationToken token)
     {
         if (!(await Stored.ListSubscriptionsAsync(token).ConfigureAwait(false)).Contains(name))
             throw new DaybookException(ErrorCode.UnknownType,

@@ -23,7 +23,7 @@ internal sealed partial class HostedStorage : IAsyncDisposable
 
     public StoredBook Storage { get; }
 
-    public ConsumerRegistry Consumers => _book.Engine.Consumers;
+    public RunningRegistry Consumers => _book.Engine.Consumers;
 
     public CurrentLevel Level => _book.Level;
 

@@ -104,10 +104,14 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
     /// being built next to another release. The book still works, but an operator should look.</summary>
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe()
         .Concat(StuckJobs(book, critical: false))
-        .Concat(book.Engine.Consumers.Subscriptions.Findings)
+        .Concat(LaggingSubscriptions(book))
         .Concat(book.Deploys.Behind.Select(each => KeyValuePair.Create($"projection {each.Projection}", (object)each.Lag.Reason)))
         .Concat(book.Deploys.Refilling.Select(each => KeyValuePair.Create($"read model {each}", (object)"is restoring what its sink lost")))
         .ToDictionary();
+
+    /// <summary>The subscriptions that fall behind or have lost events.</summary>
+    public static IEnumerable<KeyValuePair<string, object>> LaggingSubscriptions(Book book) => book.Engine.Consumers.Subscriptions.Findings
+        .Select(each => KeyValuePair.Create($"subscription {each.Subscription} on partition {each.Partition}", (object)each.Problem));
 
     /// <inheritdoc cref="SubscriptionWatch.LookAsync"/>
     public static Task LookAtSubscriptionsAsync(Book book, CancellationToken cancellationToken) =>

@@ -58,7 +58,7 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
 
     /// <summary>Each tenant has its own subscriptions.</summary>
     private static string Stored(string consumer, BookClient client) =>
-        ProgressRecords.SubscriptionOf(consumer) is { } name && client.Models.Ambient.Scope is { IsNone: false } scope
-            ? ProgressRecords.OfSubscription(scope.SubscriptionPrefix + name)
+        ProgressRecords.SubscriptionOf(consumer) is { } name
+            ? ProgressRecords.OfSubscription(client.Models.Ambient.Scope.StoredSubscription(name))
             : consumer;
 }

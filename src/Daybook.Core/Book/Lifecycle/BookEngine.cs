@@ -51,15 +51,16 @@ internal sealed class BookEngine
         Parts.Own(plan.Features);
         Projections.Registry = plan.Features.Services.Add(new RunningRegistry(this));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
+        Feeds = NewFeeds();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
             NewTruncation(), _agreement,
             new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time),
                 new SubscriptionHistory(plan.Logger, time)))
         {
-            DeadLetters = DeadLetters, Parked = DeadLetters.Parked, Pause = new RequestPause(scheduler), Features = Services.Features,
+            DeadLetters = DeadLetters, Parked = DeadLetters.Parked, Pause = new RequestPause(scheduler),
+            LastRemovalAsync = Feeds.LastRemovalAsync, Features = Services.Features,
         };
-        Feeds = NewFeeds();
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         _closing.Token.Register(() => Network?.Close());

@@ -1,6 +1,7 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Scheduling;
 
@@ -8,8 +9,7 @@ namespace Daybook;
 
 /// <summary>All consumers of a book: those that run in this process, and those that only have progress in the book. Whatever deletes
 /// events, or waits for consumers, asks here.</summary>
-internal sealed class RunningRegistry(BookEngine engine)
-    : ConsumerRegistry(() => engine.Storage.Value!, engine.Plan.Scheduler, engine.Plan.Time)
+internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() => engine.Storage.Value!)
 {
     private static readonly Backoff s_looks = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(1));
 
@@ -22,6 +22,25 @@ internal sealed class RunningRegistry(BookEngine engine)
         .. engine.Projections.Sets.SelectMany(set => set.Host?.Status ?? []).Select(engine.DeadLetters.Annotate),
         .. engine.Plan.Features.Status.SelectMany(rows => rows()),
     ];
+
+    /// <summary>What this process has found about subscriptions and their loops, by name.</summary>
+    public ILookup<string, string> SubscriptionProblems() => engine.Plan.Jobs.Status()
+        .Where(job => job is { IsStuck: true, Name: HeldPartition.EventsJob }).Select(job => (Name: job.Instance!, Problem: job.Problem()))
+        .Concat(Subscriptions.Findings.Select(each => (Name: each.Subscription, each.Problem)))
+        .ToLookup(each => each.Name, each => each.Problem);
+
+    /// <summary>Changes the record of every subscription. It fails at a damaged one, which a removal must not overlook.</summary>
+    public async Task ChangeSubscriptionsAsync(Func<SubscriptionState?, SubscriptionState?> change, CancellationToken token)
+    {
+        foreach (var name in await Stored.ListSubscriptionsAsync(token).ConfigureAwait(false))
+            await new SubscriptionRecord(engine.Local, name).ChangeAsync(change, token).ConfigureAwait(false);
+    }
+
+    public async Task DeleteSubscriptionsOfAsync(TenantScope tenant, CancellationToken token) =>
+        await Stored.DeleteSubscriptionsAsync(tenant.SubscriptionPrefix, token).ConfigureAwait(false);
+
+    public Task RetireSubscriptionAsync(string name, CancellationToken token) =>
+        RetireSubscriptionAsync(name, engine.Plan.Scheduler, engine.Plan.Time, token);
 
     public override async ValueTask RetireReactionAsync(string name, CancellationToken token)
     {

@@ -9,7 +9,7 @@ public sealed record ProjectionOptions
     /// <summary>
     /// The approximate number of records per transaction while a projection is at least that far behind. Larger batches write each document
     /// less often, but shrink to fit the memory budget. It must be at least 1, and <see cref="BatchRecords"/> applies if that is larger.
-    /// Default 32,768.
+    /// A document projection that merges several partitions takes up to 4 times as many. Default 32,768.
     /// </summary>
     public int CatchUpRecords { get; init; } = 32_768;
 

@@ -49,6 +49,11 @@ internal sealed class BookFeeds(
         async (opening, token) => (await opening.OpenedAsync(token).ConfigureAwait(false)).Former,
         storage, cancellationToken);
 
+    public ValueTask<long?> LastRemovalAsync(CancellationToken cancellationToken) => closing.EndsAsync(
+        async (opening, token) => (await RemovalStore.ReadLastAsync(
+            (await opening.OpenedAsync(token).ConfigureAwait(false)).Coordinator, token).ConfigureAwait(false))?.Version,
+        storage, cancellationToken);
+
     public async ValueTask<IEventFeed> OpenAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         RequestCheck.Partition(partition, map.Count);

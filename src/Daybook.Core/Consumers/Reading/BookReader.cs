@@ -14,10 +14,14 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
 
     private IFeedSource Feeds => journals.Feeds;
 
-    public ReadSession NewSession(bool isEndless = false) => new(journals.Removals, isEndless);
+    public ReadSession NewSession(ReadKind kind = ReadKind.Finite) => new(journals.Removals, kind);
 
     /// <summary>Makes one reader's access to the bounds of the journals.</summary>
-    public IStepSource NewBounds() => new OutlastingSteps(journals.Source(), Feeds.Closing);
+    public BoundRequest NewBounds()
+    {
+        var source = journals.Source();
+        return (partition, seen, token) => journals.AskAsync(partition, () => source.BoundAsync(partition, seen, token));
+    }
 
     /// <summary>Checks a filter.</summary>
     public EventSelection SelectionOf(EventFilter? filter) => new(filter, Feeds.Map, models);
@@ -44,23 +48,21 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
         BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await FilterNames.CheckAsync(this, filter, mayFail: true, cancellationToken).ConfigureAwait(false);
-        for (var (session, isStale) = (NewSession(isEndless), true); isStale;)
+        for (var session = NewSession(isEndless ? ReadKind.Endless : ReadKind.Finite); session.TryBegin();)
         {
-            isStale = false;
             await foreach (var batch in ReadBatchesAsync(from, filter, session, cancellationToken).ConfigureAwait(false))
             {
                 BookEvent? last = null;
                 foreach (var found in batch.Events)
                 {
-                    isStale = !await session.MayDeliverAsync(cancellationToken).ConfigureAwait(false);
-                    if (isStale)
+                    if (!await session.MayDeliverAsync(cancellationToken).ConfigureAwait(false))
                     {
                         from = last?.Checkpoint ?? found.Before;
                         break;
                     }
                     yield return (last = found).Value;
                 }
-                if (isStale)
+                if (session.IsStale)
                     break;
             }
         }
@@ -70,7 +72,6 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
     public async IAsyncEnumerable<EventBatch> ReadBatchesAsync(
         BookPosition? from, EventFilter? filter, ReadSession session, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        session.Begin();
         cancellationToken.ThrowIfCancellationRequested();
         var selection = SelectionOf(filter);
         var (position, opened) = await BeginAsync(from, selection, cancellationToken).ConfigureAwait(false);
@@ -80,7 +81,7 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
         var merged = new MergedFeeds(
             Math.Clamp(RecordsAhead / opened.Length, 16, 512), journals.Retries, Feeds.Closing, journals.Scheduler, Feeds.Memory)
         {
-            Bounds = session.IsEndless ? NewBounds() : journals.Source().WithoutDelays,
+            Bounds = session.IsEndless ? NewBounds() : journals.Source().WithoutDelays.BoundAsync,
         };
         await using var disposing = merged.ConfigureAwait(false);
         foreach (var feed in opened)
@@ -120,11 +121,15 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
         if (from is not null && from.Book != book && await Feeds.FormerAsync(cancellationToken).ConfigureAwait(false) is { } former
             && former.Book == from.Book)
             from = former.Find(selection.GroupIn(former.FormerMap()) is { } only ? FormerPositions.OnlyIn(from, only) : from, book);
-        PositionCheck.Book(from, book, Feeds.Partitions);
+        if (from is not null)
+            PositionCheck.Book(from.Book, from.Places.Length, book, Feeds.Partitions);
         var opened = await OpenAsync(selection, from, cancellationToken).ConfigureAwait(false);
         var position = from ?? Start(book, opened);
         foreach (var feed in opened)
-            PositionCheck.Range(position, feed);
+        {
+            PositionCheck.Start(feed.Partition, position.Places[feed.Partition.Value].Next, feed.Start);
+            PositionCheck.End(feed.Partition, position.Places[feed.Partition.Value], feed.End);
+        }
         return (position, opened);
     }
 

@@ -24,6 +24,9 @@ internal interface IFeedSource
     /// or it cannot be known.</summary>
     ValueTask<FormerPositions?> FormerAsync(CancellationToken cancellationToken) => default;
 
+    /// <summary>The version of the last removal's announcement; null if there is none.</summary>
+    ValueTask<long?> LastRemovalAsync(CancellationToken cancellationToken);
+
     /// <summary>Finds a partition's feed, and what it holds now.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="wanted">What a reader has seen of it: if the end is not known to be that far,

@@ -26,7 +26,7 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
     private bool _isEndless;
 
     /// <summary>Tells where a journal's records up to a number end; null to order only what is known to exist.</summary>
-    public IStepSource? Bounds { get; init; }
+    public BoundRequest? Bounds { get; init; }
 
     /// <summary>Adds a partition, before the first batch is taken.</summary>
     /// <param name="feed">Its feed.</param>
@@ -41,8 +41,8 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
 
     /// <summary>The next records, all of one partition.</summary>
     /// <returns>Null when all have ended.</returns>
-    public ValueTask<MergedBatch?> NextAsync(CancellationToken cancellationToken) =>
-        _lanes.TrueForAll(static lane => lane.HasEnded) ? new((MergedBatch?)null)
+    public ValueTask<PartitionBatch?> NextAsync(CancellationToken cancellationToken) =>
+        _lanes.TrueForAll(static lane => lane.HasEnded) ? new((PartitionBatch?)null)
         : !cancellationToken.IsCancellationRequested && !closing.HasBegun && TryTake() is { } batch ? new(batch)
         : closing.EndsAsync(static (feeds, token) => feeds.TakeAsync(token), this, cancellationToken);
 
@@ -53,7 +53,7 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
         _stop.Dispose();
     }
 
-    private async ValueTask<MergedBatch?> TakeAsync(CancellationToken cancellationToken)
+    private async ValueTask<PartitionBatch?> TakeAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -75,7 +75,7 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
 
     private static bool HasInput(FeedLane lane) => lane is { Head: null, Reading.IsCompleted: true } or { Bounding.IsCompleted: true };
 
-    private MergedBatch? TryTake()
+    private PartitionBatch? TryTake()
     {
         if (_lanes.MinBy(static lane => lane.Head) is not { Head: { } head } least)
             return null;
@@ -88,7 +88,7 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
         if (_takenBytes > 0)
             Count(-_takenBytes); // the reader's loop has referred to its last batch until now
         _takenBytes = least.Head is null ? least.Bytes : 0;
-        return new MergedBatch(least.Feed.Partition, batch);
+        return new PartitionBatch(least.Feed.Partition, batch);
     }
 
     /// <summary>One round of requests for bounds covers all that was read.</summary>
@@ -124,8 +124,8 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
         try
         {
             return Bounds is null ? SequenceBound.None : _isEndless
-                ? await retries.RunAsync(_ => Bounds.BoundAsync(partition, seen, stop), isEndless: true, stop).ConfigureAwait(false)
-                : await Bounds.BoundAsync(partition, seen, stop).ConfigureAwait(false);
+                ? await retries.RunAsync(_ => Bounds(partition, seen, stop), isEndless: true, stop).ConfigureAwait(false)
+                : await Bounds(partition, seen, stop).ConfigureAwait(false);
         }
         catch (DaybookException) when (!_isEndless)
         {
@@ -155,4 +155,7 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
 }
 
 /// <summary>A batch, and where it comes from.</summary>
-internal sealed record MergedBatch(PartitionId Partition, FeedBatch Batch);
+internal sealed record PartitionBatch(PartitionId Partition, FeedBatch Batch);
+
+/// <inheritdoc cref="IStepSource.BoundAsync"/>
+internal delegate ValueTask<SequenceBound> BoundRequest(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken);

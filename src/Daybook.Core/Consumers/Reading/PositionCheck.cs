@@ -4,26 +4,30 @@ namespace Daybook.Core.Consumers;
 internal static class PositionCheck
 {
     /// <exception cref="DaybookException"><see cref="ErrorCode.OtherBook"/>.</exception>
-    public static void Book(BookPosition? position, Guid book, int partitions)
+    public static void Book(Guid given, int places, Guid book, int partitions)
     {
-        if (position is not null && (position.Book != book || position.Places.Length != partitions))
+        if (given != book || places != partitions)
             throw new DaybookException(ErrorCode.OtherBook,
-                $"The position belongs to book {position.Book} with {position.Places.Length} partitions; this is book {book} " +
-                $"with {partitions}.");
+                $"The position belongs to book {given} with {places} partitions; this is book {book} " +
+                $"with {partitions}. A restored book counts as a different book. Use a position of this book, or none.");
     }
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/> or <see cref="ErrorCode.InvalidArgument"/>.</exception>
-    public static void Range(BookPosition position, MeasuredFeed feed)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>.</exception>
+    public static void Start(PartitionId partition, JournalOffset needed, JournalOffset start)
     {
-        var (partition, place) = (feed.Partition, position.Places[feed.Partition.Value]);
-        if (place.Next < feed.Start)
+        if (needed < start)
             throw new DaybookException(ErrorCode.Truncated,
-                $"The position continues at offset {place.Next} of partition {partition}, which was truncated before offset " +
-                $"{feed.Start}. To start at the oldest remaining event, read without a position.");
-        if (place.Next > feed.End || (place.Next == feed.End && place.Seen > 0))
+                $"The position continues at offset {needed} of partition {partition}, which was truncated before offset " +
+                $"{start}. To start at the oldest remaining event, read without a position.");
+    }
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>.</exception>
+    public static void End(PartitionId partition, ReadPlace place, JournalOffset end)
+    {
+        if (place.Next > end || (place.Next == end && place.Seen > 0))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The position lies beyond the head: it continues at offset {place.Next} of partition {partition}, which ends at " +
-                $"{feed.End}. If the book was restored from a backup, anything that was read after the backup is gone. Restart from " +
+                $"{end}. If the book was restored from a backup, anything that was read after the backup is gone. Restart from " +
                 "a known position.");
     }
 }

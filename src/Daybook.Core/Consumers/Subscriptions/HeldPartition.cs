@@ -7,6 +7,8 @@ namespace Daybook.Core.Consumers;
 /// and parks those that are refused too often.</summary>
 internal sealed class HeldPartition : IAsyncDisposable
 {
+    public const string EventsJob = "subscription-events";
+
     private const string Abandoned = "The loop ended while it had the event, by an exception or a break.";
     private const string Crashed = "The process ended or the loop hung while it had the event.";
     private static readonly TimeSpan s_measuring = TimeSpan.FromSeconds(10);
@@ -36,7 +38,7 @@ internal sealed class HeldPartition : IAsyncDisposable
         Lost = _lost.Token;
         Turn = new PartitionTurn(context, this);
         Turn.Job = Start("subscription-order", (_, token) => Turn.RequestAsync(token), NextRun.WhenWoken);
-        Start("subscription-events", FollowAsync, NextRun.Done, hasWork: () => Volatile.Read(ref _end) > Place.Next.Value);
+        Start(EventsJob, FollowAsync, NextRun.Done, hasWork: () => Volatile.Read(ref _end) > Place.Next.Value);
         Start("subscription-lag", (_, _) => MeasureAsync(), NextRun.After(s_measuring));
     }
 
@@ -129,13 +131,14 @@ internal sealed class HeldPartition : IAsyncDisposable
         if (_isSuspect)
             Suspects ??= new SuspectEvents(await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false), _context.Time);
         progress.Idle();
-        for (var session = _context.Reader.NewSession(isEndless: true); ;)
+        for (var session = _context.Reader.NewSession(ReadKind.Endless); session.TryBegin();)
         {
             await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(Partition, Place), _filter, session, token)
                 .ConfigureAwait(false))
             {
                 progress.Begin("waiting for the subscriber's loop to accept an event");
-                if (!await HandleAsync([.. batch.Events], session, isReplay: false).ConfigureAwait(false))
+                await HandleAsync([.. batch.Events], session, isReplay: false).ConfigureAwait(false);
+                if (session.IsStale)
                     break;
                 Pass(batch.After);
                 _context.Handover.Wake();
@@ -162,11 +165,10 @@ internal sealed class HeldPartition : IAsyncDisposable
         Func<SubscriptionState, SubscriptionState> settle = state => state.AfterReplay(parked, _context.Time.GetUtcNow());
         try
         {
-            for (var (session, isDone) = (_context.Reader.NewSession(isEndless: true), false); !isDone;)
+            for (var session = _context.Reader.NewSession(ReadKind.Endless); session.TryBegin();)
             {
-                session.Begin();
                 var found = await ParkedSearch.FindAsync(_context, _start, parked, mayHaveLetter, Lost).ConfigureAwait(false);
-                isDone = await HandleAsync([found], session, isReplay: true).ConfigureAwait(false);
+                await HandleAsync([found], session, isReplay: true).ConfigureAwait(false);
             }
         }
         catch (Exception e) when (e is DaybookException { IsTransient: false } or InvalidOperationException)
@@ -180,9 +182,8 @@ internal sealed class HeldPartition : IAsyncDisposable
         await _context.TryApplyNotesAsync(Partition).ConfigureAwait(false);
     }
 
-    /// <summary>Offers events until each is acknowledged or parked.</summary>
-    /// <returns>False if the rest must be read again.</returns>
-    private async Task<bool> HandleAsync(IReadOnlyList<BookEvent> events, ReadSession session, bool isReplay)
+    /// <summary>Offers events until each is acknowledged or parked, or the session is stale.</summary>
+    private async Task HandleAsync(IReadOnlyList<BookEvent> events, ReadSession session, bool isReplay)
     {
         var (failed, pause) = events.Count > 0 ? Attempts.Of(events[0].Recorded) : default;
         var first = 0;
@@ -196,7 +197,7 @@ internal sealed class HeldPartition : IAsyncDisposable
             var run = new Run(this, events, next, attempt, isReplay, _context.Scheduler) { Session = session };
             _context.Handover.Offer(run);
             if (await run.Task.WaitAsync(_context.Closing).ConfigureAwait(false) is not { } refused)
-                return run.Next == events.Count;
+                return;
             attempt = refused.Attempt;
             if (await FailAsync(refused, isReplay).ConfigureAwait(false))
             {
@@ -206,7 +207,6 @@ internal sealed class HeldPartition : IAsyncDisposable
             await PauseEventAsync(FailedAttempts.Backoff.After(attempt), isReplay).ConfigureAwait(false);
             (next, attempt) = (run.Next, attempt + 1);
         }
-        return true;
     }
 
     /// <summary>Counts a failed attempt.</summary>

@@ -7,7 +7,7 @@ namespace Daybook.Core.Consumers;
 internal sealed class PartitionTurn(SubscriptionContext context, HeldPartition held)
 {
     private readonly Lock _lock = new();
-    private readonly IStepSource _journals = context.Reader.NewBounds();
+    private readonly BoundRequest _request = context.Reader.NewBounds();
     private SequenceBound _bound;
     private SequenceNumber _wanted;
 
@@ -54,7 +54,7 @@ internal sealed class PartitionTurn(SubscriptionContext context, HeldPartition h
                 return;
         }
         var bound = wanted.IsStored
-            ? await _journals.BoundAsync(held.Partition, wanted, cancellationToken).ConfigureAwait(false)
+            ? await _request(held.Partition, wanted, cancellationToken).ConfigureAwait(false)
             : new(await context.Reader.EndOfAsync(held.Partition, cancellationToken).ConfigureAwait(false), SequenceNumber.EndOf(0));
         lock (_lock)
             _bound = bound;

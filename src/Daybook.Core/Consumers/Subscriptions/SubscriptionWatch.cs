@@ -18,7 +18,7 @@ internal sealed partial class SubscriptionWatch(
     private long _lookedAt;
 
     /// <summary>What the last look has found.</summary>
-    public IReadOnlyDictionary<string, object> Findings { get; private set; } = new Dictionary<string, object>();
+    public IReadOnlyList<(string Subscription, PartitionId Partition, string Problem)> Findings { get; private set; } = [];
 
     /// <summary>Events before an offset are being deleted. That is reported until the subscription has passed it, or is retired.</summary>
     public void NoteLoss(StoredSubscription behind, PartitionId partition, JournalOffset next)
@@ -42,7 +42,7 @@ internal sealed partial class SubscriptionWatch(
     private void Judge(List<StoredSubscription> all)
     {
         using var locked = _lock.EnterScope();
-        var (before, found, repaired) = (_trends, new Dictionary<string, object>(), _deleted.Keys.ToHashSet());
+        var (before, found, repaired) = (_trends, new List<(string, PartitionId, string)>(), _deleted.Keys.ToHashSet());
         _trends = [];
         foreach (var (each, feed) in all.SelectMany(_ => router.Owners, (each, owner) => (each, owner.Feed)))
         {
@@ -52,7 +52,7 @@ internal sealed partial class SubscriptionWatch(
                 : next is null || each.State.Members.Count == 0 ? null
                 : (_trends[key] = before.GetValueOrDefault(key) ?? new(time)).Look(next.Value, feed.Head);
             if (problem is not null)
-                found[$"subscription {each.Name} on partition {feed.Partition}"] = problem;
+                found.Add((each.Name, feed.Partition, problem));
         }
         foreach (var key in repaired)
             _deleted.TryRemove(key, out _);

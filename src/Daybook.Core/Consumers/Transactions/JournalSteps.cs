@@ -6,14 +6,8 @@ namespace Daybook.Core.Consumers;
 /// <summary>Where a reader by transaction finds the journals.</summary>
 internal interface IStepSource
 {
-    /// <summary>The same journals without a <see cref="LimitOf"/>.</summary>
-    IStepSource Unlimited => this;
-
     /// <summary>The same journals, with no bound where one could only be assumed after a delay.</summary>
     IStepSource WithoutDelays => this;
-
-    /// <summary>The first offset for which a read waits, even if the journal has it.</summary>
-    JournalOffset LimitOf(PartitionId partition) => new(long.MaxValue);
 
     /// <summary>What a journal holds now, with every record that another partition has acted on.</summary>
     ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken);
@@ -21,13 +15,9 @@ internal interface IStepSource
     /// <summary>Finds where a journal's records up to a number end. The caller has read that number in some journal.</summary>
     ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken);
 
-    /// <summary>Reads on; waits when there is nothing new.</summary>
-    ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken);
-
-    /// <summary>The same, but it may leave out commands of one partition that fail a filter.</summary>
-    ValueTask<StepBatch> ReadFilteredAsync(
-        PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
-        ReadAsync(partition, from, maxRecords, cancellationToken);
+    /// <summary>Reads on, and waits when there is nothing new. It may leave out commands of one partition that fail a filter.</summary>
+    ValueTask<StepBatch> ReadAsync(
+        PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken);
 }
 
 /// <summary>Asks the owners, which know of a record as soon as it is durable. A process that cannot reach them reads the ledgers.</summary>
@@ -47,10 +37,7 @@ internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? store
             ? stored.ExtentAsync(partition, cancellationToken)
             : partitions.QueryAsync(new ExtentRpc(partition), cancellationToken);
 
-    public ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
-        ReadFilteredAsync(partition, from, maxRecords, null, cancellationToken);
-
-    public async ValueTask<StepBatch> ReadFilteredAsync(
+    public async ValueTask<StepBatch> ReadAsync(
         PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
     {
         if (stored?.IsOwned(partition) is not false)

@@ -18,7 +18,10 @@ internal sealed class MergedRun(TransactionPosition before, PositionChange[] cha
     /// <summary>Whether a merge by record has done more than hold and pass over records.</summary>
     public bool HasReleases => Array.Exists(changes, static change => change.Kind == PositionChangeKind.Released);
 
-    /// <summary>The part of it before one of the <see cref="Units"/>.</summary>
+    /// <summary>Its first units, without the records that follow them.</summary>
+    public MergedRun Take(int count) => new(before, changes[..(count == 0 ? 0 : ends[count - 1])], units[..count], ends[..count]);
+
+    /// <summary>The same, with all records up to the next unit's own.</summary>
     public MergedRun Before(int unit)
     {
         var own = (units[unit].WithCopies ?? units[unit].Events).Select(each => each.Position).Append(units[unit].Position).ToHashSet();

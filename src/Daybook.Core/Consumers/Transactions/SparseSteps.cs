@@ -15,21 +15,24 @@ internal sealed class SparseSteps(IStepSource journals, JournalExtent[] extents,
 
     /// <summary>Reads what the filter matches, and gives up after an eighth of the backlog.</summary>
     /// <returns>Whether the merge may use this source. It then needs none of the records that the position holds.</returns>
-    public async ValueTask<bool> SurveyAsync(TransactionPosition from, Func<RecordedEvent, bool> selects, CancellationToken token)
+    public async ValueTask<bool> SurveyAsync(TransactionPosition from, TransactionReaders readers, CancellationToken token)
     {
         var lanes = extents.Select((extent, i) => (Partition: new PartitionId(i), Extent: extent)).ToList();
         var backlog = lanes.Sum(lane => lane.Extent.End.Value - from.NextOf(lane.Partition).Value);
         if (backlog < LeastBacklog || lanes.Exists(lane =>
             !lane.Extent.TakesFilters || lane.Extent.MayEndLater || from.LowestOf(lane.Partition) < lane.Extent.CopiedEnd))
             return false;
-        var allowance = Math.Min(backlog / 8, MostSurveyed);
+        var (allowance, selects) = (Math.Min(backlog / 8, MostSurveyed), readers.Rules.Selects!);
         foreach (var (partition, _) in lanes)
         {
             // Measured again, to include the branches of every decision that will be skipped.
-            var end = (await MeasureAsync(partition, token).ConfigureAwait(false)).End;
-            for (var next = from.LowestOf(partition); next < end;)
+            var now = await readers.RetryAsync(partition, () => MeasureAsync(partition, token), token).ConfigureAwait(false);
+            if (now.MayEndLater)
+                return false;
+            for (var next = from.LowestOf(partition); next < now.End;)
             {
-                (next, var steps) = await journals.ReadFilteredAsync(partition, next, BatchRecords, surveyed.WithoutBranches, token)
+                (next, var steps) = await readers
+                    .RetryAsync(partition, () => journals.ReadAsync(partition, next, BatchRecords, surveyed.WithoutBranches, token), token)
                     .ConfigureAwait(false);
                 if ((allowance -= steps.Count) < 0
                     || steps.Any(step => step.Kind == TransactionStep.Prepared && (step.LacksEvents || step.Events.Any(selects))))
@@ -45,16 +48,12 @@ internal sealed class SparseSteps(IStepSource journals, JournalExtent[] extents,
     public ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken) =>
         journals.BoundAsync(partition, seen, cancellationToken);
 
-    public ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
-        journals.ReadAsync(partition, from, maxRecords, cancellationToken);
-
-    public async ValueTask<StepBatch> ReadFilteredAsync(
+    public async ValueTask<StepBatch> ReadAsync(
         PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
     {
         var end = extents[partition.Value].End;
         var skips = from < end && filter == surveyed;
-        var batch = await journals
-            .ReadFilteredAsync(partition, from, maxRecords, skips ? surveyed.WithoutBranches : filter, cancellationToken)
+        var batch = await journals.ReadAsync(partition, from, maxRecords, skips ? surveyed.WithoutBranches : filter, cancellationToken)
             .ConfigureAwait(false);
         return !skips ? batch : new StepBatch(batch.Next < end ? batch.Next : end,
         [

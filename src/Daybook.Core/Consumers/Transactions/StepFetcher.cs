@@ -1,32 +1,25 @@
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
+using Daybook.Projections;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Consumers;
 
 /// <summary>Reads the journals for a merge, one batch of each at a time, and tries again after failures that pass.</summary>
 /// <param name="source">The journals.</param>
-/// <param name="partitions">How many there are.</param>
-/// <param name="retries">Reads again.</param>
-/// <param name="closing">Ends the reads.</param>
-/// <param name="scheduler">Runs them.</param>
-/// <param name="time">Dates failures.</param>
-internal sealed class StepFetcher(
-    IStepSource source, int partitions, Retries retries, BookClosing closing, Scheduler scheduler, TimeProvider time)
+/// <param name="readers">Has the rules, retries and threads.</param>
+internal sealed class StepFetcher(IStepSource source, TransactionReaders readers)
     : IAsyncDisposable
 {
     /// <summary>About the most records that one batch of every partition has together.</summary>
     private const int RecordsAhead = 32_768;
 
-    private readonly int _maxRecords = Math.Clamp(RecordsAhead / partitions, 16, 512);
-    private readonly Task<StepBatch>?[] _reading = new Task<StepBatch>?[partitions];
-    private readonly Task<SequenceBound>?[] _bounding = new Task<SequenceBound>?[partitions];
-    private readonly ReadFailure?[] _failures = new ReadFailure?[partitions];
-    private readonly Signal _read = new(scheduler);
-    private readonly CancellationTokenSource _stop = closing.Link(CancellationToken.None);
-
-    /// <inheritdoc cref="TransactionReaders.Ranges"/>
-    public Func<RangeFilter?>? Ranges { get; init; }
+    private readonly int _maxRecords = Math.Clamp(RecordsAhead / readers.Feeds.Partitions, 16, 512);
+    private readonly Task<StepBatch>?[] _reading = new Task<StepBatch>?[readers.Feeds.Partitions];
+    private readonly Task<SequenceBound>?[] _bounding = new Task<SequenceBound>?[readers.Feeds.Partitions];
+    private readonly ReadFailure?[] _failures = new ReadFailure?[readers.Feeds.Partitions];
+    private readonly Signal _read = new(readers.Scheduler);
+    private readonly CancellationTokenSource _stop = readers.Feeds.Closing.Link(CancellationToken.None);
 
     /// <summary>Whether a batch or a bound has arrived.</summary>
     public bool HasInput => Array.Exists(_reading, static read => read is { IsCompleted: true })
@@ -39,8 +32,8 @@ internal sealed class StepFetcher(
     /// <exception cref="DaybookException">A read has failed for good.</exception>
     public async ValueTask DeliverAsync(TransactionMerge merge)
     {
-        closing.Check();
-        for (var i = 0; i < partitions; i++)
+        readers.Feeds.Closing.Check();
+        for (var i = 0; i < _reading.Length; i++)
         {
             if (_bounding[i] is { IsCompleted: true } bound)
                 (merge.Lanes[i].Bound, _bounding[i]) = (await bound.ConfigureAwait(false), null);
@@ -55,7 +48,7 @@ internal sealed class StepFetcher(
     [Unsupervised("The reader gets the results with its next run.")]
     public void Request(TransactionMerge merge)
     {
-        for (var i = 0; i < partitions; i++)
+        for (var i = 0; i < _reading.Length; i++)
         {
             var lane = merge.Lanes[i];
             if (_bounding[i] is null && merge.Order.WantedOf(lane) is { } wanted)
@@ -63,8 +56,8 @@ internal sealed class StepFetcher(
             if (_reading[i] is not null || !merge.Wants(lane))
                 continue;
             // Among the records that re-partitioning placed, any may be a part of a transaction that a census has counted.
-            var ranges = lane.Extent.TakesFilters && lane.Read >= lane.Extent.CopiedEnd ? Ranges : null;
-            _ = RaiseAsync(_reading[i] = FetchAsync(source, lane.Partition, lane.Read, ranges, _stop.Token));
+            var ranges = lane.Extent.TakesFilters && lane.Read >= lane.Extent.CopiedEnd ? readers.Rules.Ranges : null;
+            _ = RaiseAsync(_reading[i] = FetchAsync(lane.Partition, lane.Read, readers.Rules.Limit, ranges, _stop.Token));
         }
     }
 
@@ -83,7 +76,7 @@ internal sealed class StepFetcher(
 
     public async ValueTask DisposeAsync()
     {
-        await scheduler.CancelAsync(_stop).ConfigureAwait(false);
+        await readers.Scheduler.CancelAsync(_stop).ConfigureAwait(false);
         _stop.Dispose();
     }
 
@@ -97,7 +90,7 @@ internal sealed class StepFetcher(
                     .ConfigureAwait(false)).End;
             for (var next = from.LowestOf(partition); next < end;)
             {
-                var batch = await FetchAsync(source.Unlimited, partition, next, null, cancellationToken).ConfigureAwait(false);
+                var batch = await FetchAsync(partition, next, limit: null, ranges: null, cancellationToken).ConfigureAwait(false);
                 foreach (var step in batch.Steps.Where(step => step.Position.Offset < end && !from.Covers(step.Position)))
                     take(step);
                 next = batch.Next;
@@ -115,31 +108,31 @@ internal sealed class StepFetcher(
     }
 
     private async Task<StepBatch> FetchAsync(
-        IStepSource steps, PartitionId partition, JournalOffset from, Func<RangeFilter?>? ranges, CancellationToken cancellationToken)
+        PartitionId partition, JournalOffset from, BuildLimit? limit, Func<RangeFilter?>? ranges, CancellationToken cancellationToken)
     {
-        await scheduler.YieldAsync().ConfigureAwait(false); // the reader has the last run meanwhile
+        await readers.Scheduler.YieldAsync().ConfigureAwait(false); // the reader has the last run meanwhile
         return await RetryAsync(partition, ReadAsync, cancellationToken).ConfigureAwait(false);
 
-        ValueTask<StepBatch> ReadAsync() => ranges is null
-            ? steps.ReadAsync(partition, from, _maxRecords, cancellationToken)
-            : RangeFilter.ReadAsync(ranges, filter => steps.ReadFilteredAsync(partition, from, _maxRecords, filter, cancellationToken));
+        ValueTask<StepBatch> ReadAsync() => limit is not null ? limit.ReadAsync(source, partition, from, _maxRecords, cancellationToken)
+            : ranges is null ? source.ReadAsync(partition, from, _maxRecords, filter: null, cancellationToken)
+            : RangeFilter.ReadAsync(ranges, filter => source.ReadAsync(partition, from, _maxRecords, filter, cancellationToken));
     }
 
     private ValueTask<T> RetryAsync<T>(PartitionId partition, Func<ValueTask<T>> read, CancellationToken cancellationToken) =>
-        retries.RunAsync(
+        readers.Retries.RunAsync(
             async _ =>
             {
                 try
                 {
                     // An idle journal does not answer, so after a failure only a measurement shows that it is back.
                     if (FailureOf(partition) is not null)
-                        await source.MeasureAsync(partition, cancellationToken).ConfigureAwait(false);
+                        await readers.AskAsync(partition, () => source.MeasureAsync(partition, cancellationToken)).ConfigureAwait(false);
                     Volatile.Write(ref _failures[partition.Value], null);
-                    return await read().ConfigureAwait(false);
+                    return await readers.AskAsync(partition, read).ConfigureAwait(false);
                 }
                 catch (DaybookException e)
                 {
-                    Volatile.Write(ref _failures[partition.Value], new ReadFailure(e, FailureOf(partition)?.Since ?? time.GetUtcNow()));
+                    Volatile.Write(ref _failures[partition.Value], new(e, FailureOf(partition)?.Since ?? readers.Time.GetUtcNow()));
                     throw;
                 }
             },

@@ -17,7 +17,7 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
 
     /// <summary>What the running enumeration has been waiting for longest: a partition that cannot be read, or a transaction in doubt.
     /// Null if there is no such wait. Waits of a few milliseconds are normal. Safe for any thread.</summary>
-    public TransactionWait? Wait => _reader?.Stall is { } stall ? new(stall.Partition, stall.Since, stall.Reason) : null;
+    public TransactionWait? Wait => _reader?.Stall;
 
     /// <inheritdoc/>
     public async IAsyncEnumerator<BookTransaction> GetAsyncEnumerator(CancellationToken cancellationToken = default)
@@ -30,41 +30,32 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
         var events = new BookReader(readers, models);
         await FilterNames.CheckAsync(events, _request.Filter, mayFail: true, token).ConfigureAwait(false);
         Func<RecordedEvent, object> decode = recorded => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
-        var filtered = readers with { Ranges = selection.Ranges };
-        var session = events.NewSession(_request.IsEndless);
-        session.Begin();
-        var reader = _reader = await filtered.OpenAsync(_request.From, _request.IsEndless, token).ConfigureAwait(false);
-        try
+        var (filtered, from) = (readers with { Rules = new() { Ranges = selection.Ranges } }, _request.From);
+        for (var session = events.NewSession(_request.IsEndless ? ReadKind.Endless : ReadKind.Finite); session.TryBegin();)
         {
-            for (var before = reader.Position;
-                await reader.ReadAsync(UnitsOfRun, token).ConfigureAwait(false) is { } run;
-                before = reader.Position)
+            var reader = _reader = await filtered.OpenAsync(from, _request.IsEndless, token).ConfigureAwait(false);
+            try
             {
-                List<RecordedEvent>[] selected = [.. run.Units.Select(unit => Select(unit, selection))];
-                await models.Now.Codec.Transform.PrepareAsync(selected.SelectMany(each => each), token).ConfigureAwait(false);
-                foreach (var (index, unit) in selected.Index().Where(each => each.Item.Count > 0))
+                while (!session.IsStale && await reader.ReadAsync(UnitsOfRun, token).ConfigureAwait(false) is { } run)
                 {
-                    if (!await session.MayDeliverAsync(token).ConfigureAwait(false))
+                    List<RecordedEvent>[] selected = [.. run.Units.Select(unit => Select(unit, selection))];
+                    await models.Now.Codec.Transform.PrepareAsync(selected.SelectMany(each => each), token).ConfigureAwait(false);
+                    foreach (var (index, unit) in selected.Index().Where(each => each.Item.Count > 0))
                     {
-                        await ReadAgainAsync(index == 0 ? before : run.PositionAfter(index - 1)).ConfigureAwait(false);
-                        break;
+                        if (!await session.MayDeliverAsync(token).ConfigureAwait(false))
+                        {
+                            from = run.Take(index).After;
+                            break;
+                        }
+                        yield return new BookTransaction(run, index, unit.ConvertAll(recorded => new TransactionEvent(recorded, decode)));
                     }
-                    yield return new BookTransaction(run, index, unit.ConvertAll(recorded => new TransactionEvent(recorded, decode)));
                 }
             }
-        }
-        finally
-        {
-            _reader = null;
-            await reader.DisposeAsync().ConfigureAwait(false);
-        }
-
-        async ValueTask ReadAgainAsync(TransactionPosition from)
-        {
-            var stale = reader;
-            session.Begin();
-            reader = _reader = await filtered.OpenAsync(from, _request.IsEndless, token).ConfigureAwait(false);
-            await stale.DisposeAsync().ConfigureAwait(false);
+            finally
+            {
+                _reader = null;
+                await reader.DisposeAsync().ConfigureAwait(false);
+            }
         }
     }
 

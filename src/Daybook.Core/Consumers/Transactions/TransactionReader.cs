@@ -1,11 +1,10 @@
 namespace Daybook.Core.Consumers;
 
 /// <summary>Reads a book by transaction: the driver of a <see cref="TransactionMerge"/>. One caller at a time.</summary>
-internal sealed class TransactionReader(
-    TransactionMerge merge, StepFetcher fetcher, BookClosing closing, TimeProvider time, MemoryHolder holder) : IAsyncDisposable
+internal sealed class TransactionReader(TransactionMerge merge, StepFetcher fetcher, TransactionReaders readers) : IAsyncDisposable
 {
-    private readonly StallWatch _watch = new(fetcher, merge.Lanes.Count, time);
-    private readonly MemoryGrant _lanes = holder.Take(0, 0);
+    private readonly StallWatch _watch = new(fetcher, merge.Lanes.Count, readers.Time);
+    private readonly MemoryGrant _lanes = readers.Feeds.Memory.Holder("transaction-readers").Take(0, 0);
 
     /// <summary>The position after the last run that was returned; at first, where the reader starts.</summary>
     public TransactionPosition Position => merge.Output.Taken;
@@ -14,7 +13,7 @@ internal sealed class TransactionReader(
     public bool BeganAfterTruncation { get; init; }
 
     /// <summary>What it has been waiting for longest; null if nothing is blocked, in doubt or failing. Safe for any thread.</summary>
-    public MergeStall? Stall => _watch.Stall;
+    public TransactionWait? Stall => _watch.Stall;
 
     /// <inheritdoc cref="StepFetcher.HasInput"/>
     public bool HasInput => fetcher.HasInput;
@@ -28,7 +27,7 @@ internal sealed class TransactionReader(
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxUnits, 1);
         cancellationToken.ThrowIfCancellationRequested();
-        using var ending = closing.Link(cancellationToken);
+        using var ending = readers.Feeds.Closing.Link(cancellationToken);
         try
         {
             return await NextAsync(maxUnits, ending.Token).ConfigureAwait(false);

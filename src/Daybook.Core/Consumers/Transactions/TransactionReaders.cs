@@ -13,9 +13,6 @@ namespace Daybook.Core.Consumers;
 internal sealed record TransactionReaders(
     IFeedSource Feeds, Func<IStepSource> Source, Retries Retries, Scheduler Scheduler, TimeProvider Time)
 {
-    /// <summary>Returns the filter for the events that the reader selects; null for a reader of all events.</summary>
-    public Func<RangeFilter?>? Ranges { get; init; }
-
     public required RemovalCheck Removals { get; init; }
 
     public MergeRules Rules { get; init; } = MergeRules.ByCommand;
@@ -29,7 +26,7 @@ internal sealed record TransactionReaders(
     public async ValueTask<TransactionReader> OpenAsync(TransactionPosition? from, bool isEndless, CancellationToken cancellationToken)
     {
         var book = await Feeds.BookAsync(cancellationToken).ConfigureAwait(false);
-        IStepSource source = new OutlastingSteps(Source(), Feeds.Closing);
+        var source = Source();
         var extents = await MeasureAsync(source, cancellationToken).ConfigureAwait(false);
         if (from is not null)
             Check(from, book, extents);
@@ -40,15 +37,30 @@ internal sealed record TransactionReaders(
             var later = await MeasureAsync(source, cancellationToken).ConfigureAwait(false);
             extents = [.. extents.Select((extent, i) => extent with { End = later[i].End })];
         }
-        if (Rules.Selects is { } selects && Ranges?.Invoke() is { } filter && new SparseSteps(source, extents, filter) is var sparse
-            && await sparse.SurveyAsync(start, selects, cancellationToken).ConfigureAwait(false))
+        if (Rules.Selects is not null && Rules.Ranges?.Invoke() is { } filter && new SparseSteps(source, extents, filter) is var sparse
+            && await sparse.SurveyAsync(start, this, cancellationToken).ConfigureAwait(false))
             (source, start) = (sparse, TransactionPosition.At(book, extents.Select((_, i) => start.NextOf(new PartitionId(i)))));
-        var fetcher = new StepFetcher(source, extents.Length, Retries, Feeds.Closing, Scheduler, Time) { Ranges = Ranges };
-        var merge = new TransactionMerge(start, extents, isEndless, Rules) { LimitOf = source.LimitOf };
-        return new TransactionReader(merge, fetcher, Feeds.Closing, Time, Feeds.Memory.Holder("transaction-readers"))
+        return new TransactionReader(new TransactionMerge(start, extents, isEndless, Rules), new StepFetcher(source, this), this)
         {
             BeganAfterTruncation = from is null && isTruncated,
         };
+    }
+
+    /// <summary>Asks a partition until it responds, or the time for a request is over.</summary>
+    public ValueTask<T> RetryAsync<T>(PartitionId partition, Func<ValueTask<T>> ask, CancellationToken cancellationToken) =>
+        Retries.RunAsync(_ => AskAsync(partition, ask), isEndless: false, cancellationToken);
+
+    /// <summary>Asks once. <see cref="ErrorCode.Closed"/> from another process is transient: its partitions get other owners.</summary>
+    public async ValueTask<T> AskAsync<T>(PartitionId partition, Func<ValueTask<T>> ask)
+    {
+        try
+        {
+            return await ask().ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Closed && !Feeds.Closing.HasBegun)
+        {
+            throw new DaybookException(ErrorCode.Unavailable, $"The owner of partition {partition} is closing its book; try again.", e);
+        }
     }
 
     private static void Check(TransactionPosition position, Guid book, JournalExtent[] extents)
@@ -57,29 +69,20 @@ internal sealed record TransactionReaders(
             throw new DaybookException(ErrorCode.OtherBook,
                 $"The position was stored before the book was re-partitioned from {position.Partitions} to {extents.Length} partitions, " +
                 "which moved its records. Read again without a position.");
-        if (position.Book != book || position.Partitions != extents.Length)
-            throw new DaybookException(ErrorCode.OtherBook,
-                $"The position belongs to book {position.Book} with {position.Partitions} partitions; this is book {book} with " +
-                $"{extents.Length}. A restored book counts as a different book. Use a position of this book, or none.");
+        PositionCheck.Book(position.Book, position.Partitions, book, extents.Length);
         foreach (var (partition, extent) in extents.Select((extent, i) => (new PartitionId(i), extent)))
         {
-            if (position.LowestOf(partition) < extent.Start)
-                throw new DaybookException(ErrorCode.Truncated,
-                    $"The position needs partition {partition} from offset {position.LowestOf(partition)}, but it was truncated before " +
-                    $"offset {extent.Start}. To start at the oldest remaining event, read without a position.");
+            PositionCheck.Start(partition, position.LowestOf(partition), extent.Start);
             if (position.NextOf(partition) > extent.End && extent.MayEndLater)
                 throw new DaybookException(ErrorCode.NotOwner,
                     $"The position continues at offset {position.NextOf(partition)} of partition {partition}, whose ledgers end at " +
                     $"{extent.End} for a process that does not own it. Try again, or read in the owner's process.");
-            if (position.NextOf(partition) > extent.End)
-                throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"The position lies beyond the head: it continues at offset {position.NextOf(partition)} of partition {partition}, " +
-                    $"which ends at {extent.End}. If an older copy of the book was restored, start from an earlier position.");
+            PositionCheck.End(partition, new ReadPlace(position.NextOf(partition)), extent.End);
         }
     }
 
     private ValueTask<JournalExtent[]> MeasureAsync(IStepSource source, CancellationToken token) => Feeds.Closing.EndsAsync(
         async (count, end) => await Task.WhenAll(Enumerable.Range(0, count).Select(i =>
-            Retries.RunAsync(_ => source.MeasureAsync(new PartitionId(i), end), isEndless: false, end).AsTask())).ConfigureAwait(false),
+            RetryAsync(new(i), () => source.MeasureAsync(new(i), end), end).AsTask())).ConfigureAwait(false),
         Feeds.Partitions, token);
 }

@@ -26,6 +26,9 @@ internal readonly record struct TenantScope
     /// <summary>Starts the stored names of its subscriptions. It is a hash, since those names are short and allow few characters.</summary>
     public string SubscriptionPrefix => $"tenant-{NameBasedId.Of(Header, Prefix):N}-";
 
+    /// <summary>The name under which the book stores a subscription of this scope.</summary>
+    public string StoredSubscription(string name) => IsNone ? name : SubscriptionPrefix + name;
+
     public string? Tenant => _prefix?[Mark.Length..^1];
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text cannot name a tenant.</exception>

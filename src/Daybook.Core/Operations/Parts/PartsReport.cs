@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
 
@@ -20,7 +21,8 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
             return [];
         var look = await book.Watch.LookAsync(token).ConfigureAwait(false);
         var rows = await ListAsync(book, look.Report.Partitions, token).ConfigureAwait(false);
-        return [.. rows.Select(row => row with { Problem = look.TroubleOf(row) ?? row.Problem })];
+        var problems = book.Local?.Engine.Consumers.SubscriptionProblems();
+        return [.. rows.Select(row => row with { Problem = problems?[row.Name].FirstOrDefault() ?? row.Problem })];
     }
 
     private static async Task<IReadOnlyList<SubscriptionRow>> ListAsync(
@@ -34,7 +36,7 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
             return partitions.FirstOrDefault(each => each.OwnedBy is not null) is not { } served ? []
                 : await book.QueryAsync(new SubscriptionsQuery(served.Partition, heads), token).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.Corrupted)
+        catch (DaybookException e) when (RpcRequest.IsUnknown(SubscriptionsQuery.Number, e))
         {
             return []; // a silo before 0.5.0 does not know the request
         }

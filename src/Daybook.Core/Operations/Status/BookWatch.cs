@@ -22,11 +22,6 @@ internal sealed record BookLook(
     public string? TroubleOf(PartitionStatus partition) =>
         Troubles.GetValueOrDefault($"partition {partition.Partition}") as string ?? (partition.OwnedBy is null ? partition.Error : null);
 
-    /// <summary>What this process has found about a subscription or its jobs; null for nothing.</summary>
-    public string? TroubleOf(SubscriptionRow subscription) => Troubles.FirstOrDefault(each =>
-        each.Key.StartsWith($"subscription {subscription.Name} on ", StringComparison.Ordinal)
-        || each.Key.StartsWith($"job subscription-events {subscription.Name} on ", StringComparison.Ordinal)).Value as string;
-
     /// <summary>How many records some partitions get in a second. One that has just got its owner does not count.</summary>
     public double? Recorded(IEnumerable<PartitionStatus> partitions) => PerSecond(before => partitions.Sum(
         now => now.Head is { } head && before.Report.Partitions[now.Partition.Value].Head is { } earlier
@@ -80,7 +75,7 @@ internal sealed class BookWatch(RunningBook book)
         {
             await subscriptions.LookAsync(cancellationToken).ConfigureAwait(false);
             troubles = troubles.Concat(ProgressWatch.Look(own)).Concat(ProgressWatch.StuckJobs(own, critical: false))
-                .Concat(subscriptions.Findings).ToDictionary();
+                .Concat(ProgressWatch.LaggingSubscriptions(own)).ToDictionary();
         }
         var now = book.Time.GetUtcNow();
         return new BookLook(now, report, troubles, _last is { } last && now - last.At < s_old ? last with { Before = null } : null)

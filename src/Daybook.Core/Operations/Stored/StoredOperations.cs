@@ -40,7 +40,7 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
     }
 
     public override Task RetireSubscriptionAsync(string name, CancellationToken cancellationToken) =>
-        ConsumerRegistry.Of(book).RetireSubscriptionAsync(name, cancellationToken);
+        ConsumerRegistry.Of(book).RetireSubscriptionAsync(name, Scheduler.ThreadPool, TimeProvider.System, cancellationToken);
 
     public override Task FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
         new LevelRaise(book, Scheduler.ThreadPool, TimeProvider.System).RunAsync(cancellationToken).AsTask();

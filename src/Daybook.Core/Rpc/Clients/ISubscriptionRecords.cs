@@ -6,10 +6,6 @@ namespace Daybook.Core.Rpc;
 /// <summary>Keeps what the subscribers of a name have done.</summary>
 internal interface ISubscriptionRecords
 {
-    /// <summary>No subscription can have this name. It reads the announcement of the last removal; a silo before 0.5.0 finds nothing.
-    /// </summary>
-    const string LastRemoval = "last.removal";
-
     /// <summary>Reads the record of a subscription, and before that changes it, if it was not changed since it was read.</summary>
     /// <param name="name">The subscription.</param>
     /// <param name="change">Null only to read.</param>
@@ -32,9 +28,7 @@ internal sealed class SubscriptionRecords(
         async (asked, token) =>
         {
             var opened = await storage.OpenedAsync(token).ConfigureAwait(false);
-            if (asked == ISubscriptionRecords.LastRemoval)
-                    return await RemovalStore.ReadLastAsync(opened.Coordinator, token).ConfigureAwait(false);
-                if (change is not null)
+            if (change is not null)
                 warning.Observe(asked, change.Value.Length);
             return await ExchangeAsync(opened, asked, change, token).ConfigureAwait(false);
         },

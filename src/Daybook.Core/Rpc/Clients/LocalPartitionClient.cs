@@ -35,6 +35,9 @@ internal sealed class LocalPartitionClient(
 
     public required RequestPause Pause { get; init; }
 
+    /// <summary>Answers a <see cref="LastRemovalRpc"/>.</summary>
+    public required Func<CancellationToken, ValueTask<long?>> LastRemovalAsync { get; init; }
+
     /// <summary>Has the handlers for the requests of features.</summary>
     public required FeatureServices Features { get; init; }
 

@@ -40,7 +40,7 @@ public sealed class TransactionCensusTests
         var limit = new BuildLimit(
             feed => new EndedFeed(feed.Partition, feed.Epoch, shown.Position.NextOf(feed.Partition)),
             book.Partitions.Select(each => each.Partition), new Epoch(1));
-        await using var limited = await OpenAsync(book, limit.Bound(source));
+        await using var limited = await OpenAsync(book, source, limit);
 
         while (book.Partitions.Any(each => limited.Position.NextOf(each.Partition) < limit.Of(each.Partition)))
             await limited.ReadAsync(100, default).AsTask().WaitAsync(TimeSpan.FromMinutes(1));
@@ -48,8 +48,9 @@ public sealed class TransactionCensusTests
         Assert.Equal(shown.Position.ToString(), limited.Position.ToString());
     }
 
-    private static ValueTask<TransactionReader> OpenAsync(Book book, IStepSource source) =>
-        (book.Client.Transactions with { Source = () => source }).OpenAsync(null, isEndless: true, default);
+    private static ValueTask<TransactionReader> OpenAsync(Book book, IStepSource source, BuildLimit? limit = null) =>
+        (book.Client.Transactions with { Source = () => source, Rules = new() { Limit = limit } })
+            .OpenAsync(null, isEndless: true, default);
 
     private sealed record EndedFeed(PartitionId Partition, Epoch Epoch, JournalOffset Head) : IEventFeed
     {
@@ -69,8 +70,8 @@ public sealed class TransactionCensusTests
         public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
             new(extents[partition.Value]);
 
-        public async ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords,
-            CancellationToken cancellationToken)
+        public async ValueTask<StepBatch> ReadAsync(
+            PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
         {
             JournalStep[] steps = [.. book.Journals[partition.Value].Skip((int)from.Value).Take(maxRecords)];
             await Task.Delay(steps.Length > 0 || partition == busy ? 0 : Timeout.Infinite, cancellationToken);

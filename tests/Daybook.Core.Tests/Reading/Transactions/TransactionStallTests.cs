@@ -53,9 +53,9 @@ public sealed class TransactionStallTests
         public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
             _hasFailed && partition == Away ? throw Failure() : journals.MeasureAsync(partition, cancellationToken);
 
-        public ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords,
-            CancellationToken cancellationToken) =>
-            partition == Away ? throw Failure() : journals.ReadAsync(partition, from, maxRecords, cancellationToken);
+        public ValueTask<StepBatch> ReadAsync(
+            PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
+            partition == Away ? throw Failure() : journals.ReadAsync(partition, from, maxRecords, filter, cancellationToken);
 
         private DaybookException Failure()
         {

@@ -54,7 +54,7 @@ internal class AtomicBatches : BatchSource
 
     public override IEnumerable<ProjectionStatus> Statuses => _status.OfPartitions(Stall);
 
-    protected MergeStall? Stall => _limit is null ? _reader?.Stall : null;
+    protected TransactionWait? Stall => _limit is null ? _reader?.Stall : null;
 
     protected AtomicHeads Heads => _heads;
 
@@ -95,7 +95,8 @@ internal class AtomicBatches : BatchSource
         var rules = await RulesAtAsync(at, stop).ConfigureAwait(false);
         (Skipped, _heads.Parked, _status.Checkpoint) = (skipped, rules.Parked, at);
         var ranges = EventAudience.In(_context, _writer.Projection.Name).Ranges;
-        var merge = await claim.OpenAsync(at, rules, _limit, ranges, Setup.Completeness, stop).ConfigureAwait(false);
+        var merge = await claim.OpenAsync(at, rules with { Limit = _limit, Ranges = ranges }, Setup.Completeness, stop)
+            .ConfigureAwait(false);
         _reader = new AtomicReader(merge, _writer.Projection.Name, _heads, Skips, _context)
         {
             Documents = new(_writer, _context.HolderOf(_writer.Projection.Name)),

@@ -37,13 +37,12 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
     /// <summary>Opens the merge at a checkpoint, or at what is kept after it if an operator has accepted the loss.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: records that it needs are gone.</exception>
     public async ValueTask<TransactionReader> OpenAsync(
-        AtomicCheckpoint checkpoint, MergeRules rules, BuildLimit? limit, Func<RangeFilter?>? ranges, Completeness? completeness,
-        CancellationToken stop)
+        AtomicCheckpoint checkpoint, MergeRules rules, Completeness? completeness, CancellationToken stop)
     {
         if (completeness is not null)
             await completeness.LoadAsync(checkpoint.Sum, stop).ConfigureAwait(false);
         var from = checkpoint.Position is { } stored ? KeptOf(stored) : null;
-        var merge = await source.OpenAsync(from, rules, limit, ranges, stop).ConfigureAwait(false);
+        var merge = await source.OpenAsync(from, rules, stop).ConfigureAwait(false);
         try
         {
             if (merge.BeganAfterTruncation || !ReferenceEquals(from, checkpoint.Position))

@@ -30,7 +30,7 @@ internal sealed class AtomicReader(
     /// <inheritdoc cref="BatchSource.WasCut"/>
     public bool WasCut { get; private set; }
 
-    public MergeStall? Stall => merge.Stall;
+    public TransactionWait? Stall => merge.Stall;
 
     /// <summary>Whether records have arrived that are in no batch yet.</summary>
     public bool HasInput => merge.HasInput || _reading is { IsCompleted: true };

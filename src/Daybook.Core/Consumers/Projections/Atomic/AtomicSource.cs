@@ -47,24 +47,15 @@ internal sealed class AtomicSource(int count)
     /// <exception cref="DaybookException">A transient error if it has had no owner for the length of a request.</exception>
     public async Task<FeedRange> MeasureAsync(PartitionId partition, CancellationToken cancellationToken)
     {
-        var owners = new OutlastingSteps(new JournalSteps(_owners, Stored), _readers.Feeds.Closing);
-        var extent = await OwnedAsync(_readers.Retries.RunAsync(
-            _ => owners.MeasureAsync(partition, cancellationToken), isEndless: false, cancellationToken)).ConfigureAwait(false);
+        var owners = new JournalSteps(_owners, Stored);
+        var extent = await OwnedAsync(_readers.RetryAsync(
+            partition, () => owners.MeasureAsync(partition, cancellationToken), cancellationToken)).ConfigureAwait(false);
         return new FeedRange(extent.Start, extent.End);
     }
 
-    /// <summary>Opens the merge.</summary>
-    /// <param name="from">Null for the first records that are kept.</param>
-    /// <param name="rules">The view.</param>
-    /// <param name="limit">How far it may read; null for no limit.</param>
-    /// <param name="ranges">See <see cref="TransactionReaders.Ranges"/>. A merge with a limit skips nothing.</param>
-    /// <param name="cancellationToken">Stops opening.</param>
-    public Task<TransactionReader> OpenAsync(
-        TransactionPosition? from, MergeRules rules, BuildLimit? limit, Func<RangeFilter?>? ranges, CancellationToken cancellationToken) =>
-        OwnedAsync((limit is null
-                ? _readers with { Rules = rules, Ranges = ranges }
-                : _readers with { Rules = rules, Source = () => limit.Bound(_readers.Source()) })
-            .OpenAsync(from, isEndless: true, cancellationToken));
+    /// <summary>Opens the merge at a position, or without one at the first records that are kept.</summary>
+    public Task<TransactionReader> OpenAsync(TransactionPosition? from, MergeRules rules, CancellationToken cancellationToken) =>
+        OwnedAsync((_readers with { Rules = rules }).OpenAsync(from, isEndless: true, cancellationToken));
 
     /// <summary>A runner stops at <see cref="ErrorCode.NotOwner"/>, but this one has not lost its own partition.</summary>
     private static async Task<T> OwnedAsync<T>(ValueTask<T> asked)

@@ -29,10 +29,10 @@ internal sealed class AtomicStatus(RunnerStatus whole, AtomicSource source, Atom
 
     /// <summary>Every partition shows the state of the runner. A stopped runner shows only the partition whose owner ran it, because this
     /// process may still own the others.</summary>
-    public IEnumerable<ProjectionStatus> OfPartitions(MergeStall? stall) =>
+    public IEnumerable<ProjectionStatus> OfPartitions(TransactionWait? stall) =>
         Of(whole.Published.State == ProjectionState.Stopped ? [AtomicSource.Lead] : source.Partitions, stall);
 
-    public IEnumerable<ProjectionStatus> Of(IEnumerable<PartitionId> partitions, MergeStall? stall)
+    public IEnumerable<ProjectionStatus> Of(IEnumerable<PartitionId> partitions, TransactionWait? stall)
     {
         var (published, status, at) = (whole.Published.Checkpoint, Stalled(whole.Current, stall), whole.Passed ?? _checkpoint);
         var isLost = status.Checkpoint < published;
@@ -68,9 +68,9 @@ internal sealed class AtomicStatus(RunnerStatus whole, AtomicSource source, Atom
         _wasResumed = true;
     }
 
-    private ProjectionStatus Stalled(ProjectionStatus status, MergeStall? stall) =>
+    private ProjectionStatus Stalled(ProjectionStatus status, TransactionWait? stall) =>
         stall is not null && status.State is ProjectionState.Running or ProjectionState.CatchingUp
-        && context.Time.GetUtcNow() - stall.Since is var waited && waited > MergeStall.Usual
+        && context.Time.GetUtcNow() - stall.Since is var waited && waited > StallWatch.Usual
             ? status with
             {
                 State = ProjectionState.Retrying,

@@ -12,28 +12,13 @@ internal sealed class BuildLimit(Func<IEventFeed, IEventFeed> bound, IEnumerable
     /// <summary>The first offset that must not be read now.</summary>
     public JournalOffset Of(PartitionId partition) => _feeds[partition.Value].Head;
 
-    /// <summary>Journals that end at the limit, which may lie inside an entry.</summary>
-    public IStepSource Bound(IStepSource journals) => new BoundedSteps(journals, _feeds);
-
-    private sealed class BoundedSteps(IStepSource journals, IEventFeed[] feeds) : IStepSource
+    /// <summary>Reads a journal up to the limit, which may lie inside an entry. At the limit, it waits.</summary>
+    public async ValueTask<StepBatch> ReadAsync(
+        IStepSource journals, PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken)
     {
-        public IStepSource Unlimited => journals;
-
-        public JournalOffset LimitOf(PartitionId partition) => feeds[partition.Value].Head;
-
-        public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
-            journals.MeasureAsync(partition, cancellationToken);
-
-        public ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken) =>
-            journals.BoundAsync(partition, seen, cancellationToken);
-
-        public async ValueTask<StepBatch> ReadAsync(
-            PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken)
-        {
-            var end = (await feeds[partition.Value].ReadAsync(from, maxRecords, cancellationToken).ConfigureAwait(false)).Next;
-            var batch = await journals.ReadAsync(partition, from, maxRecords, cancellationToken).ConfigureAwait(false);
-            return batch.Next <= end ? batch : new StepBatch(end, [.. batch.Steps.Where(step => step.Position.Offset < end)]);
-        }
+        var end = (await _feeds[partition.Value].ReadAsync(from, maxRecords, cancellationToken).ConfigureAwait(false)).Next;
+        var batch = await journals.ReadAsync(partition, from, maxRecords, filter: null, cancellationToken).ConfigureAwait(false);
+        return batch.Next <= end ? batch : new StepBatch(end, [.. batch.Steps.Where(step => step.Position.Offset < end)]);
     }
 
     private sealed record EndlessFeed(PartitionId Partition, Epoch Epoch) : IEventFeed

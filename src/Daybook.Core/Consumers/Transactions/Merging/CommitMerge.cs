@@ -60,7 +60,7 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
     {
         { Kind: TransactionStep.Decided } decision => AwaitedBy(lane, decision),
         { Kind: TransactionStep.Committed, Transaction: var id } when _held[lane.Partition.Value].ContainsKey(id)
-            && (IsUntruncated(id.Coordinator) || (!lane.Head.Number.IsStored && CensusFor(lane)?.IsDecided(id) != false))
+            && (HasAllRecords(id.Coordinator) || (!lane.Head.Number.IsStored && CensusFor(lane)?.IsDecided(id) != false))
             => lanes[id.Coordinator.Value],
         _ => null,
     };
@@ -134,14 +134,14 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
                 found++;
             else
                 (missing, certain) =
-                    (missing is null || other.Head is null ? other : missing, IsUntruncated(participant) ? other : certain);
+                    (missing is null || other.Head is null ? other : missing, HasAllRecords(participant) ? other : certain);
         }
         // All branches have lower numbers than their decision, so one that is missing at its turn was truncated.
         return decision.Number.IsStored || CensusFor(lane)?.BranchesOf(decision.Transaction) <= found ? certain : missing;
     }
 
     /// <summary>A record that such a journal lacks is still to come, even if a census of its ledgers did not see it.</summary>
-    private bool IsUntruncated(PartitionId partition) => !IsSparse && lanes[partition.Value].Extent.Start.Value == 0;
+    private bool HasAllRecords(PartitionId partition) => !IsSparse && lanes[partition.Value].Extent.Start.Value == 0;
 
     /// <summary>Members of a batch are decided in order, and one commits only if those before it on its streams have. So if such a member
     /// is still held, it has committed and its decision was truncated. Waiting for its commit record could be circular.</summary>

@@ -12,9 +12,8 @@ namespace Daybook.Core.Consumers;
 /// <param name="output">Gets the units.</param>
 /// <param name="census">Counts the branches that are left.</param>
 /// <param name="mostHeld">With more branches held, the oldest is delivered without the rest of its transaction, and marked so.</param>
-/// <param name="limitOf">How far a journal may be read. The others do not wait for one that has reached it.</param>
-internal sealed class CopyMerge(
-    MergeLane[] lanes, MergeOutput output, BranchCensus census, int mostHeld, Func<PartitionId, JournalOffset> limitOf)
+/// <param name="rules">The view.</param>
+internal sealed class CopyMerge(MergeLane[] lanes, MergeOutput output, BranchCensus census, int mostHeld, MergeRules rules)
 {
     private readonly bool _mayLackRecords = Array.Exists(lanes, lane => lane.Extent.MayLackRecords);
     private readonly Dictionary<TransactionId, Pending> _incomplete = [];
@@ -49,7 +48,7 @@ internal sealed class CopyMerge(
         MergeLane? earliest = null;
         foreach (var lane in lanes)
         {
-            if (IsPast(lane) || (lane.Head is null && lane.Read >= limitOf(lane.Partition)))
+            if (IsPast(lane) || (lane.Head is null && rules.IsAtLimit(lane)))
                 continue;
             if (lane.Head is null)
                 return null;

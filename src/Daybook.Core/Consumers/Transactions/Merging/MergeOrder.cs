@@ -4,8 +4,7 @@ namespace Daybook.Core.Consumers;
 /// one.</summary>
 /// <param name="lanes">The journals.</param>
 /// <param name="rules">The view.</param>
-/// <param name="limitOf">How far a journal may be read. The others do not wait for one that has reached it.</param>
-internal sealed class MergeOrder(MergeLane[] lanes, MergeRules rules, Func<PartitionId, JournalOffset> limitOf)
+internal sealed class MergeOrder(MergeLane[] lanes, MergeRules rules)
 {
     private SequenceNumber _wanted;
 
@@ -42,5 +41,5 @@ internal sealed class MergeOrder(MergeLane[] lanes, MergeRules rules, Func<Parti
     /// <summary>Below level 0.5.0, owners give no bounds.</summary>
     private SequenceNumber Needed(SequenceNumber place) => place.IsStored ? place : rules.IsSequenced ? SequenceNumber.First : default;
 
-    private bool IsLeftOut(MergeLane lane) => lane.Read >= limitOf(lane.Partition) || IsParked(lane);
+    private bool IsLeftOut(MergeLane lane) => rules.IsAtLimit(lane) || IsParked(lane);
 }

@@ -1,3 +1,6 @@
+using Daybook.Core.Log;
+using Daybook.Projections;
+
 namespace Daybook.Core.Consumers;
 
 /// <summary>Which view of the book's order a merge gives.</summary>
@@ -11,10 +14,19 @@ internal sealed record MergeRules
     /// <summary>Whether the book is known to have sequence numbers. Records without one then wait for bounds too.</summary>
     public bool IsSequenced { get; init; }
 
+    /// <summary>Returns the filter for the events that the reader selects; null for a reader of all events.</summary>
+    public Func<RangeFilter?>? Ranges { get; init; }
+
+    /// <summary>How far the journals may be read; null for no limit. A merge with a limit skips nothing.</summary>
+    public BuildLimit? Limit { get; init; }
+
     /// <summary>The events that the reader wants, if it may use <see cref="SparseSteps"/>. Its position can then have passed one record of
     /// a transaction without the others.</summary>
     public Func<RecordedEvent, bool>? Selects { get; init; }
 
     /// <summary>The journals that a merge by record neither reads nor waits for.</summary>
     public IReadOnlyCollection<PartitionId> Parked { get; init; } = [];
+
+    /// <summary>Whether a journal was read up to the <see cref="Limit"/>. The others do not wait for it then.</summary>
+    public bool IsAtLimit(MergeLane lane) => lane.Read >= Limit?.Of(lane.Partition);
 }

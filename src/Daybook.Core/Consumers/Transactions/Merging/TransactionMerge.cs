@@ -11,6 +11,7 @@ internal sealed class TransactionMerge
     private readonly MergeLane[] _lanes;
     private readonly bool[] _isAwaited;
     private readonly MergeOutput _output;
+    private readonly MergeRules _rules;
     private readonly CommitMerge _commits;
     private readonly RecordMerge? _records;
     private readonly bool _isEndless;
@@ -25,7 +26,7 @@ internal sealed class TransactionMerge
     {
         (_output, _isEndless, _isAwaited) = (new MergeOutput(from), isEndless, new bool[extents.Count]);
         _lanes = [.. extents.Select((extent, i) => new MergeLane(new PartitionId(i), extent, from, _output))];
-        Order = new MergeOrder(_lanes, rules ?? MergeRules.ByCommand, partition => LimitOf(partition));
+        Order = new MergeOrder(_lanes, _rules = rules ?? MergeRules.ByCommand);
         _commits = new CommitMerge(_lanes, _output, Order) { IsSparse = rules?.Selects is not null };
         _records = rules is { IsByRecord: true } ? new RecordMerge(_lanes, _output, Order) : null;
         _mayLackRecords = _commits.IsSparse || extents.Any(extent => extent.Start.Value > 0);
@@ -34,9 +35,6 @@ internal sealed class TransactionMerge
 
     /// <summary>The limit of the <see cref="CopyMerge"/>.</summary>
     public int MostHeldCopies { get; init; } = 100_000;
-
-    /// <inheritdoc cref="IStepSource.LimitOf"/>
-    public Func<PartitionId, JournalOffset> LimitOf { get; init; } = static _ => new(long.MaxValue);
 
     public IReadOnlyList<MergeLane> Lanes => _lanes;
 
@@ -62,7 +60,7 @@ internal sealed class TransactionMerge
     {
         NeedsCensus = false;
         if (IsInCopies)
-            _copies = new CopyMerge(_lanes, _output, census, MostHeldCopies, LimitOf);
+            _copies = new CopyMerge(_lanes, _output, census, MostHeldCopies, _rules);
         else
             _commits.Add(census);
     }

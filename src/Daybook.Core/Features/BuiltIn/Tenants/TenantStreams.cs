@@ -12,8 +12,6 @@ internal sealed class TenantStreams(ITenantHost host, TenantScope scope) : IEven
 
     private IEventStore All => host.AllStreams;
 
-    private string NamePrefix => field ??= scope.SubscriptionPrefix;
-
     public async ValueTask<Outcome> AppendAsync(
         StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options = null,
         CancellationToken cancellationToken = default)
@@ -83,8 +81,9 @@ internal sealed class TenantStreams(ITenantHost host, TenantScope scope) : IEven
 
     private EventFilter Limited(EventFilter? filter) => (filter ?? new EventFilter()) with { Tenant = scope.Tenant };
 
-    private string Stored(string name) => name is { Length: > 0 and <= MaxNameLength } ? NamePrefix + name : throw new DaybookException(
-        ErrorCode.InvalidArgument, $"The name of a tenant's subscription must have 1 to {MaxNameLength} characters.");
+    private string Stored(string name) =>
+        name is { Length: > 0 and <= MaxNameLength } ? scope.StoredSubscription(name) : throw new DaybookException(
+            ErrorCode.InvalidArgument, $"The name of a tenant's subscription must have 1 to {MaxNameLength} characters.");
 
     private ParkedEvent Stored(ParkedEvent parked)
     {

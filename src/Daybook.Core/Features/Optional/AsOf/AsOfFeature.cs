@@ -41,7 +41,7 @@ internal sealed class AsOfFeature : BookFeature, IAsOfReads, IHasQueries
             var folds = (partitions as RemotePartitions ?? ((RoutedPartitions)partitions).Remote).Folds;
             return past with { State = await folds.ReadAsync(stream, model, past.Version, sent, cancellationToken).ConfigureAwait(false) };
         }
-        catch (DaybookException e) when (AsOfRpc.IsUnknownToOwner(e))
+        catch (DaybookException e) when (RpcRequest.IsUnknown(RpcKind.AsOf, e))
         {
             throw new DaybookException(ErrorCode.Unavailable, $"The owner of '{stream}' runs Daybook 0.2.0, which cannot read a state as " +
                 "of a time. Try again when all processes are upgraded.", e);

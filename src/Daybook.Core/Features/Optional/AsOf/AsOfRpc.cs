@@ -20,10 +20,6 @@ internal sealed class AsOfRpc(PartitionId partition, StreamId stream, AggregateM
         return new AsOfRpc(partition, stream, model.KnownAggregateOf(stream), AsOfPoint.Read(ref decoder));
     }
 
-    /// <summary>Whether an error is the one with which release 0.2.0 answers this request. It has no code of its own for that.</summary>
-    public static bool IsUnknownToOwner(DaybookException error) =>
-        error.Code == ErrorCode.Corrupted && error.Message.Contains($"its kind is {(byte)RpcKind.AsOf}.", StringComparison.Ordinal);
-
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);

@@ -32,6 +32,8 @@ internal sealed record OffboardingBook(
 /// <summary>The projections, reactions and outlets that run in this process.</summary>
 internal interface ITenantConsumers
 {
+    RunningRegistry Registry { get; }
+
     /// <summary>Waits until reactions and outlets have handled a record and all before it, unless side effects are off.</summary>
     ValueTask SettleReactionsAsync(Position last, CancellationToken cancellationToken);
 

@@ -12,6 +12,8 @@ internal sealed class TenantConsumers(BookProjections projections, IReactingBook
     /// <summary>So many fit into the smallest record that a book can be limited to.</summary>
     private const int TimersPerEvent = 6;
 
+    public RunningRegistry Registry => projections.Registry;
+
     public async ValueTask SettleReactionsAsync(Position last, CancellationToken cancellationToken)
     {
         if (projections.Progress.Switch.IsOff)

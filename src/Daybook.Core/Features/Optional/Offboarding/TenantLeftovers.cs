@@ -13,9 +13,8 @@ internal sealed class TenantLeftovers(OffboardingBook book, TenantScope scope)
 
     public async Task RemoveAsync(CancellationToken cancellationToken)
     {
-        await Stored.DeleteSubscriptionsAsync(scope.SubscriptionPrefix, cancellationToken).ConfigureAwait(false);
-        foreach (var name in await ConsumerRegistry.Of(Stored).SubscriptionNamesAsync(cancellationToken).ConfigureAwait(false))
-            await new SubscriptionRecord(book.Book.Partitions, name).ChangeAsync(WithoutParked, cancellationToken).ConfigureAwait(false);
+        await book.Consumers.Registry.DeleteSubscriptionsOfAsync(scope, cancellationToken).ConfigureAwait(false);
+        await book.Consumers.Registry.ChangeSubscriptionsAsync(WithoutParked, cancellationToken).ConfigureAwait(false);
         await CheckRecords.Keys.ChangeAsync(Stored.Coordinator, WithoutWitnesses, cancellationToken).ConfigureAwait(false);
         await CheckRecords.Unique.ChangeAsync(Stored.Coordinator, WithoutConflicts, cancellationToken).ConfigureAwait(false);
     }

@@ -18,8 +18,7 @@ internal sealed class LetterRedaction(RedactionScope scope)
     /// <summary>The notes of subscriptions come first, because they turn into letters. A dry run writes nothing.</summary>
     public async ValueTask RunAsync(CancellationToken cancellationToken)
     {
-        foreach (var name in await ConsumerRegistry.Of(Host.Storage.Value!).SubscriptionNamesAsync(cancellationToken).ConfigureAwait(false))
-            await new SubscriptionRecord(Host.Partitions, name).ChangeAsync(Redact, cancellationToken).ConfigureAwait(false);
+        await Host.Services.Features.Get<RunningRegistry>().ChangeSubscriptionsAsync(Redact, cancellationToken).ConfigureAwait(false);
         var entries = await _store.ListAsync(cancellationToken).ConfigureAwait(false);
         foreach (var entry in entries.Where(entry => entry.Key.PartitionIn(Host.Partitions.Map) == scope.Context.Partition))
         {

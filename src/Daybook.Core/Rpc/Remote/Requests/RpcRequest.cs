@@ -31,6 +31,7 @@ internal enum RpcKind : byte
     Bound = 31,
     OrderedBuild = 32,
     Turn = 33,
+    LastRemoval = 34,
     AsOf = 41,
     DatedRecords = 42,
     Query = 47,
@@ -58,6 +59,10 @@ internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
 
     /// <summary>Whether the request is sent on to the next owner when the partition leaves this process while it runs.</summary>
     public virtual bool FollowsOwner => true;
+
+    /// <summary>Whether an error is an earlier release's response to a kind that it does not know. Only its text tells that.</summary>
+    public static bool IsUnknown(RpcKind kind, DaybookException error) =>
+        error.Code == ErrorCode.Corrupted && error.Message.Contains($"its kind is {(byte)kind}.", StringComparison.Ordinal);
 
     /// <summary>Writes the arguments. Most requests begin with the partition.</summary>
     public virtual void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);

@@ -1,22 +1,15 @@
 namespace Daybook.Core.Consumers;
 
-/// <summary>What a reader by transaction waits for. Short waits are normal.</summary>
-/// <param name="Partition">The partition that must go on.</param>
-/// <param name="Since">When the wait began.</param>
-/// <param name="Reason">A sentence for a status or a log.</param>
-internal sealed record MergeStall(PartitionId Partition, DateTimeOffset Since, string Reason)
-{
-    /// <summary>The merge waits for a moment in every transaction, and for every bound.</summary>
-    public static readonly TimeSpan Usual = TimeSpan.FromSeconds(2);
-}
-
 /// <summary>Keeps the waits of a merge for other threads, each with the time at which it began.</summary>
 internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvider time)
 {
+    /// <summary>The merge waits for a moment in every transaction, and for every bound.</summary>
+    public static readonly TimeSpan Usual = TimeSpan.FromSeconds(2);
+
     private volatile Dictionary<MergeWait, DateTimeOffset> _waits = [];
 
     /// <summary>The longest wait; null if there is none.</summary>
-    public MergeStall? Stall
+    public TransactionWait? Stall
     {
         get
         {
@@ -27,7 +20,7 @@ internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvid
             return (from partition in Enumerable.Range(0, partitions).Select(i => new PartitionId(i))
                 let failure = fetcher.FailureOf(partition)
                 where failure is not null
-                select new MergeStall(partition, failure.Since, $"Partition {partition} cannot be read: {failure.Error.Message}"))
+                select new TransactionWait(partition, failure.Since, $"Partition {partition} cannot be read: {failure.Error.Message}"))
                 .FirstOrDefault();
         }
     }
@@ -41,9 +34,9 @@ internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvid
     }
 
     private bool IsRoutine(MergeWait wait, DateTimeOffset since) =>
-        wait.Pending is not null && fetcher.FailureOf(wait.Partition) is null && time.GetUtcNow() - since <= MergeStall.Usual;
+        wait.Pending is not null && fetcher.FailureOf(wait.Partition) is null && time.GetUtcNow() - since <= Usual;
 
-    private MergeStall Of(MergeWait wait, DateTimeOffset since) => new(wait.Partition, since,
+    private TransactionWait Of(MergeWait wait, DateTimeOffset since) => new(wait.Partition, since,
         (wait.Pending is not null ? $"The next event is waiting for earlier ones from partition {wait.Partition}" : wait.IsInDoubt
             ? $"Transaction {wait.Transaction} is in doubt: no decision has come from partition {wait.Partition}"
             : $"Transaction {wait.Transaction} is waiting for its record in partition {wait.Partition}")
