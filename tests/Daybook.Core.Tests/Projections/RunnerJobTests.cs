@@ -104,11 +104,11 @@ public sealed class RunnerJobTests
 }
 
 /// <summary>Throws while a runner describes another failure, where it expects no exception.</summary>
-internal sealed class BrokenRedactor : IEventDecoder, IRedactingDecoder
+internal sealed class BrokenRedactor : IEventDecoder
 {
     public const string Message = "The redactor is broken.";
 
     public object? Decode(RecordedEvent recorded) => MemoryEventFeed.Decoder.Decode(recorded);
 
-    public string Redact(RecordedEvent? recorded, string text) => throw new InvalidOperationException(Message);
+    string IEventDecoder.Redact(RecordedEvent? recorded, string text) => throw new InvalidOperationException(Message);
 }

@@ -17,7 +17,7 @@ public sealed class StandInWaitTests
         var (filled, writer) = (await book.FillAsync("a", 5), sink.Writer(new PotSums()));
         await using var host = new ProjectionHost([writer], book.Running.Models.Decoder, null, stopped, new Random(1))
         {
-            Watch = SinkWatch.Of(sink),
+            Context = { Watch = SinkWatch.Of(sink) },
         };
         var (scheduler, incomplete) = (host.Context.Scheduler, new IncompleteRecord(book.Storage.Value!.Coordinator, filled.Partition));
         Assert.True(await host.StandInAsync(PotSums.Name, book.OwnerOf(filled.Partition).Feed, incomplete, new AtomicSource(1), default));

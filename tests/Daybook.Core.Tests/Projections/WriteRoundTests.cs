@@ -22,7 +22,7 @@ public sealed class WriteRoundTests : IAsyncLifetime
     public WriteRoundTests() =>
         _host = new ProjectionHost([_writer], MemoryEventFeed.Decoder, null, _time, new Random(1), null, new OwnScheduler())
         {
-            Memory = new MemoryAccount(16 << 20, 4 << 20, Scheduler.ThreadPool, TimeProvider.System),
+            Context = { Memory = new MemoryAccount(16 << 20, 4 << 20, Scheduler.ThreadPool, TimeProvider.System) },
         };
 
     public async Task InitializeAsync()

@@ -16,12 +16,12 @@ public sealed class MentionedEventTests
     [InlineData(typeof(ByTable))]
     [InlineData(typeof(ByStoredName))]
     public void Reader_that_may_handle_the_event_names_it(Type reader) =>
-        Assert.Equal([EngineEvents.Cancelled], MentionedEvents.In(reader));
+        Assert.Equal([EngineEvents.Cancelled], MentionedEvents.UsesOf(reader).Names);
 
     [Theory]
     [InlineData(typeof(Sibling))]
     [InlineData(typeof(Canceller))]
-    public void Reader_that_does_not_handle_the_event_names_none(Type reader) => Assert.Empty(MentionedEvents.In(reader));
+    public void Reader_that_does_not_handle_the_event_names_none(Type reader) => Assert.Empty(MentionedEvents.UsesOf(reader).Names);
 
     [Fact]
     public void Helper_in_another_assembly_is_followed()
@@ -32,7 +32,7 @@ public sealed class MentionedEventTests
         code.Emit(OpCodes.Ldarg_0);
         code.Emit(OpCodes.Call, typeof(MentionedEventTests).GetMethod(nameof(IsCancellation))!);
         code.Emit(OpCodes.Ret);
-        Assert.Equal([EngineEvents.Cancelled], MentionedEvents.In(reader.CreateType()));
+        Assert.Equal([EngineEvents.Cancelled], MentionedEvents.UsesOf(reader.CreateType()).Names);
     }
 
     public static bool IsCancellation(object @event) => @event is CancelledCommand;

@@ -43,7 +43,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     /// <summary>The rows of <see cref="Status"/> for one consumer and partition, without the cost of all others.</summary>
     public IEnumerable<ProjectionStatus> StatusOf(ProjectionId projection, PartitionId partition) =>
-        _sets.SelectMany(set => set.Host?.StatusOf(projection, partition) ?? []).Select(DeadLetters.Annotate);
+        _sets.SelectMany(set => set.Host?.StatusOf(projection, partition) ?? []).Select(DeadLetters.Index.Annotate);
 
     /// <inheritdoc cref="ReadModels.Waited"/>
     public string[] Waited()
@@ -133,7 +133,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
         var name = ProjectionId.ReactionPrefix + reaction;
         var models = SetOf(name).Models;
         var open = models.Opened().Projections.FirstOrDefault(each => each.Writer.Projection.Name == name);
-        return open is { Writer: IRedelivering writer }
+        return open is { Writer: RegisteredReaction writer }
             ? new ReplayTarget(name, writer, models.Decoder, open.Audience)
             : throw new DaybookException(ErrorCode.UnknownType,
                 $"No reaction '{reaction}' is registered in this process, so its dead letters can only be dropped.");
@@ -153,7 +153,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>
     public void Attach(PartitionOwner owner)
     {
-        DeadLetters.CountSoon();
+        DeadLetters.Index.ScheduleSweep(); // subscriptions may have letters, and so may a reaction that parks now
         lock (_lock)
         {
             foreach (var set in _sets)

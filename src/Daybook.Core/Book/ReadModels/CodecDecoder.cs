@@ -4,7 +4,7 @@ using Daybook.Projections;
 namespace Daybook;
 
 /// <summary>Reads event bodies for projections with the book's codec.</summary>
-internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedactingDecoder
+internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
 {
     public CurrentModel Models => models;
 
@@ -23,7 +23,7 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedact
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>
         models.Now.Codec.Transform.PrepareAsync(events, cancellationToken);
 
-    public string Redact(RecordedEvent? recorded, string text) => models.Now.Codec.Transform.Redact(recorded, text);
+    string IEventDecoder.Redact(RecordedEvent? recorded, string text) => models.Now.Codec.Transform.Redact(recorded, text);
 
     public bool Ignores(RecordedEvent recorded) => models.Now.Codec.IsIgnored(recorded.Type) || models.Tenants.IsDeleted(recorded.Stream);
 

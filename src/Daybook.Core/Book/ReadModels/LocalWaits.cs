@@ -41,7 +41,7 @@ internal static class LocalWaits
         if (HostOf(models, projection, [])?.Orders.WithWholeCommands(projection) is not { } lead)
             return false;
         var wait = sinceRound is { } round && lead.HasConfirmed(position, round) ? Task.CompletedTask
-            : lead.WaitForAsync(position, cancellationToken);
+            : lead.WaitAsync(position, untilReleased: false, cancellationToken);
         await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         return wait.IsCompletedSuccessfully && lead.HasWholeCommands;

@@ -60,11 +60,10 @@ internal sealed record OpenProjections(
         Sink.Bind(book);
         (Sink as ILevelAwareSink)?.Follow(() => progress.Level.Value);
         Host.Context.Book = progress;
-        Host.Claims!.IsBookLocal = progress.Storage.Ledgers.ListsLocally;
+        Host.Context.Claims!.IsBookLocal = progress.Storage.Ledgers.ListsLocally;
         foreach (var reaction in Reactions)
         {
             reaction.InBook = recorded.ContainsKey(reaction.Id.Name) ? progress : null;
-            reaction.Switch = progress.Switch;
             reaction.Identify(book);
         }
     }
@@ -83,14 +82,14 @@ internal sealed record OpenProjections(
             if (!await book.IsOriginalAsync(CancellationToken.None).ConfigureAwait(false))
                 return;
             server.ClaimTogether(Host.Registered);
-            Host.Claims!.NoteOriginal();
+            Host.Context.Claims!.NoteOriginal();
         }
     }
 
     /// <summary>Waits until a local book knows whether another book uses its database server, unless that is slow.</summary>
     public async Task ClaimedAsync()
     {
-        if (Sink is ISupervisedSink && Host.Claims is { IsBookLocal: true } claims)
+        if (Sink is ISupervisedSink && Host.Context.Claims is { IsBookLocal: true } claims)
             await claims.TriedAsync(Host.Registered).AsTask().WaitAsync(s_longestClaims, Time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
@@ -121,14 +120,13 @@ internal sealed record OpenProjections(
                 .ToDictionary(p => p.Writer.Projection.Name, p => p.Audience);
             var host = parts.Own(new ProjectionHost(
                 projections.Select(p => p.Writer), plan.Decoder, plan.Options, time, plan.Scheduler.NewRandom(),
-                logging.CreateLogger<ProjectionHost>(), plan.Scheduler)
-            {
-                Audiences = audiences,
-                Watch = SinkWatch.Of(sink),
-                Jobs = plan.Jobs,
-                Memory = plan.Memory,
-                Claims = new SinkClaims(readiness, plan.Scheduler),
-            });
+                logging.CreateLogger<ProjectionHost>(), plan.Scheduler));
+            var context = host.Context;
+            context.Audiences = audiences;
+            context.Watch = SinkWatch.Of(sink);
+            context.Jobs = plan.Jobs ?? context.Jobs;
+            context.Memory = plan.Memory ?? context.Memory;
+            context.Claims = new SinkClaims(readiness, plan.Scheduler);
             if (sink is ISupervisedSink supervised)
                 parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));
             var gates = projections.Where(p => p.IsReadModel)
@@ -149,7 +147,7 @@ internal sealed record OpenProjections(
     {
         await Host.DisposeAsync().ConfigureAwait(false);
         var closing = Parts.DisposeAsync().AsTask();
-        if (Host.HasLeftBehind)
+        if (Host.Context.HasLeftBehind)
             await closing.WaitAsync(s_patience, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         else
             await closing.ConfigureAwait(false);

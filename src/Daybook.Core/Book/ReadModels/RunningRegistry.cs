@@ -19,7 +19,7 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
     /// <inheritdoc cref="IProjections.Status"/>
     public IReadOnlyList<ProjectionStatus> Status =>
     [
-        .. engine.Projections.Sets.SelectMany(set => set.Host?.Status ?? []).Select(engine.DeadLetters.Annotate),
+        .. engine.Projections.Sets.SelectMany(set => set.Host?.Status ?? []).Select(engine.DeadLetters.Index.Annotate),
         .. engine.Plan.Features.Status.SelectMany(rows => rows()),
     ];
 

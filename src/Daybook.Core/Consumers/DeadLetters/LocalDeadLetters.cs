@@ -10,7 +10,6 @@ internal sealed class LocalDeadLetters : IDeadLetters
 {
     private readonly LetterContext _context;
     private readonly Func<string, IReplayTarget> _targetOf;
-    private readonly LetterIndex _index;
     private readonly LetterIntake _intake;
     private readonly ConcurrentDictionary<LetterKey, bool> _busy = new();
 
@@ -18,26 +17,15 @@ internal sealed class LocalDeadLetters : IDeadLetters
     /// <param name="targetOf">Finds a reaction by its name, or throws.</param>
     public LocalDeadLetters(LetterContext context, Func<string, IReplayTarget> targetOf)
     {
-        (_context, _targetOf, _index) = (context, targetOf, new LetterIndex(context));
-        (_intake, Parked) = (new LetterIntake(context, _index), new ParkedLetters(context, _index));
+        (_context, _targetOf, Index) = (context, targetOf, new LetterIndex(context));
+        (_intake, Parked) = (new LetterIntake(context, Index), new ParkedLetters(context, Index));
     }
+
+    /// <summary>Counts them for statuses and health checks.</summary>
+    public LetterIndex Index { get; }
 
     /// <summary>Those of named subscriptions.</summary>
     public ParkedLetters Parked { get; }
-
-    /// <summary>Counts the letters for <see cref="Annotate"/>. A reaction that uses them calls this as it starts on a partition;
-    /// only the first call for an owner reads anything.</summary>
-    public ValueTask LoadAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        _index.LoadAsync(partition, cancellationToken);
-
-    /// <summary>Counts the letters within a minute. Subscriptions may have some, and so may a reaction that parks now.</summary>
-    public void CountSoon() => _index.ScheduleSweep();
-
-    /// <inheritdoc cref="LetterIndex.Annotate"/>
-    public ProjectionStatus Annotate(ProjectionStatus status) => _index.Annotate(status);
-
-    /// <inheritdoc cref="LetterIndex.CountOwned"/>
-    public int CountOwned(string reaction) => _index.CountOwned(reaction);
 
     /// <summary>Stores a letter durably, which must happen before the reaction's progress passes the event. Can be repeated.</summary>
     /// <param name="reaction">The name of the reaction, without its prefix.</param>
@@ -80,7 +68,7 @@ internal sealed class LocalDeadLetters : IDeadLetters
     /// <summary>Deletes a tenant's letters in a partition, including replayed ones, those of subscriptions, and parts that have no
     /// letter.</summary>
     public ValueTask DeleteAllAsync(PartitionId partition, TenantScope scope, CancellationToken cancellationToken) =>
-        _index.UseAsync(partition, async letters =>
+        Index.UseAsync(partition, async letters =>
         {
             var (all, own) = (await letters.Store.ListAsync(cancellationToken).ConfigureAwait(false), scope.SubscriptionPrefix);
             foreach (var entry in all.Where(entry => entry.Key.PartitionIn(_context.Router.Map) == partition))
@@ -124,18 +112,18 @@ internal sealed class LocalDeadLetters : IDeadLetters
     {
         LetterEntry? found = null;
         await UseAsync(key,
-            async letters => found = letters.Find(key) ?? (await _index.RecentAsync(cancellationToken).ConfigureAwait(false)).Find(key),
+            async letters => found = letters.Find(key) ?? (await Index.RecentAsync(cancellationToken).ConfigureAwait(false)).Find(key),
             cancellationToken).ConfigureAwait(false);
         return found;
     }
 
     private ValueTask UseAsync(LetterKey key, Func<ListedLetters, ValueTask> use, CancellationToken cancellationToken) =>
-        _index.UseAsync(key.PartitionIn(_context.Router.Map), use, cancellationToken);
+        Index.UseAsync(key.PartitionIn(_context.Router.Map), use, cancellationToken);
 
     private async ValueTask<ReplayResult> DeliverAsync(LetterKey key, CancellationToken cancellationToken)
     {
         var target = _targetOf(key.Reaction);
         var store = await _context.OpenStoreAsync(cancellationToken).ConfigureAwait(false);
-        return await new LetterReplay(_context, _index, store, key).RunAsync(target, cancellationToken).ConfigureAwait(false);
+        return await new LetterReplay(_context, Index, store, key).RunAsync(target, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -70,9 +70,7 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     }
 
     private ProjectionRunner Alone(RunnerSetup setup) =>
-        new(new PartitionBatches(setup, feed, setup.Build.Feed is null && !IsMirror(setup.Writer) ? _tail.Join() : null));
-
-    private bool IsMirror(IProjectionWriter writer) => context.Audiences.GetValueOrDefault(writer.Projection.Name)?.Mirror is not null;
+        new(new PartitionBatches(setup, feed, setup.Build.Feed is null && !setup.IsMirror ? _tail.Join() : null));
 
     private CheckpointGuard? GuardOf(IProjectionWriter writer, IEnumerable<PartitionId> partitions) =>
         context.Watch is { } watch
@@ -84,8 +82,8 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
 
     private Completeness? CompletenessOf(IProjectionWriter writer) =>
         Incomplete is { } record && feed is PartitionFeed owned
-        && context.Audiences.GetValueOrDefault(writer.Projection.Name) is not { GetsNamedOnly: true }
-            ? new(record, writer, owned, context.Logger) { IsMirror = IsMirror(writer) }
+        && EventAudience.In(context, writer.Projection.Name) is { GetsNamedOnly: false } audience
+            ? new(record, writer, owned, context.Logger) { IsMirror = audience.Mirror is not null }
             : null;
 
     private void RolledBack(ProjectionId projection, JournalOffset from, JournalOffset to)
@@ -109,6 +107,8 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
     internal IProjectionWriter Writer => build.Writer;
 
     internal bool IsCurrent => build.IsCurrent;
+
+    internal bool IsStandIn => build.IsStandIn;
 
     /// <summary>Whether it reads the partition's own feed, and so may be shown one day.</summary>
     internal bool IsWhole => build.Feed is null;

@@ -58,13 +58,12 @@ internal abstract class BatchSource(RunnerSetup setup)
     /// <summary>Called after each attempt to start.</summary>
     public virtual void NoteStart(Exception? failure)
     {
-        if (setup.Build.IsCurrent)
-            setup.Context.Claims?.Tried(setup.Writer, failure);
+        if (setup.Build is { IsCurrent: true, IsStandIn: false })
+            setup.Context.Claims?.Tried(setup.Writer.Projection, hasCheckpoint: true, failure);
     }
 
-    /// <summary>Called before the first step.</summary>
-    /// <returns>The token for the steps.</returns>
-    public virtual CancellationToken Begin(CancellationToken stop) => stop;
+    /// <summary>Runs all steps, with a token that it cancels if the run cannot continue.</summary>
+    public virtual Task RunAsync(Func<CancellationToken, Task> steps, CancellationToken stop) => steps(stop);
 
     /// <summary>Claims the read model and reads its checkpoint.</summary>
     public abstract ValueTask<RunnerInput> StartAsync(CancellationToken stop);
@@ -90,20 +89,16 @@ internal abstract class BatchSource(RunnerSetup setup)
     public virtual Exception CauseOf(Exception error) => error;
 
     /// <summary>Called after the last step. Never throws.</summary>
-    public abstract ValueTask EndAsync();
+    public virtual ValueTask EndAsync() => ReleaseAsync();
 
     /// <summary>Called last, even if it never ran. Can be repeated.</summary>
     public virtual void Close()
     {
     }
 
-    /// <inheritdoc cref="ProjectionRunner.WaitForAsync"/>
-    public virtual Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
+    /// <inheritdoc cref="ProjectionRunner.WaitAsync"/>
+    public virtual Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
         Status.WaitForAsync(position.Offset, cancellationToken);
-
-    /// <inheritdoc cref="ProjectionRunner.WaitUntilReleasedAsync"/>
-    public virtual Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
-        WaitForAsync(position, cancellationToken);
 
     /// <inheritdoc cref="ProjectionRunner.Resume"/>
     public virtual void Resume(Position? skip) => Status.Resume(skip?.Offset);

@@ -17,6 +17,9 @@ public interface IEventDecoder
     /// <summary>Whether projections and reactions skip an event, without reading it. Default: false.</summary>
     bool Ignores(RecordedEvent recorded) => false;
 
+    /// <inheritdoc cref="IValueTransform.Redact"/>
+    internal string Redact(RecordedEvent? recorded, string text) => text;
+
     /// <summary>Whether an event belongs to a deleted tenant. That may have changed since it was decoded.</summary>
     internal bool IsDeleted(RecordedEvent recorded) => false;
 

@@ -24,9 +24,7 @@ internal interface IProjectionRunner
     /// <inheritdoc cref="CheckpointGuard.HasConfirmed"/>
     bool HasConfirmed(Position position, long sinceRound) => Guard?.HasConfirmed(position.Offset, sinceRound) == true;
 
-    Task WaitForAsync(Position position, CancellationToken cancellationToken);
-
-    Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken);
+    Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken);
 
     void Resume(Position? skip);
 

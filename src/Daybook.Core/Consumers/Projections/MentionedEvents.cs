@@ -31,10 +31,6 @@ internal sealed class MentionedEvents(Type? reader)
     private bool _isOneMethod;
     private OffsetUse _offsets;
 
-    public static IReadOnlySet<string> In(MethodInfo reader) => UsesOf(reader).Names;
-
-    public static IReadOnlySet<string> In(Type reader) => UsesOf(reader).Names;
-
     public static EventUses UsesOf(MethodInfo reader) => new MentionedEvents(reader.DeclaringType) { _isOneMethod = true }.Find([reader]);
 
     public static EventUses UsesOf(Type reader)

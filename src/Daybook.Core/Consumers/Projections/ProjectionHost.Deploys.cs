@@ -24,7 +24,7 @@ public sealed partial class ProjectionHost
     internal IEnumerable<ProjectionId> Refilling =>
         OwnedBuilds.Where(b => b.IsCurrent && b.Runner.Guard is not null && b.IsRefilling).Select(b => b.Projection).Distinct();
 
-    private IEnumerable<AttachedBuild> OwnedBuilds => Attached().Where(a => Owns(a.Partition)).SelectMany(a => a.Builds);
+    private IEnumerable<AttachedBuild> OwnedBuilds => _attached.Values.Where(a => Owns(a.Partition)).SelectMany(a => a.Builds);
 
     private HostedStandIns StandIns => _standIns ?? Interlocked.CompareExchange(ref _standIns, new(_builds), null) ?? _standIns;
 
@@ -53,14 +53,14 @@ public sealed partial class ProjectionHost
 
         IEnumerable<(ProjectionStatus, AttachedBuild)> StatusesIn(IEnumerable<AttachedBuild> builds) =>
             builds.Where(b => b.IsCurrent && b.Projection.Name == projection)
-                .SelectMany(b => b.Writer is StandInWriter ? b.Runs : b.Statuses, (b, status) => (status, b));
+                .SelectMany(b => b.IsStandIn ? b.Runs : b.Statuses, (b, status) => (status, b));
     }
 
     /// <summary>The rows of <see cref="Status"/> for one projection and partition.</summary>
     internal IEnumerable<ProjectionStatus> StatusOf(ProjectionId projection, PartitionId partition)
     {
         var runsOn = Atomic.Contains(projection.Name) ? AtomicSource.Lead : partition;
-        var builds = StandIns.Find(projection.Name, runsOn) ?? Array.Find(Attached(), a => a.Partition == runsOn)?.Builds ?? [];
+        var builds = StandIns.Find(projection.Name, runsOn) ?? _attached.GetValueOrDefault(runsOn)?.Builds ?? [];
         return builds.Where(b => b.Projection == projection).SelectMany(b => b.Statuses).Where(status => status.Partition == partition)
             .OrderBy(status => status.Build);
     }
@@ -73,7 +73,7 @@ public sealed partial class ProjectionHost
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_stopped || Owns(feed.Partition))
             return false;
-        var attached = new AttachedPartition(feed, _context with { Claims = null })
+        var attached = new AttachedPartition(feed, _context)
         {
             Incomplete = incomplete, Source = source, Orders = Orders,
         };

@@ -1,7 +1,7 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
-using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -31,43 +31,8 @@ public sealed partial class ProjectionHost(
     private readonly ProjectionRunnerContext _context = new(decoder, Valid(options), scheduler ?? Scheduler.ThreadPool, time,
         SafeLogger.Of(logger));
     private readonly AsyncLock _changing = new(scheduler ?? Scheduler.ThreadPool);
-    private readonly Lock _lock = new();
-    private readonly Dictionary<PartitionId, AttachedPartition> _attached = [];
+    private readonly ConcurrentDictionary<PartitionId, AttachedPartition> _attached = new();
     private volatile bool _stopped;
-
-    /// <inheritdoc cref="ProjectionRunnerContext.Audiences"/>
-    internal IReadOnlyDictionary<string, EventAudience> Audiences
-    {
-        init => _context = _context with { Audiences = value };
-    }
-
-    /// <inheritdoc cref="ProjectionRunnerContext.Jobs"/>
-    internal JobSupervisor? Jobs
-    {
-        init => _context = _context with { Jobs = value ?? _context.Jobs };
-    }
-
-    /// <inheritdoc cref="ProjectionRunnerContext.Memory"/>
-    internal MemoryAccount? Memory
-    {
-        init => _context = _context with { Memory = value ?? _context.Memory };
-    }
-
-    /// <inheritdoc cref="ProjectionRunnerContext.Watch"/>
-    internal SinkWatch? Watch
-    {
-        init => _context = _context with { Watch = value };
-    }
-
-    /// <inheritdoc cref="ProjectionRunnerContext.Claims"/>
-    internal SinkClaims? Claims
-    {
-        get => _context.Claims;
-        init => _context = _context with { Claims = value };
-    }
-
-    /// <summary>Whether a projection that did not stop may still use its sink.</summary>
-    internal bool HasLeftBehind => _context.HasLeftBehind;
 
     /// <inheritdoc cref="HostedBuilds.Atomic"/>
     internal IReadOnlySet<string> Atomic => _builds.Atomic;
@@ -87,7 +52,7 @@ public sealed partial class ProjectionHost(
 
     private List<ProjectionStatus> StatusBy(Func<AttachedBuild, IEnumerable<ProjectionStatus>> of) =>
     [
-        .. StandIns.Statuses.Concat(Attached().SelectMany(a => a.Builds).SelectMany(of))
+        .. StandIns.Statuses.Concat(_attached.Values.SelectMany(a => a.Builds).SelectMany(of))
             .DistinctBy(s => (s.Projection, s.Partition, s.Build)) // a former owner keeps its stopped runners
             .OrderBy(s => s.Projection.Name, StringComparer.Ordinal).ThenBy(s => s.Partition).ThenBy(s => s.Build),
     ];
@@ -121,7 +86,7 @@ public sealed partial class ProjectionHost(
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         _builds.Replace(projection, builds);
-        foreach (var attached in Attached())
+        foreach (var attached in _attached.Values)
             await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
         await StandIns.UpdateAsync(projection.Name, NewRandom).ConfigureAwait(false);
     }
@@ -178,7 +143,7 @@ public sealed partial class ProjectionHost(
         if (_context.Watch?.Job is { } watching)
             await _context.TryStopAsync(watching).ConfigureAwait(false);
         await StandIns.RemoveAsync(static (_, _) => true).ConfigureAwait(false);
-        await Task.WhenAll(Attached().Select(a => RemoveAsync(a.Partition).AsTask())).ConfigureAwait(false);
+        await Task.WhenAll(_attached.Values.Select(a => RemoveAsync(a.Partition).AsTask())).ConfigureAwait(false);
     }
 
     /// <summary>Attaches a partition of a book, which records the read models that lack events.</summary>
@@ -198,8 +163,7 @@ public sealed partial class ProjectionHost(
         {
             Incomplete = incomplete, Source = source, Orders = Orders, Ownership = ownership,
         };
-        lock (_lock)
-            _attached.Add(feed.Partition, attached);
+        _attached[feed.Partition] = attached;
         await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
         NoteOwned(feed);
         WatchSink(attached);
@@ -222,21 +186,12 @@ public sealed partial class ProjectionHost(
 
     private async ValueTask RemoveAsync(PartitionId partition)
     {
-        AttachedPartition? attached;
-        lock (_lock)
-            _attached.Remove(partition, out attached);
-        if (attached is not null)
+        if (_attached.TryRemove(partition, out var attached))
             await attached.DisposeAsync().ConfigureAwait(false);
     }
 
-    private AttachedPartition[] Attached()
-    {
-        lock (_lock)
-            return [.. _attached.Values];
-    }
-
     private IEnumerable<(CheckpointGuard Guard, ProjectionState State)> Guarded() =>
-        Attached().SelectMany(a => a.Builds).Concat(StandIns.Builds).Select(b => (b.Runner.Guard, b.Runner))
+        _attached.Values.SelectMany(a => a.Builds).Concat(StandIns.Builds).Select(b => (b.Runner.Guard, b.Runner))
             .Where(each => each.Guard is not null).Select(each => (each.Guard!, each.Runner.Status.State));
 
     private void WatchSink(AttachedPartition attached)
@@ -249,10 +204,7 @@ public sealed partial class ProjectionHost(
     {
         _builds.Require(projection);
         partition = Atomic.Contains(projection) ? AtomicSource.Lead : partition;
-        AttachedPartition? attached;
-        lock (_lock)
-            _attached.TryGetValue(partition, out attached);
-        var builds = attached is null ? [] : Array.FindAll(attached.Builds, b => b.Projection.Name == projection);
+        var builds = Array.FindAll(_attached.GetValueOrDefault(partition)?.Builds ?? [], b => b.Projection.Name == projection);
         if (builds.Length == 0 && _stopped)
             throw Stopped("none can be resumed or waited for");
         return builds.Length > 0

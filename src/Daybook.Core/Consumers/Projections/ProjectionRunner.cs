@@ -35,12 +35,10 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
     /// <summary>A runner that is catching up or retrying writes each batch at once, and alone.</summary>
     private RoundMember? MemberNow => _setup.Machine.State == ProjectionState.Running ? _member : null;
 
-    /// <summary>Completes when the record at a position has been applied; fails when it cannot be for now.</summary>
-    public Task WaitForAsync(Position position, CancellationToken cancellationToken) => source.WaitForAsync(position, cancellationToken);
-
-    /// <summary>Completes when the runner could start again without the record at a position and all before it.</summary>
-    public Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
-        source.WaitUntilReleasedAsync(position, cancellationToken);
+    /// <summary>Completes when the record at a position has been applied; fails when it cannot be for now. With
+    /// <paramref name="untilReleased"/>, the runner must also be able to start again without that record and all before it.</summary>
+    public Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
+        source.WaitAsync(position, untilReleased, cancellationToken);
 
     /// <summary>Retries what is parked, or skips the event at a position.</summary>
     public void Resume(Position? skip) => source.Resume(skip);
@@ -64,10 +62,9 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
         _status.Report = new RunnerReport(source, job);
         _status.Refresh();
         using var member = _member = RoundMember.Of(source);
-        var running = _setup.Ending = source.Begin(stop);
         try
         {
-            await DriveAsync(running, stop).ConfigureAwait(false);
+            await source.RunAsync(running => DriveAsync(_setup.Ending = running, stop), stop).ConfigureAwait(false);
         }
         finally
         {
@@ -159,12 +156,12 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
                     await _setup.Writer.CaughtUpAsync(partition, source.Epoch, stop).ConfigureAwait(false);
                 return new RunnerInput.CaughtUpTold();
             default:
-                return await WaitAsync(_failure!, stop).ConfigureAwait(false);
+                return await WaitOutAsync(_failure!, stop).ConfigureAwait(false);
         }
     }
 
     /// <summary>A parked runner also starts again when its sink may have lost commits.</summary>
-    private async ValueTask<RunnerInput> WaitAsync(ActiveFailure failure, CancellationToken stop)
+    private async ValueTask<RunnerInput> WaitOutAsync(ActiveFailure failure, CancellationToken stop)
     {
         await source.ReleaseAsync().ConfigureAwait(false);
         var (waiting, isParked) = (_failures.WaitAsync(failure).AsTask(), failure.State == ProjectionState.Parked);

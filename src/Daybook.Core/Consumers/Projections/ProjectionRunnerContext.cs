@@ -5,38 +5,36 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Projections;
 
-/// <summary>What every runner of a host shares.</summary>
+/// <summary>What every runner of a host shares. A book adds its parts before any runner starts.</summary>
 internal sealed record ProjectionRunnerContext(
     IEventDecoder Decoder, ProjectionOptions Options, Scheduler Scheduler, TimeProvider Time, ILogger Logger)
 {
     /// <summary>How long a job may take to stop. Only code that ignores its cancellation takes longer.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
-    private readonly Shared _shared = new();
-
     /// <summary>The book's supervisor. A host without a book has its own.</summary>
-    internal JobSupervisor Jobs { get; init; } = new(Scheduler, Time, Logger);
+    internal JobSupervisor Jobs { get; set; } = new(Scheduler, Time, Logger);
 
     /// <summary>The book's account. A host without a book has no budget.</summary>
-    internal MemoryAccount Memory { get; init; } = MemoryAccount.Unlimited();
+    internal MemoryAccount Memory { get; set; } = MemoryAccount.Unlimited();
 
     /// <summary>Which events the projections get, by name. One that is not listed gets those of the application.</summary>
-    internal IReadOnlyDictionary<string, EventAudience> Audiences { get; init; } = new Dictionary<string, EventAudience>();
+    internal IReadOnlyDictionary<string, EventAudience> Audiences { get; set; } = new Dictionary<string, EventAudience>();
 
     /// <summary>Lets the runners write together; null if each writes at once.</summary>
     internal WriteRounds? Rounds { get; } = Options.WriteInterval > TimeSpan.Zero ? new(Options.WriteInterval, Scheduler, Time) : null;
 
     /// <summary>Watches the sink for lost commits; null if it cannot lose any, or the host is not that of a book.</summary>
-    internal SinkWatch? Watch { get; init; }
+    internal SinkWatch? Watch { get; set; }
 
     /// <summary>Gets the results of claims; null if the host is not that of a book.</summary>
-    internal SinkClaims? Claims { get; init; }
+    internal SinkClaims? Claims { get; set; }
 
     /// <summary>Keeps the retries of parked runners. Set before any runs; null if the host is not that of a book.</summary>
-    internal BookProgress? Book { get => _shared.Book; set => _shared.Book = value; }
+    internal BookProgress? Book { get; set; }
 
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
-    internal bool HasLeftBehind => _shared.HasLeftBehind;
+    internal bool HasLeftBehind { get; private set; }
 
     /// <summary>The holder of a consumer's batches. A paced build has its own, because it keeps them for long.</summary>
     internal MemoryHolder HolderOf(string consumer, bool isPaced = false) =>
@@ -65,14 +63,7 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Notes a runner that did not end.</summary>
     internal void LeaveBehind(ProjectionId projection, PartitionId partition)
     {
-        _shared.HasLeftBehind = true;
+        HasLeftBehind = true;
         Logger.LeftBehind(projection.Label, partition, s_patience.TotalSeconds);
-    }
-
-    /// <summary>Shared by the copies of a context.</summary>
-    private sealed class Shared
-    {
-        internal volatile bool HasLeftBehind;
-        internal volatile BookProgress? Book;
     }
 }

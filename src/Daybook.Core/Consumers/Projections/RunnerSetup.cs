@@ -21,6 +21,9 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
 
     public ProjectionRunnerContext Context => context;
 
+    /// <summary>Whether it has an <see cref="EventAudience.Mirror"/>.</summary>
+    public bool IsMirror => EventAudience.In(context, Writer.Projection.Name).Mirror is not null;
+
     public Random Random => random;
 
     /// <summary>Is awaited before each claim.</summary>
@@ -46,4 +49,10 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
 
     /// <summary>What slows the runner down at the moment; null for nothing.</summary>
     public ProjectionPace? Pace => _hasCaughtUp ? null : _build.Pace;
+
+    /// <summary>A stand-in may know less of the journal than the checkpoint's writer, so it never reports records as lost.</summary>
+    public ValueTask DisownAsync(PartitionId lost, Epoch epoch, JournalOffset head, CancellationToken stop) =>
+        !_build.IsStandIn ? Writer.DisownAsync(lost, epoch, head, stop) : throw new DaybookException(ErrorCode.Unavailable,
+            $"The checkpoint of projection {Writer.Projection} is beyond offset {head}, up to which this process can read "
+            + $"partition {lost}.");
 }

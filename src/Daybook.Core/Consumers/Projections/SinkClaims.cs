@@ -20,10 +20,7 @@ internal sealed class SinkClaims(BookReadiness readiness, Scheduler scheduler)
     /// <inheritdoc cref="BookReadiness.NoteOriginal"/>
     public void NoteOriginal() => readiness.NoteOriginal();
 
-    /// <summary>Notes the end of an attempt to start the current build of a projection on a partition.</summary>
-    public void Tried(IProjectionWriter writer, Exception? failure) => Tried(writer.Projection, hasCheckpoint: true, failure);
-
-    /// <summary>The same for any consumer.</summary>
+    /// <summary>Notes the end of an attempt to start the current build of a consumer on a partition.</summary>
     public void Tried(ProjectionId consumer, bool hasCheckpoint, Exception? failure)
     {
         if (failure is null && hasCheckpoint)

@@ -28,7 +28,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
         if (policy.Then != GiveUp.DeadLetter)
             return;
         var reacting = await caller.BookAsync(cancellationToken).ConfigureAwait(false);
-        await reacting.DeadLetters.LoadAsync(run.Feed.Partition, cancellationToken).ConfigureAwait(false);
+        await reacting.DeadLetters.Index.LoadAsync(run.Feed.Partition, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns when progress may pass the event: it was handled, skipped or deleted, or its dead letter is durable.</summary>

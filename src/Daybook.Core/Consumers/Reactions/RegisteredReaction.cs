@@ -6,7 +6,7 @@ using Daybook.Scheduling;
 namespace Daybook.Reactions;
 
 /// <summary>An <see cref="IReaction"/> as a side effect. Its events go through a <see cref="ReactionWindow"/>.</summary>
-internal sealed class RegisteredReaction : SideEffect, IRedelivering
+internal sealed class RegisteredReaction : SideEffect
 {
     private readonly ConcurrentDictionary<PartitionId, (Epoch Epoch, Slots Slots)> _slots = new();
     private readonly ReactionCaller _caller;
@@ -40,6 +40,8 @@ internal sealed class RegisteredReaction : SideEffect, IRedelivering
     public override PartitionEffect On(EffectRun run) =>
         new ReactionWindow(run, new Deliverer(run, _caller, _policy, SlotsOf(run.Feed.Partition, run.Feed.Epoch)), _concurrency);
 
+    /// <summary>Makes one attempt outside the partition's order, with the same <see cref="ReactionContext.Id"/>. It records no progress,
+    /// and throws what the reaction throws.</summary>
     public async ValueTask RedeliverAsync(ProjectedEvent projected, int attempt, CancellationToken cancellationToken)
     {
         var slots = SlotsOf(projected.Recorded.Position.Partition, default);

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Projections;
@@ -9,28 +8,20 @@ namespace Daybook.Reactions;
 /// The batches of a side effect on one partition. Applying a batch hands it over, so the runner's checkpoint only says where to read.
 /// The run's <see cref="EffectProgress"/> says what is finished.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "The runner ends it, which disposes what it holds.")]
-internal sealed class EffectBatches : BatchSource
+internal sealed class EffectBatches : FeedBatches
 {
     private readonly EffectRun _run;
     private readonly PartitionEffect _effect;
-    private readonly RunnerReader _reader;
-    private CancellationTokenSource? _ending;
-    private DecodedBatch _last = DecodedBatch.Nothing;
-    private JournalOffset _next;
     private bool _hasBegun;
     private EffectTurns? _turns;
 
     public EffectBatches(RunnerSetup setup, SideEffect effect, IEventFeed feed, TailReader? tail)
-        : base(setup)
+        : base(setup, feed, tail)
     {
         _run = new EffectRun(effect, feed, setup, new RunnerStatus(this, feed));
         _effect = effect.On(_run);
-        _reader = new RunnerReader(setup, feed, tail)
-        {
-            Audience = EventAudience.In(setup.Context, effect.Id.Name) with { SkipsHistory = effect.Start == ReactionStart.Now },
-            Limit = (effect.BatchRecords, effect.BatchParts),
-        };
+        Audience = Audience with { SkipsHistory = effect.Start == ReactionStart.Now };
+        Limit = (effect.BatchRecords, effect.BatchParts);
     }
 
     /// <summary>The other partitions; null outside a book.</summary>
@@ -38,15 +29,11 @@ internal sealed class EffectBatches : BatchSource
 
     public override RunnerStatus Status => _run.Status;
 
-    public override Epoch Epoch => _run.Feed.Epoch;
-
-    public override IEnumerable<PartitionId> Partitions => [_run.Feed.Partition];
-
-    public override long Behind => _run.Feed.Head.Value - _run.Progress.Checkpoint.Value;
+    public override long Behind => Feed.Head.Value - _run.Progress.Checkpoint.Value;
 
     public override (JournalOffset Checkpoint, int Skipped)? Finished => _run.Progress.Finished;
 
-    private bool IsOff => _run.Effect.Switch is { IsOff: true };
+    private bool IsOff => _run.Context.Book?.Switch is { IsOff: true };
 
     public override string AttemptsKeyOn(PartitionId partition) => AttemptsState.KeyOf(Setup.Writer.Projection.Name, partition);
 
@@ -72,23 +59,30 @@ internal sealed class EffectBatches : BatchSource
         _ => status,
     };
 
-    public override Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
-        IsOff ? Task.FromException(SideEffectSwitch.Refusal()) : base.WaitForAsync(position, cancellationToken);
+    public override Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
+        IsOff ? Task.FromException(SideEffectSwitch.Refusal()) : base.WaitAsync(position, untilReleased, cancellationToken);
 
-    public override CancellationToken Begin(CancellationToken stop)
+    public override async Task RunAsync(Func<CancellationToken, Task> steps, CancellationToken stop)
     {
-        var ending = _ending = CancellationTokenSource.CreateLinkedTokenSource(_run.Stopping = stop);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(_run.Stopping = stop);
         Setup.Ending = ending.Token;
         if (_run.Effect.InOrder && Journals is not null)
-            _turns = _run.Effect.Turns[_run.Feed.Partition] = new EffectTurns(_run, Journals);
+            _turns = _run.Effect.Turns[Feed.Partition] = new EffectTurns(_run, Journals);
         _run.Failures.Changed += () =>
         {
             if (_run.Failures.Worst?.State == ProjectionState.Stopped)
                 _run.Context.Scheduler.Interrupt(ending);
         };
-        if (_run.Feed is PartitionFeed owned)
+        if (Feed is PartitionFeed owned)
             _run.Job.Attach(WatchOwnerAsync(owned));
-        return _run.Ending;
+        try
+        {
+            await steps(ending.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            await _run.Context.Scheduler.CancelAsync(ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
@@ -96,26 +90,26 @@ internal sealed class EffectBatches : BatchSource
         var (stored, checkpoint) = (_run.Progress.Stored, await _run.Progress.Stored.ClaimAsync(stop).ConfigureAwait(false));
         NoteStart(null); // the rest may wait for the book
         await _effect.PrepareAsync(stop).ConfigureAwait(false);
-        _run.Effect.NoteStarted(_run.Feed.Partition);
-        if (_run.Effect.Switch is { } held)
+        _run.Effect.NoteStarted(Feed.Partition);
+        if (_run.Context.Book?.Switch is { } held)
             await held.WaitUntilOnAsync(stop).ConfigureAwait(false);
         Status.Refresh(); // it may have been off
         if (!_hasBegun)
         {
             await stored.CheckAsync(checkpoint, stop).ConfigureAwait(false);
-            checkpoint = _run.Context.Book?.Recovery()?.Pass(_run.Feed, _run.Effect.Id, checkpoint) ?? checkpoint;
+            checkpoint = _run.Context.Book?.Recovery()?.Pass(Feed, _run.Effect.Id, checkpoint) ?? checkpoint;
             _run.Progress.Begin(checkpoint, await stored.SkippedAsync(stop).ConfigureAwait(false));
             _hasBegun = true;
         }
-        _next = await _effect.ResumeAsync(stop).ConfigureAwait(false);
-        return new RunnerInput.Started(new OffsetCheckpoint(_next), _next >= _run.Feed.Head);
+        Next = await _effect.ResumeAsync(stop).ConfigureAwait(false);
+        return new RunnerInput.Started(new OffsetCheckpoint(Next), Next >= Feed.Head);
     }
 
     public override void NoteStart(Exception? failure)
     {
         _run.Context.Claims?.Tried(_run.Effect.Id, _run.Effect.Checkpoints is not null, failure);
         if (failure is not null && (_run.Progress.Stored.InBook is not null || ProjectionFailures.Of(failure) != FailureKind.Retry))
-            _run.Effect.NoteStarted(_run.Feed.Partition); // its status shows the failure
+            _run.Effect.NoteStarted(Feed.Partition); // its status shows the failure
     }
 
     /// <summary>Starts again if effects were lost.</summary>
@@ -126,7 +120,7 @@ internal sealed class EffectBatches : BatchSource
         try
         {
             loss.ThrowIfCancellationRequested();
-            return (_last = (await _reader.ReadAsync(_next, either?.Token ?? stop, stop).ConfigureAwait(false))!).ToInput();
+            return await base.ReadAsync(either?.Token ?? stop, stop).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (loss.IsCancellationRequested && !stop.IsCancellationRequested)
         {
@@ -137,55 +131,38 @@ internal sealed class EffectBatches : BatchSource
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
         if (_turns is null)
-            await HandOverAsync(BatchDecoder.Before(_last.Events, until.Sum), until.Sum, stop).ConfigureAwait(false);
-        while (_turns is not null && _next < until.Sum)
+            await HandOverAsync(BatchDecoder.Before(Last.Events, until.Sum), until.Sum, stop).ConfigureAwait(false);
+        while (_turns is not null && Next < until.Sum)
             await TakeTurnAsync(_turns, until.Sum, stop).ConfigureAwait(false);
         MoveTo(until.Sum);
         return new RunnerInput.Applied();
     }
 
-    public override void PassOver() => MoveTo(_last.Next);
-
-    public override ValueTask ReleaseAsync()
-    {
-        MoveTo(_next);
-        return default;
-    }
-
     public override async ValueTask EndAsync()
     {
-        using var ending = _ending!;
-        await _run.Context.Scheduler.CancelAsync(ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        MoveTo(_next);
-        await _reader.EndAsync().ConfigureAwait(false);
+        await base.EndAsync().ConfigureAwait(false);
         await _effect.DisposeAsync().ConfigureAwait(false);
         await _run.Progress.EndAsync().ConfigureAwait(false);
     }
 
-    public override void Close() => _run.Effect.NoteStarted(_run.Feed.Partition);
+    public override void Close() => _run.Effect.NoteStarted(Feed.Partition);
 
     private async ValueTask HandOverAsync(IReadOnlyList<ProjectedEvent> events, JournalOffset next, CancellationToken stop)
     {
-        var batch = new ProjectionBatch(_run.Feed.Partition, Epoch, _next, next, events);
+        var batch = new ProjectionBatch(Feed.Partition, Epoch, Next, next, events);
         await ConsumerThreads.CallAsync(_run.Context.Scheduler, () => _effect.TakeAsync(batch, stop)).ConfigureAwait(false);
-        _next = next;
+        Next = next;
     }
 
     /// <summary>Hands over the events up to the next one of another partition. The call returns when they are finished.</summary>
     private async ValueTask TakeTurnAsync(EffectTurns turns, JournalOffset until, CancellationToken stop)
     {
-        var events = _last.Events;
-        var (first, end) = (BatchDecoder.CountBefore(events, _next), BatchDecoder.CountBefore(events, until));
+        var events = Last.Events;
+        var (first, end) = (BatchDecoder.CountBefore(events, Next), BatchDecoder.CountBefore(events, until));
         var through = first < end ? await turns.WaitAsync(events[first].Recorded, stop).ConfigureAwait(false) : default;
         var later = events.FindIndex(first, end - first, each => each.Recorded.Sequence > through);
         await HandOverAsync(events[first..(later < 0 ? end : later)], later < 0 ? until : events[later].Recorded.Position.Offset, stop)
             .ConfigureAwait(false);
-    }
-
-    private void MoveTo(JournalOffset next)
-    {
-        (_next, _last) = (next, DecodedBatch.Nothing);
-        _reader.Release();
     }
 
     /// <summary>A run that waits for a retry or an operator reads nothing, and would not notice that the owner is gone.</summary>

@@ -46,9 +46,6 @@ internal abstract partial class SideEffect(ProjectionId id, ReactionStart start,
     /// <summary>Keeps its progress in the book; null where only the sink has it.</summary>
     public BookProgress? InBook { get; set; }
 
-    /// <summary>Holds it back in a copy of a book; null outside a book.</summary>
-    public SideEffectSwitch? Switch { get; set; }
-
     public ILogger Logger { get; set; } = NullLogger.Instance;
 
     /// <summary>The name without its prefix.</summary>

@@ -90,10 +90,6 @@ internal sealed class HeldPartition : IAsyncDisposable
             Start("subscription-replay", (_, _) => ReplayAsync(parked, state.HasLetters), NextRun.Done);
     }
 
-    /// <summary>Counts an event that the loop had when it ended as a failed attempt, and parks it after the last.</summary>
-    public async ValueTask AbandonAsync(DeliveredEvent delivery, bool isReplay) =>
-        await FailAsync(delivery, isReplay).ConfigureAwait(false);
-
     /// <summary>Takes its events back, and waits for what was begun.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -209,9 +205,9 @@ internal sealed class HeldPartition : IAsyncDisposable
         }
     }
 
-    /// <summary>Counts a failed attempt.</summary>
+    /// <summary>Counts a failed attempt, and parks the event after the last.</summary>
     /// <returns>Whether the event was parked.</returns>
-    private async ValueTask<bool> FailAsync(DeliveredEvent delivery, bool isReplay)
+    public async Task<bool> FailAsync(DeliveredEvent delivery, bool isReplay)
     {
         Attempts.Note(delivery);
         return (delivery.IsToBeParked || delivery.Attempt >= FailedAttempts.Most)

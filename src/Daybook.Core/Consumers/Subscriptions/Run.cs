@@ -56,7 +56,7 @@ internal sealed class Run(HeldPartition held, IReadOnlyList<BookEvent> events, i
     public ValueTask AbandonAsync(bool isStopped)
     {
         _given!.Close(asksForNext: false);
-        return isStopped && _given.Refusal is null ? default : held.AbandonAsync(_given, isReplay);
+        return isStopped && _given.Refusal is null ? default : new(held.FailAsync(_given, isReplay));
     }
 
     private void Acknowledge(DeliveredEvent done)

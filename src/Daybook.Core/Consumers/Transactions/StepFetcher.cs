@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Scheduling;
 

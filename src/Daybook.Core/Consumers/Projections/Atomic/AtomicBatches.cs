@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Common;
 using Daybook.Core.Consumers;
 using Daybook.Core.Partition;
-using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
@@ -20,8 +19,6 @@ internal class AtomicBatches : BatchSource
     private readonly BuildLimit? _limit;
     private readonly AtomicHeads _heads;
     private readonly AtomicStatus _status;
-    private CancellationTokenSource? _owning;
-    private Task _watching = Task.CompletedTask;
     private volatile AtomicReader? _reader;
     private volatile MergedBatch? _batch;
 
@@ -69,34 +66,26 @@ internal class AtomicBatches : BatchSource
     /// <summary>Tells which events an operator has skipped, on any thread.</summary>
     protected virtual Func<RecordedEvent, bool> Skips => Setup.Machine.CopySkips();
 
-    public override Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
-        _status.WaitAsync(at => at.Covers(position), cancellationToken);
-
-    public override Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
-        _status.WaitAsync(at => at.Releases(position), cancellationToken);
+    public override Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
+        _status.WaitAsync(at => at.Covers(position, untilReleased), cancellationToken);
 
     public override void Resume(Position? skip) => _status.Resume(skip);
 
     public override Exception CauseOf(Exception error) => _lead.Stopped ?? error;
 
-    [Unsupervised("It only cancels the runner, which awaits it at its end.")]
-    public override CancellationToken Begin(CancellationToken stop)
-    {
-        _owning = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        _watching = WatchAsync(_owning);
-        return _owning.Token;
-    }
+    /// <summary>The merge follows the journals from owner to owner, so it would not notice that the lead partition has left.</summary>
+    public override Task RunAsync(Func<CancellationToken, Task> steps, CancellationToken stop) =>
+        _context.Scheduler.RunUntilAsync(steps, _lead.StoppedAsync, stop);
 
     public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
     {
-        await CloseReaderAsync().ConfigureAwait(false);
-        var claim = new AtomicClaim(_writer, _lead, _source, _heads);
+        await ReleaseAsync().ConfigureAwait(false);
+        var claim = new AtomicClaim(Setup, _lead, _source, _heads);
         var (at, skipped) = await claim.ClaimAsync(stop).ConfigureAwait(false);
         var rules = await RulesAtAsync(at, stop).ConfigureAwait(false);
         (Skipped, _heads.Parked, _status.Checkpoint) = (skipped, rules.Parked, at);
         var ranges = EventAudience.In(_context, _writer.Projection.Name).Ranges;
-        var merge = await claim.OpenAsync(at, rules with { Limit = _limit, Ranges = ranges }, Setup.Completeness, stop)
-            .ConfigureAwait(false);
+        var merge = await claim.OpenAsync(at, rules with { Limit = _limit, Ranges = ranges }, stop).ConfigureAwait(false);
         _reader = new AtomicReader(merge, _writer.Projection.Name, _heads, Skips, _context)
         {
             Documents = new(_writer, _context.HolderOf(_writer.Projection.Name)),
@@ -116,8 +105,8 @@ internal class AtomicBatches : BatchSource
             await _lead.WaitForRecordAsync(next[_lead.Partition].Plus(-1), stop).ConfigureAwait(false);
         if (_lead.Stopped is { } stopped)
             throw stopped;
-        return new RunnerInput.BatchRead(
-            next, await IsAtEndAsync(next, stop).ConfigureAwait(false), decoded.Poison, failed => (_batch = _batch?.Before(failed))?.Next);
+        return new RunnerInput.BatchRead(next, await IsAtEndAsync(next, stop).ConfigureAwait(false), decoded.Poison,
+            failed => (_batch = _batch?.SplitAt(failed, isUpToRecord: false)?.Before)?.Next);
     }
 
     public override void PassOver()
@@ -126,21 +115,11 @@ internal class AtomicBatches : BatchSource
         _reader!.Release();
     }
 
-    public override ValueTask ReleaseAsync() => CloseReaderAsync();
-
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
         member?.Withdraw(); // one batch has all partitions already
         await WriteAsync(_batch!, batch => _writer.ApplyAsync(batch, stop), stop).ConfigureAwait(false);
         return new RunnerInput.Applied();
-    }
-
-    public override async ValueTask EndAsync()
-    {
-        await _context.Scheduler.CancelAsync(_owning!).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await CloseReaderAsync().ConfigureAwait(false);
-        _owning!.Dispose();
     }
 
     /// <summary>How to merge from a stored checkpoint on.</summary>
@@ -158,13 +137,6 @@ internal class AtomicBatches : BatchSource
             Skipped[skipped.Position.Partition.Value]++;
         (_status.Checkpoint, _batch) = (merged.Next, null);
         _reader!.Release();
-    }
-
-    /// <summary>The merge follows the journals from owner to owner, so it would not notice that the lead partition has left.</summary>
-    private async Task WatchAsync(CancellationTokenSource owning)
-    {
-        await _lead.StoppedAsync(owning.Token).ConfigureAwait(false);
-        await _context.Scheduler.CancelAsync(owning).ConfigureAwait(false);
     }
 
     private async Task TakeAsync(CancellationToken wait) => _batch = await _reader!.ReadAsync(wait).ConfigureAwait(false);
@@ -194,7 +166,7 @@ internal class AtomicBatches : BatchSource
             await completeness.NoteLossAsync(stop).ConfigureAwait(false);
     }
 
-    private async ValueTask CloseReaderAsync()
+    public override async ValueTask ReleaseAsync()
     {
         var reader = _reader;
         (_reader, _batch) = (null, null);

@@ -47,8 +47,9 @@ internal sealed class AtomicCheckpoint : IProjectionCheckpoint
         ? position.Offset < this[position.Partition]
         : position.Offset.Value < 0 || Position?.Covers(position) == true;
 
-    /// <summary>Whether the projection can continue without a record and all before it.</summary>
-    public bool Releases(Position position) => position.Offset < (Position?.LowestOf(position.Partition) ?? default);
+    /// <summary>With <paramref name="isReleased"/>, whether the projection can continue without the record and all before it.</summary>
+    public bool Covers(Position position, bool isReleased) =>
+        !isReleased ? Covers(position) : position.Offset < (Position?.LowestOf(position.Partition) ?? default);
 
     /// <summary>Whether it has passed these offsets, one for each partition.</summary>
     public bool Reaches(JournalOffset[] ends)

@@ -1,16 +1,17 @@
 using Daybook.Core.Consumers;
-using Daybook.Core.Log;
 using Daybook.Core.Partition;
 
 namespace Daybook.Projections;
 
 /// <summary>The start of an atomic runner: it claims the read model, and checks that the journals continue where that ends.</summary>
-/// <param name="writer">What the runner writes.</param>
+/// <param name="setup">What is run.</param>
 /// <param name="lead">The feed of the partition whose owner runs it.</param>
 /// <param name="source">The journals.</param>
 /// <param name="heads">Their ends, which it measures.</param>
-internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, AtomicSource source, AtomicHeads heads)
+internal sealed class AtomicClaim(RunnerSetup setup, PartitionFeed lead, AtomicSource source, AtomicHeads heads)
 {
+    private readonly IAtomicWriter _writer = (IAtomicWriter)setup.Writer;
+
     /// <summary>The first claim fences the earlier runner, so nothing changes while the rest is read.</summary>
     /// <returns>The stored checkpoint, and how many events the read model has skipped in each partition.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it is damaged, or ahead of a journal.</exception>
@@ -19,10 +20,10 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
         var (offsets, skipped) = (new List<JournalOffset>(), new int[source.Count]);
         foreach (var partition in source.Partitions)
         {
-            offsets.Add(await writer.StartAsync(partition, lead.Epoch, stop).ConfigureAwait(false));
-            skipped[partition.Value] = await writer.SkippedAsync(partition, stop).ConfigureAwait(false);
+            offsets.Add(await _writer.StartAsync(partition, lead.Epoch, stop).ConfigureAwait(false));
+            skipped[partition.Value] = await _writer.SkippedAsync(partition, stop).ConfigureAwait(false);
         }
-        var checkpoint = Parse(await writer.ReadPositionAsync(stop).ConfigureAwait(false));
+        var checkpoint = Parse(await _writer.ReadPositionAsync(stop).ConfigureAwait(false));
         if (checkpoint.Mark is not null && offsets.TrueForAll(static offset => offset.Value == 0)) // reset, as for a build by partition
             checkpoint = AtomicCheckpoint.Empty(source.Count, checkpoint.Text);
         if ((checkpoint.Position?.Partitions ?? source.Count) != source.Count
@@ -36,17 +37,16 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
 
     /// <summary>Opens the merge at a checkpoint, or at what is kept after it if an operator has accepted the loss.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: records that it needs are gone.</exception>
-    public async ValueTask<TransactionReader> OpenAsync(
-        AtomicCheckpoint checkpoint, MergeRules rules, Completeness? completeness, CancellationToken stop)
+    public async ValueTask<TransactionReader> OpenAsync(AtomicCheckpoint checkpoint, MergeRules rules, CancellationToken stop)
     {
-        if (completeness is not null)
+        if (setup.Completeness is { } completeness)
             await completeness.LoadAsync(checkpoint.Sum, stop).ConfigureAwait(false);
         var from = checkpoint.Position is { } stored ? KeptOf(stored) : null;
         var merge = await source.OpenAsync(from, rules, stop).ConfigureAwait(false);
         try
         {
             if (merge.BeganAfterTruncation || !ReferenceEquals(from, checkpoint.Position))
-                await AllowLossAsync(completeness, stop).ConfigureAwait(false);
+                await AllowLossAsync(setup.Completeness, stop).ConfigureAwait(false);
             return merge;
         }
         catch
@@ -82,12 +82,12 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
     private async ValueTask RequireRecordsAsync(PartitionId partition, JournalOffset checkpoint, OrderMark? mark, CancellationToken stop)
     {
         var end = partition == lead.Partition
-            ? await lead.Bounds.CheckAsync(writer, checkpoint, stop).ConfigureAwait(false)
+            ? await lead.Bounds.CheckAsync(_writer, checkpoint, stop).ConfigureAwait(false)
             : await RegrownFromAsync(partition, checkpoint, mark, stop).ConfigureAwait(false) ?? heads.Measured(partition).End;
         if (end is not { } head || checkpoint <= head)
             return;
-        await writer.DisownAsync(partition, lead.Epoch, head, stop).ConfigureAwait(false);
-        throw ProjectionErrors.BeyondHead(writer.Projection, partition, checkpoint, head);
+        await setup.DisownAsync(partition, lead.Epoch, head, stop).ConfigureAwait(false);
+        throw ProjectionErrors.BeyondHead(_writer.Projection, partition, checkpoint, head);
     }
 
     /// <summary>A journal may have lost its end, and grown past the checkpoint again. The record before the checkpoint is then newer
@@ -95,8 +95,9 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
     /// <returns>Where it ended in between; null if there is no sign of that.</returns>
     private async ValueTask<JournalOffset?> RegrownFromAsync(
         PartitionId partition, JournalOffset checkpoint, OrderMark? mark, CancellationToken stop) =>
-        mark is { Seen.IsStored: true } && source.FeedOf(partition) is { } feed && feed.Bounds.Of(writer) is var bound && checkpoint > bound
-        && (checkpoint > feed.Head || await feed.NumberAtAsync(checkpoint.Plus(-1), stop).ConfigureAwait(false) > mark.Seen)
+        mark is { Seen.IsStored: true } && source.FeedOf(partition) is { } feed && feed.Bounds.Of(_writer) is var bound
+            && checkpoint > bound
+            && (checkpoint > feed.Head || await feed.NumberAtAsync(checkpoint.Plus(-1), stop).ConfigureAwait(false) > mark.Seen)
             ? bound
             : null;
 
@@ -113,5 +114,5 @@ internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, Atom
     }
 
     private DaybookException Damaged(string what, Exception? cause) => new(ErrorCode.Corrupted,
-        $"The stored position of projection {writer.Projection} {what}. Rebuild its read model.", cause);
+        $"The stored position of projection {_writer.Projection} {what}. Rebuild its read model.", cause);
 }

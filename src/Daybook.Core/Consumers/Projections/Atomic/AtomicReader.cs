@@ -24,6 +24,8 @@ internal sealed class AtomicReader(
     private Task<MergedBatch>? _reading;
     private BatchLease? _ofReading;
     private BatchLease? _ofLast;
+    private int _room; // how many more events the batch that is being read takes
+    private long _bytes;
 
     public required DocumentMemory Documents { get; init; }
 
@@ -72,31 +74,32 @@ internal sealed class AtomicReader(
         var lease = _ofReading = BatchLease.Begin();
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
-        var batch = new Gathering { Room = Documents.Fitting(MostRecords()) };
-        await AddAsync(batch, (await merge.ReadAsync(batch.Room, end).ConfigureAwait(false))!, end).ConfigureAwait(false);
+        var batch = new MergedBatch([], new(default, default, []), _read);
+        (_room, _bytes) = (Documents.Fitting(MostRecords()), 0);
+        batch = await AddAsync(batch, (await merge.ReadAsync(_room, end).ConfigureAwait(false))!, end).ConfigureAwait(false);
         if (context.Rounds is { Load.IsBusy: true } && heads.AreRemote && !IsFarBehind)
             await TryMeasureAsync(end).ConfigureAwait(false);
         var ends = heads.Now();
         if (IsComplete())
         {
-            WasCut = batch.Room <= 0;
-            lease.Hold(_holder.Take(batch.Bytes, batch.Bytes));
-            return batch.Until(_read);
+            WasCut = _room <= 0;
+            lease.Hold(_holder.Take(_bytes, _bytes));
+            return batch;
         }
-        var grant = lease.Hold(_holder.Take(batch.Bytes, MostBytes)); // it holds the merge's memory, so it shrinks and does not wait
+        var grant = lease.Hold(_holder.Take(_bytes, MostBytes)); // it holds the merge's memory, so it shrinks and does not wait
         using var late = new CancellationTokenSource(s_patience, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, end);
-        while (!IsComplete() && batch.Bytes < grant.Bytes
-            && await TryMergeAsync(batch.Room, either.Token).ConfigureAwait(false) is { } run)
+        while (!IsComplete() && _bytes < grant.Bytes
+            && await TryMergeAsync(_room, either.Token).ConfigureAwait(false) is { } run)
         {
-            await AddAsync(batch, run, end).ConfigureAwait(false);
+            batch = await AddAsync(batch, run, end).ConfigureAwait(false);
             late.CancelAfter(s_patience);
         }
-        WasCut = batch.Room <= 0 || batch.Bytes >= grant.Bytes;
-        grant.Resize(batch.Bytes);
-        return batch.Until(_read);
+        WasCut = _room <= 0 || _bytes >= grant.Bytes;
+        grant.Resize(_bytes);
+        return batch;
 
-        bool IsComplete() => batch.Room <= 0 || batch.Decoded.Poison is not null || _read.Reaches(ends);
+        bool IsComplete() => _room <= 0 || batch.Decoded.Poison is not null || _read.Reaches(ends);
     }
 
     /// <summary>A catch-up costs mostly writes of documents. A batch of all partitions touches more of them, so it takes as many records
@@ -130,13 +133,12 @@ internal sealed class AtomicReader(
     }
 
     /// <summary>Decodes a run while the merge reads on. A large event takes the room of one for each kilobyte.</summary>
-    private async ValueTask AddAsync(Gathering batch, MergedRun run, CancellationToken end)
+    private async ValueTask<MergedBatch> AddAsync(MergedBatch batch, MergedRun run, CancellationToken end)
     {
         var (events, bytes) = (new List<RecordedEvent>(2 * run.Units.Count), 0L);
         foreach (var unit in run.Units)
         {
-            batch.LacksEvents |= unit.LacksEvents;
-            batch.Bytes += EventWeight.Of(unit.WithCopies ?? unit.Events);
+            _bytes += EventWeight.Of(unit.WithCopies ?? unit.Events);
             for (var i = 0; i < unit.Events.Count; i++)
             {
                 bytes += unit.Events[i].Data.Length;
@@ -146,34 +148,12 @@ internal sealed class AtomicReader(
         }
         await context.Decoder.PrepareAsync(events, end).ConfigureAwait(false);
         var decoded = BatchDecoder.Decode(new(default, default, events), default, projection, context.Decoder, skips, static _ => false);
-        batch.Add(run, _audience.Sift(decoded, projection, context.Logger));
-        batch.Bytes += bytes + (events.Count * Documents.BytesPerEvent);
-        batch.Room -= (int)Math.Clamp(Math.Max(Math.Max(run.Units.Count, events.Count), bytes >> 10), 1, int.MaxValue);
+        batch.Runs.Add(run);
+        batch.Decoded.Events.AddRange(_audience.Sift(decoded, projection, context.Logger).Events);
+        batch.Decoded.Skipped.AddRange(decoded.Skipped);
+        _bytes += bytes + (events.Count * Documents.BytesPerEvent);
+        _room -= (int)Math.Clamp(Math.Max(Math.Max(run.Units.Count, events.Count), bytes >> 10), 1, int.MaxValue);
         _read = new AtomicCheckpoint(run.After);
-    }
-
-    /// <summary>A batch that is being read.</summary>
-    private sealed class Gathering
-    {
-        private readonly List<MergedRun> _runs = [];
-
-        public DecodedBatch Decoded { get; private set; } = new(default, default, []);
-
-        /// <summary>How many more events it takes.</summary>
-        public int Room { get; set; }
-
-        public long Bytes { get; set; }
-
-        public bool LacksEvents { get; set; }
-
-        public void Add(MergedRun run, DecodedBatch decoded)
-        {
-            _runs.Add(run);
-            Decoded.Events.AddRange(decoded.Events);
-            Decoded.Skipped.AddRange(decoded.Skipped);
-            Decoded = Decoded with { Poison = decoded.Poison };
-        }
-
-        public MergedBatch Until(AtomicCheckpoint next) => new(_runs, Decoded, next) { LacksEvents = LacksEvents };
+        return batch with { Decoded = batch.Decoded with { Poison = decoded.Poison }, Next = _read };
     }
 }

@@ -42,7 +42,7 @@ internal static class BuildWaits
         }
         while (rollbacks != runner?.Rollbacks);
 
-        Task AppliedAsync() => runner?.WaitUntilReleasedAsync(position, cancellationToken) ?? Task.CompletedTask;
+        Task AppliedAsync() => runner?.WaitAsync(position, untilReleased: true, cancellationToken) ?? Task.CompletedTask;
     }
 
     private static async Task UnlessHaltedAsync(RunnerJob runner, Position position, CancellationToken cancellationToken)

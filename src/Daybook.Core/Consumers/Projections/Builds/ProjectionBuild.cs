@@ -15,5 +15,8 @@ public sealed record ProjectionBuild(IProjectionWriter Writer)
     /// <summary>A function that replaces a partition's feed for this build, or null to read the feed directly.</summary>
     public Func<IEventFeed, IEventFeed>? Feed { get; init; }
 
+    /// <summary>Whether it runs in a process that does not own the partition.</summary>
+    internal bool IsStandIn { get; init; }
+
     internal bool IsAtomic => Writer is IAtomicWriter { IsAtomic: true };
 }

@@ -86,7 +86,9 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
         _changed.Raise();
     }
 
-    /// <summary>Waits until a condition on this object holds.</summary>
+    public void Wake() => _changed.Raise();
+
+    /// <summary>Waits until a condition holds. It is checked when this object changes, and at <see cref="Wake"/>.</summary>
     public ValueTask WaitAsync(Func<bool> condition, CancellationToken cancellationToken) =>
         _changed.WaitForAsync(condition, cancellationToken);
 }

@@ -10,7 +10,7 @@ internal sealed class BuildOrders(HostedBuilds builds, ProjectionRunnerContext c
 
     /// <summary>Null unless the writer fills a read model of the application that is not atomic, and can store a position.</summary>
     public BuildOrder? Of(IProjectionWriter? writer) =>
-        ((writer as StandInWriter)?.Inner ?? writer) is IOrderedWriter ordered and IAtomicWriter { IsAtomic: false }
+        writer is IOrderedWriter ordered and IAtomicWriter { IsAtomic: false }
         && context.Audiences.GetValueOrDefault(ordered.Projection.Name) is { Order: not null, Mirror: null }
             ? _orders.GetOrAdd(ordered, added => new BuildOrder(added, context, () => builds.CurrentOf(added.Projection.Name)))
             : null;

@@ -10,7 +10,7 @@ namespace Daybook.Projections;
 internal sealed class OrderFollower(RunnerSetup setup, OrderSite site) : IProjectionRunner
 {
     private readonly CancellationTokenSource _ended = new();
-    private readonly RemoteLead _remote = new(setup.Writer, site);
+    private readonly RemoteLead _remote = new(setup.Writer, setup.Build.IsStandIn, site);
     private volatile bool _hasEnded;
 
     public CheckpointGuard? Guard => null;
@@ -40,12 +40,6 @@ internal sealed class OrderFollower(RunnerSetup setup, OrderSite site) : IProjec
 
     public bool HasConfirmed(Position position, long sinceRound) => Lead?.HasConfirmed(position, sinceRound) == true;
 
-    public Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
-        WaitAsync(position, untilReleased: false, cancellationToken);
-
-    public Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
-        WaitAsync(position, untilReleased: true, cancellationToken);
-
     public void Resume(Position? skip)
     {
         if (Lead is { } lead)
@@ -65,12 +59,10 @@ internal sealed class OrderFollower(RunnerSetup setup, OrderSite site) : IProjec
     public async Task RunAsync(Job job, CancellationToken stop)
     {
         job.Progress.Idle();
-        using var owned = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var (stopped, following) = (site.Feed.StoppedAsync(owned.Token).AsTask(), FollowAsync(owned.Token));
-        await Task.WhenAny(stopped, following).ConfigureAwait(false);
-        await site.Context.Scheduler.CancelAsync(owned).ConfigureAwait(false);
-        var isOver = stop.IsCancellationRequested || site.Feed.IsStopped;
-        await following.ConfigureAwait(isOver ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
+        var following = site.Context.Scheduler.RunUntilAsync(FollowAsync, site.Feed.StoppedAsync, stop);
+        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!stop.IsCancellationRequested && !site.Feed.IsStopped)
+            await following.ConfigureAwait(false);
     }
 
     public void End()
@@ -89,7 +81,7 @@ internal sealed class OrderFollower(RunnerSetup setup, OrderSite site) : IProjec
         await site.Feed.StoppedAsync(stop).ConfigureAwait(false);
     }
 
-    private async Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken)
+    public async Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ended.Token);
         using var unwatched = Job.SuspendWatch();

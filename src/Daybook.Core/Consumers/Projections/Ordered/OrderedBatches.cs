@@ -34,11 +34,8 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
 
     public bool Covers(Position position) => Shown.Checkpoint.Covers(position);
 
-    public override Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
-        Shown.WaitAsync(at => at.Covers(position) || ThrowIfParked(position.Partition), cancellationToken);
-
-    public override Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
-        Shown.WaitAsync(at => at.Releases(position) || ThrowIfParked(position.Partition), cancellationToken);
+    public override Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
+        Shown.WaitAsync(at => at.Covers(position, untilReleased) || ThrowIfParked(position.Partition), cancellationToken);
 
     public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop) =>
         await base.ReadAsync(wait, stop).ConfigureAwait(false) is var input && input is RunnerInput.BatchRead { Poison: not null } read
@@ -52,7 +49,7 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
         for (; ; member = null)
         {
             if (poison is not null)
-                (batch, record) = batch.SplitAt(poison.Recorded) ?? throw poison;
+                (batch, record) = batch.SplitAt(poison.Recorded, isUpToRecord: true) ?? throw poison;
             try
             {
                 await StoreAsync(batch, member, stop).ConfigureAwait(false);

@@ -8,7 +8,7 @@ namespace Daybook.Projections;
 /// A build on one partition, if it may follow the book's order. Its sink decides that at the first claim. Until then, and if it does not,
 /// the partition runs by itself. Otherwise the lead partition runs all of them, and each of the others has an <see cref="OrderFollower"/>.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "The sources have no timers, and late waits may still look at them.")]
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and late waits may still look at it.")]
 internal sealed class OrderedRunner : IProjectionRunner
 {
     private readonly Lock _lock = new();
@@ -22,7 +22,7 @@ internal sealed class OrderedRunner : IProjectionRunner
     public OrderedRunner(ProjectionBuild build, OrderSite site)
     {
         (_build, _site) = (build, site);
-        _parked = new ParkedPartitions(build.Writer, site.Feed.Epoch, site.Context, () => Restart(_role!), _ending.Token);
+        _parked = new ParkedPartitions(build.Writer, site.Feed.Epoch, site.Context, Restart, _ending.Token);
         _role = NewRole();
     }
 
@@ -45,7 +45,7 @@ internal sealed class OrderedRunner : IProjectionRunner
 
     /// <summary>Whether it runs all partitions, or is the one that has failed to.</summary>
     public bool IsLeading => _role.Batches?.Status.Published is { Code: not ErrorCode.Closed } status && !_site.Feed.IsStopped
-        && !(status.State == ProjectionState.Stopped && _build.Writer is StandInWriter);
+        && !(status.State == ProjectionState.Stopped && _build.IsStandIn);
 
     /// <inheritdoc cref="OrderedBatches.HasWholeCommands"/>
     public bool HasWholeCommands => _role.Batches is { HasWholeCommands: true };
@@ -62,22 +62,14 @@ internal sealed class OrderedRunner : IProjectionRunner
         ? batches.Covers(position) && role.Runner.Guard?.HasConfirmed(batches.Sum.Plus(-1), sinceRound) == true
         : role.Runner.HasConfirmed(position, sinceRound);
 
-    public Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
-        WaitAsync(position, untilReleased: false, cancellationToken);
-
-    public Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
-        WaitAsync(position, untilReleased: true, cancellationToken);
-
-    /// <summary>Either wait. It outlasts a change of the role.</summary>
+    /// <summary>The wait outlasts a change of the role.</summary>
     public async Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken)
     {
         for (var runner = _role.Runner; ; runner = _role.Runner)
         {
             try
             {
-                await (untilReleased
-                    ? runner.WaitUntilReleasedAsync(position, cancellationToken)
-                    : runner.WaitForAsync(position, cancellationToken)).ConfigureAwait(false);
+                await runner.WaitAsync(position, untilReleased, cancellationToken).ConfigureAwait(false);
                 return;
             }
             catch (DaybookException) when (runner != _role.Runner && (IsLeading || position.Partition == _site.Feed.Partition))
@@ -127,30 +119,21 @@ internal sealed class OrderedRunner : IProjectionRunner
     {
         if (role.Batches is not null)
             _site.Order.Lead = this;
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, role.Over.Token);
-        var watching = RestartAtChangeAsync(role, either.Token);
-        try
-        {
-            await role.Runner.RunAsync(job, either.Token).ConfigureAwait(false);
-        }
-        finally
-        {
-            await _site.Context.Scheduler.CancelAsync(either).ConfigureAwait(false);
-            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        await _site.Context.Scheduler.RunUntilAsync(token => role.Runner.RunAsync(job, token), token => OverAsync(role, token), stop)
+            .ConfigureAwait(false);
         return role.IsOver && !stop.IsCancellationRequested;
     }
 
-    private async Task RestartAtChangeAsync(Role role, CancellationToken cancellationToken)
+    private async ValueTask OverAsync(Role role, CancellationToken cancellationToken)
     {
-        await _site.Order.WaitAsync(() => _site.Order.IsOrdered != role.IsOrdered, cancellationToken).ConfigureAwait(false);
-        Restart(role);
+        await _site.Order.WaitAsync(() => role.IsOver || _site.Order.IsOrdered != role.IsOrdered, cancellationToken).ConfigureAwait(false);
+        role.IsOver = true;
     }
 
-    private void Restart(Role role)
+    private void Restart()
     {
-        role.IsOver = true;
-        _site.Context.Scheduler.Interrupt(role.Over);
+        _role.IsOver = true;
+        _site.Order.Wake();
     }
 
     private Role NewRole()
@@ -174,8 +157,6 @@ internal sealed class OrderedRunner : IProjectionRunner
 
     private sealed record Role(IProjectionRunner Runner, bool IsOrdered, OrderedBatches? Batches)
     {
-        public CancellationTokenSource Over { get; } = new();
-
         public bool IsOver { get; set; }
     }
 }

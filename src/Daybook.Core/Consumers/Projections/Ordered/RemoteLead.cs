@@ -5,7 +5,7 @@ namespace Daybook.Projections;
 
 /// <summary>Reaches the runner of an ordered build in another process, on behalf of one partition. If the lead partition's owner has
 /// another version of the projection, a stand-in runs the build, and only the sink tells how far it is. Thread-safe.</summary>
-internal sealed class RemoteLead(IProjectionWriter writer, OrderSite site)
+internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, OrderSite site)
 {
     private static readonly TimeSpan s_busy = TimeSpan.FromMilliseconds(200), s_idle = TimeSpan.FromSeconds(5);
 
@@ -58,7 +58,7 @@ internal sealed class RemoteLead(IProjectionWriter writer, OrderSite site)
             var order = untilReleased ? AtomicOrder.Settle : AtomicOrder.Wait;
             if (_orders.IsEmpty && (await AskAsync(order, position, cancellationToken).ConfigureAwait(false)
                 || (await ReadAsync(cancellationToken).ConfigureAwait(false) is { } stored
-                    && (untilReleased ? stored.Releases(position) : stored.Covers(position)))))
+                    && stored.Covers(position, untilReleased))))
                 return true;
         }
         catch (DaybookException e) when (e.Code == ErrorCode.PoisonEvent)
@@ -94,8 +94,7 @@ internal sealed class RemoteLead(IProjectionWriter writer, OrderSite site)
     private async Task<bool> AskAsync(AtomicOrder order, Position position, CancellationToken cancellationToken)
     {
         var request = new OrderedBuildRpc(AtomicSource.Lead, new(writer.Projection, writer.Build, order, position));
-        if (writer is StandInWriter
-            || await site.Source.Owners.QueryAsync(request, cancellationToken).ConfigureAwait(false) is not { } status)
+        if (isStandIn || await site.Source.Owners.QueryAsync(request, cancellationToken).ConfigureAwait(false) is not { } status)
             return false;
         Learn(status);
         return true;

@@ -48,7 +48,7 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
     /// <returns>Null for a runner that writes each batch at once.</returns>
     public static RoundMember? Of(BatchSource source)
     {
-        if (source.Setup is not { Context.Rounds: { } rounds, Writer: IGroupedWriter writer, Build.Feed: null })
+        if (source.Setup is not { Context.Rounds: { } rounds, Writer: IGroupedWriter writer, Build: { Feed: null, IsStandIn: false } })
             return null;
         var member = new RoundMember(rounds, source, writer);
         source.Status.WaitBegun = (Action)rounds.NoteWait + member.Wake;

@@ -4,7 +4,6 @@ namespace Daybook.Projections;
 /// <param name="builds">The builds of the host. Only the current one of each projection gets a stand-in.</param>
 internal sealed class HostedStandIns(HostedBuilds builds)
 {
-    private readonly Dictionary<IProjectionWriter, ProjectionBuild> _standing = new(ReferenceEqualityComparer.Instance);
     private volatile (string Projection, AttachedPartition Attached)[] _all = [];
 
     public IEnumerable<AttachedBuild> Builds => _all.SelectMany(each => each.Attached.Builds);
@@ -40,12 +39,6 @@ internal sealed class HostedStandIns(HostedBuilds builds)
     }
 
     /// <summary>It has no pace: readers are waiting for it.</summary>
-    private ProjectionBuild[] WantedOf(string projection)
-    {
-        if (builds.CurrentOf(projection) is not { } writer)
-            return [];
-        if (!_standing.TryGetValue(writer, out var build))
-            _standing.Add(writer, build = new ProjectionBuild(new StandInWriter(writer)));
-        return [build];
-    }
+    private ProjectionBuild[] WantedOf(string projection) =>
+        builds.CurrentOf(projection) is { } writer ? [new(writer) { IsStandIn = true }] : [];
 }

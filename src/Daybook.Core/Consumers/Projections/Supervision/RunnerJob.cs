@@ -44,7 +44,7 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
         var (name, instance) = _build.Writer switch
         {
             SideEffect effect => (effect.JobName, effect.Name),
-            StandInWriter standIn => (StandInJob, standIn.Projection.Name),
+            var standIn when _build.IsStandIn => (StandInJob, standIn.Projection.Name),
             var writer => (ProjectionJob, _build.IsCurrent ? writer.Projection.Name : $"{writer.Projection.Name} (build {writer.Build})"),
         };
         _job = context.Jobs.Start(
@@ -60,14 +60,14 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
             _runner.Follow(_build = changed);
     }
 
-    /// <summary>Like <see cref="ProjectionRunner.WaitForAsync"/>, but the wait outlasts a restart.</summary>
+    /// <summary>Like <see cref="ProjectionRunner.WaitAsync"/>, but the wait outlasts a restart.</summary>
     public async Task WaitForAsync(Position position, CancellationToken cancellationToken)
     {
         for (var runner = _runner; ; runner = _runner)
         {
             try
             {
-                await runner.WaitForAsync(position, cancellationToken).ConfigureAwait(false);
+                await runner.WaitAsync(position, untilReleased: false, cancellationToken).ConfigureAwait(false);
                 return;
             }
             catch (DaybookException) when (runner != _runner)

@@ -99,6 +99,26 @@ internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
         }
     }
 
+    /// <summary>The process has survived the attempt at an event, or with null at all events.</summary>
+    /// <returns>Whether one was in flight.</returns>
+    public bool Land(string? @event)
+    {
+        lock (_lock)
+        {
+            var landed = _events.Values.Where(each => each.IsInFlight && (@event is null || each.Event == @event)).ToList();
+            landed.ForEach(each => Set(each with { IsInFlight = false }));
+            return landed.Count > 0;
+        }
+    }
+
+    /// <summary>Records that the run has ended in order. Never throws.</summary>
+    public ValueTask EndAsync()
+    {
+        Mark(false);
+        Land(null);
+        return book is null ? default : new(book.BrieflyAsync(SaveAsync(CancellationToken.None).AsTask()));
+    }
+
     /// <summary>Writes the changes so far. Callers that wait together share a write. Never throws.</summary>
     public async ValueTask SaveAsync(CancellationToken cancellationToken)
     {

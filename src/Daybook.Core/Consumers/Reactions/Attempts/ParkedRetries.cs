@@ -27,8 +27,6 @@ internal sealed partial class ParkedRetries(ProjectionId consumer, PartitionId p
     private static readonly TimeSpan s_memory = TimeSpan.FromDays(7);
 
     private readonly AttemptTable _table = new(run with { Key = $"{run.Key}.parked" }, book);
-    private readonly HashSet<ParkingSpot> _inFlight = [];
-    private readonly Lock _lock = new();
 
     private ProjectionOptions Options => run.Context.Options;
 
@@ -52,8 +50,6 @@ internal sealed partial class ParkedRetries(ProjectionId consumer, PartitionId p
         await run.Context.Scheduler.YieldAsync().ConfigureAwait(false); // leaves the thread of the timer
         if (resumed.IsCompleted || run.Ending().IsCancellationRequested)
             return false;
-        lock (_lock)
-            _inFlight.Add(spot);
         _table.Set(before with { Count = before.Count + 1, Since = Now, IsInFlight = true });
         await _table.SaveAsync(run.Ending()).ConfigureAwait(false);
         return true;
@@ -62,30 +58,19 @@ internal sealed partial class ParkedRetries(ProjectionId consumer, PartitionId p
     /// <summary>A retry has ended, and the process is alive.</summary>
     public void NoteSurvived(ParkingSpot? spot)
     {
-        if (spot is not null && Land(spot))
+        if (spot is not null && _table.Land(spot.Key))
             _table.SaveSoon();
     }
 
     /// <summary>The consumer has passed the spot, or an operator has resumed it.</summary>
     public void Forget(ParkingSpot? spot)
     {
-        if (spot is null)
-            return;
-        Land(spot);
-        if (_table.Remove(spot.Key))
+        if (spot is not null && _table.Remove(spot.Key))
             _table.SaveSoon();
     }
 
-    /// <summary>Records that the run has ended in order. Never throws.</summary>
-    public async ValueTask EndAsync()
-    {
-        ParkingSpot[] spots;
-        lock (_lock)
-            spots = [.. _inFlight];
-        Array.ForEach(spots, spot => Land(spot));
-        if (book is not null)
-            await book.BrieflyAsync(_table.SaveAsync(CancellationToken.None).AsTask()).ConfigureAwait(false);
-    }
+    /// <inheritdoc cref="AttemptTable.EndAsync"/>
+    public ValueTask EndAsync() => _table.EndAsync();
 
     /// <summary>Stored data that is damaged, missing or too new does not change by waiting.</summary>
     private static bool NeedsRepair(Exception? error) =>
@@ -107,17 +92,6 @@ internal sealed partial class ParkedRetries(ProjectionId consumer, PartitionId p
         var first = Options.FirstParkedDelay;
         var whole = TimeSpan.FromSeconds(Math.Min(first.TotalSeconds * Math.Pow(Growth, before.Count), s_longestDelay.TotalSeconds));
         return TimeSpan.FromTicks(Math.Clamp((before.Since + whole - Now).Ticks, first.Ticks, Math.Max(first.Ticks, whole.Ticks)));
-    }
-
-    private bool Land(ParkingSpot spot)
-    {
-        lock (_lock)
-        {
-            if (!_inFlight.Remove(spot) || _table.Find(spot.Key) is not { } found)
-                return false;
-            _table.Set(found with { IsInFlight = false });
-            return true;
-        }
     }
 
     [LoggerMessage(1602, LogLevel.Information,

@@ -120,12 +120,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
             _table.SaveSoon();
     }
 
-    /// <summary>Records that the run has ended in order.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        _table.Mark(false);
-        await book.BrieflyAsync(_table.SaveAsync(CancellationToken.None).AsTask()).ConfigureAwait(false);
-    }
+    public ValueTask DisposeAsync() => _table.EndAsync();
 
     private async ValueTask<EventAttempts?> FindAsync(RecordedEvent recorded)
     {

@@ -9,17 +9,19 @@ namespace Daybook.Core.Consumers;
 /// delivered with them. A participant's commit waits until that has happened. Each wait is for a record that was written earlier, so none
 /// is circular. No more is held of a partition than its owner had prepared at the cursor.
 /// </summary>
-internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOrder order)
+/// <remarks>By record, nothing waits: a held record is delivered when its own journal commits it. That view can continue from any position
+/// of a merge by command, which holds only what it has not delivered.</remarks>
+internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOrder order, MergeRules rules)
 {
     private readonly Dictionary<TransactionId, JournalStep>[] _held =
         Array.ConvertAll(lanes, _ => new Dictionary<TransactionId, JournalStep>());
     private readonly List<JournalStep> _parts = [];
     private readonly JournalOffset[] _countedFor = new JournalOffset[lanes.Length];
-    private readonly bool _isTruncated = Array.Exists(lanes, static lane => lane.Extent.Start.Value > 0);
+    private readonly bool _mayBeUnsure = !rules.IsByRecord && Array.Exists(lanes, static lane => lane.Extent.Start.Value > 0);
     private BranchCensus? _census;
 
     /// <summary>Whether records may have been skipped. It treats them like truncated ones, but reports no loss.</summary>
-    public bool IsSparse { get; init; }
+    public bool IsSparse => rules.Selects is not null;
 
     /// <summary>Whether it has stopped at a blocked lane that <see cref="MayWaitInVain"/>, which later records must not pass.</summary>
     public bool IsUnsure { get; private set; }
@@ -41,15 +43,15 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
     public void Advance(int maxUnits)
     {
         IsUnsure = false;
-        while (output.Units < maxUnits && Least() is { Head.Sequence: var place } lane && order.MayTake(place))
+        while (output.Units < maxUnits && Least() is ({ } lane, var place) && order.MayTake(place))
         {
-            IsUnsure = _isTruncated && PassesUnsure(place);
+            IsUnsure = _mayBeUnsure && PassesUnsure(place);
             if (IsUnsure)
                 return;
             while (TryTake(lane, lane.Head!))
             {
                 lane.Move();
-                if (output.Units >= maxUnits || !place.IsStored || lane.Head?.Number != place)
+                if (output.Units >= maxUnits || (rules.IsByRecord ? PlaceOf(lane) != place : !place.IsStored || lane.Head?.Number != place))
                     break;
             }
         }
@@ -58,6 +60,7 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
     /// <summary>The lane that must go on before the head of another can be taken; null if it can be taken, or there is none.</summary>
     public MergeLane? AwaitedBy(MergeLane lane) => lane.Head switch
     {
+        _ when rules.IsByRecord => null,
         { Kind: TransactionStep.Decided } decision => AwaitedBy(lane, decision),
         { Kind: TransactionStep.Committed, Transaction: var id } when _held[lane.Partition.Value].ContainsKey(id)
             && (HasAllRecords(id.Coordinator) || (!lane.Head.Number.IsStored && CensusFor(lane)?.IsDecided(id) != false))
@@ -69,16 +72,26 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
     public JournalStep? OldestIn(MergeLane lane) => _held[lane.Partition.Value].Values.MinBy(step => step.Position.Offset.Value);
 
     /// <summary>The lane with the least record that is not blocked.</summary>
-    private MergeLane? Least()
+    private (MergeLane? Lane, SequenceNumber Place) Least()
     {
         var least = (Lane: default(MergeLane), Place: SequenceNumber.MaxValue);
         foreach (var lane in lanes)
         {
-            if (lane.Head?.Sequence is { } place && place < least.Place && AwaitedBy(lane) is null)
+            if (PlaceOf(lane) is { } place && place < least.Place && AwaitedBy(lane) is null)
                 least = (lane, place);
         }
-        return least.Lane;
+        return least;
     }
+
+    /// <summary>By record and without numbers, only the times of visible events count, as for a reader of all events.</summary>
+    private SequenceNumber? PlaceOf(MergeLane lane) => lane.Head switch
+    {
+        var step when !rules.IsByRecord || step is not { Number.IsStored: false } => step?.Sequence,
+        { Kind: TransactionStep.Committed, Transaction: var id } =>
+            _held[lane.Partition.Value].GetValueOrDefault(id)?.Sequence ?? default(SequenceNumber),
+        { Kind: TransactionStep.Prepared } or { Events.Count: 0 } => default(SequenceNumber),
+        var step => step?.Sequence,
+    };
 
     private bool PassesUnsure(SequenceNumber place) => Array.Exists(lanes, lane => lane.Head is { Number.IsStored: false } head
         && head.Sequence < place && AwaitedBy(lane) is { Extent.Start.Value: > 0 } && MayWaitInVain(lane));
@@ -90,13 +103,16 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
         var held = _held[lane.Partition.Value];
         if (step.Kind == TransactionStep.Prepared)
         {
-            held.Add(step.Transaction, step);
+            held[step.Transaction] = step;
             output.Hold(step);
             return true;
         }
-        if (step.Kind == TransactionStep.Decided && lane.Extent.Start.Value > 0)
+        if (step.Kind == TransactionStep.Decided && lane.Extent.Start.Value > 0 && !rules.IsByRecord)
             EmitPredecessorsOf(step);
-        output.Pass(step.Position);
+        if (rules.IsByRecord)
+            output.Release(step); // a merge of repartitioned records holds any kind
+        else
+            output.Pass(step.Position);
         if (step.Kind is TransactionStep.None or TransactionStep.Decided)
         {
             Emit(step);
@@ -104,23 +120,29 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
         else if (held.Remove(step.Transaction, out var branch))
         {
             output.Release(branch);
-            if (step.Kind == TransactionStep.Committed) // its decision was truncated
+            if (step.Kind == TransactionStep.Committed && rules.IsByRecord)
+                output.Emit([MovedTo(step.Position, branch)], lacksParts: false);
+            else if (step.Kind == TransactionStep.Committed) // its decision was truncated
                 output.Emit([branch], lacksParts: !IsSparse);
         }
         return true;
     }
 
+    private static JournalStep MovedTo(Position commit, JournalStep branch) =>
+        branch with { Position = commit, Events = [.. branch.Events.Select(recorded => recorded with { Position = commit })] };
+
     private void Emit(JournalStep commit)
     {
+        var participants = rules.IsByRecord ? [] : commit.Participants;
         _parts.Add(commit);
-        foreach (var participant in commit.Participants)
+        foreach (var participant in participants)
         {
             if (!_held[participant.Value].Remove(commit.Transaction, out var branch))
                 continue;
             _parts.Add(branch);
             output.Release(branch);
         }
-        output.Emit(CollectionsMarshal.AsSpan(_parts), lacksParts: !IsSparse && _parts.Count <= commit.Participants.Length);
+        output.Emit(CollectionsMarshal.AsSpan(_parts), lacksParts: !IsSparse && _parts.Count <= participants.Length);
         _parts.Clear();
     }
 

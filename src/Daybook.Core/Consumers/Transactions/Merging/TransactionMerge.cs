@@ -13,7 +13,6 @@ internal sealed class TransactionMerge
     private readonly MergeOutput _output;
     private readonly MergeRules _rules;
     private readonly CommitMerge _commits;
-    private readonly RecordMerge? _records;
     private readonly bool _isEndless;
     private readonly bool _mayLackRecords;
     private CopyMerge? _copies;
@@ -27,10 +26,9 @@ internal sealed class TransactionMerge
         (_output, _isEndless, _isAwaited) = (new MergeOutput(from), isEndless, new bool[extents.Count]);
         _lanes = [.. extents.Select((extent, i) => new MergeLane(new PartitionId(i), extent, from, _output))];
         Order = new MergeOrder(_lanes, _rules = rules ?? MergeRules.ByCommand);
-        _commits = new CommitMerge(_lanes, _output, Order) { IsSparse = rules?.Selects is not null };
-        _records = rules is { IsByRecord: true } ? new RecordMerge(_lanes, _output, Order) : null;
+        _commits = new CommitMerge(_lanes, _output, Order, _rules);
         _mayLackRecords = _commits.IsSparse || extents.Any(extent => extent.Start.Value > 0);
-        IsInCopies = _records is null && Array.Exists(_lanes, lane => lane.Cursor < lane.Extent.CopiedEnd);
+        IsInCopies = !_rules.IsByRecord && Array.Exists(_lanes, lane => lane.Cursor < lane.Extent.CopiedEnd);
     }
 
     /// <summary>The limit of the <see cref="CopyMerge"/>.</summary>
@@ -70,13 +68,12 @@ internal sealed class TransactionMerge
     public void Advance(int maxUnits)
     {
         Order.Reset();
-        _records?.Advance(maxUnits);
         if (IsInCopies)
         {
             _copies?.Advance(maxUnits);
             (NeedsCensus, IsInCopies) = (_copies is null, _copies is not { IsDone: true });
         }
-        if (IsInCopies || _records is not null)
+        if (IsInCopies)
             return;
         _commits.Advance(maxUnits);
         NeedsCensus = _commits.IsUnsure;
@@ -89,7 +86,7 @@ internal sealed class TransactionMerge
     {
         if (Order.Awaited is { } quiet)
             yield return new MergeWait(default, quiet.Partition, IsInDoubt: false) { Pending = (Order.Pending, quiet.Read) };
-        foreach (var lane in IsInCopies || _records is not null ? [] : _lanes)
+        foreach (var lane in IsInCopies || _rules.IsByRecord ? [] : _lanes)
         {
             if (_commits.AwaitedBy(lane) is { Head: null } awaited)
                 yield return new MergeWait(lane.Head!.Transaction, awaited.Partition, IsInDoubt: false);

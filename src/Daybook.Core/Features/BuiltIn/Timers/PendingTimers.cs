@@ -38,7 +38,8 @@ internal sealed class PendingTimers(int mostDetails = int.MaxValue)
         }
     }
 
-    private long? VersionOf(Guid timer) =>
+    /// <summary>The version that set a timer; null if it is not pending.</summary>
+    public long? VersionOf(Guid timer) =>
         _others.TryGetValue(timer, out var version) ? version : _pending.GetValueOrDefault(timer).SetBy?.Version.Value;
 
     private void Set(Guid timer, RecordedEvent recorded, CommandScheduled scheduled)

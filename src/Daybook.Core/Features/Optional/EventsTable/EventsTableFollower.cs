@@ -96,7 +96,8 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
     }
 
     private static Task CatchUpAsync(PartitionOwner owner, IProjectionRunner runner, CancellationToken token) =>
-        owner.Feed.Head.Value == 0 ? Task.CompletedTask : runner.WaitForAsync(new Position(owner.Id, owner.Feed.Head.Plus(-1)), token);
+        owner.Feed.Head.Value == 0 ? Task.CompletedTask
+            : runner.WaitAsync(new(owner.Id, owner.Feed.Head.Plus(-1)), untilReleased: false, token);
 
     /// <summary>The runner may hold events that it has read before the journal changed, so it must first pass the present head.</summary>
     /// <returns>Whether anything was written.</returns>
@@ -112,7 +113,7 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
                 continue;
             if (head.Offset.Value == 0)
                 return false;
-            await runner.WaitForAsync(new Position(owner.Id, head.Offset.Plus(-1)), cancellationToken).ConfigureAwait(false);
+            await runner.WaitAsync(new(owner.Id, head.Offset.Plus(-1)), untilReleased: false, cancellationToken).ConfigureAwait(false);
             var turn = _turns.GetOrAdd(owner.Id, _ => new(services.Scheduler));
             using var held = await turn.EnterAsync(cancellationToken).ConfigureAwait(false);
             if (TableRevisions.ChainOf(known) != TableRevisions.ChainOf(reader.Manifest))

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Daybook.Coordination;
-using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 

@@ -24,7 +24,7 @@ internal sealed class OutboxLetters(Book book) : ILetterSource
 
     /// <summary>The finding for the health check; null if no letter waits in the partitions of this process.</summary>
     public string? Describe() =>
-        book.LocalLetters.CountOwned(Reaction) is var count and > 0 ? $"has {count} dead letters to replay or drop" : null;
+        book.LocalLetters.Index.CountOwned(Reaction) is var count and > 0 ? $"has {count} dead letters to replay or drop" : null;
 
     /// <returns>False if the limit of letters is reached.</returns>
     public async ValueTask<bool> TryAddAsync(LetterAddress address, OutboxLetter letter, CancellationToken cancellationToken)

@@ -1,4 +1,3 @@
-using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 

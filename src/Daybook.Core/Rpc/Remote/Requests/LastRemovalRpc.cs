@@ -1,5 +1,4 @@
 using Daybook.Core.Common;
-using Daybook.Core.Log;
 
 namespace Daybook.Core.Rpc;
 

@@ -30,7 +30,7 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
 
         // 0.1.0 set timers without a mark. One look at the whole journal rules them out for all later truncations.
         var history = new TimerHistory(owner.Id, owner.Journal.Reader);
-        var (pending, handled) = (new Dictionary<Guid, long>(), await HandledAsync(owner.Id, cancellationToken).ConfigureAwait(false));
+        var (pending, handled) = (new PendingTimers(mostDetails: 0), await HandledAsync(owner.Id, cancellationToken).ConfigureAwait(false));
         var events = history.ReadAsync(isMarked ? plan.Start : plan.Recorded, plan.Recorded, cancellationToken);
         try
         {
@@ -46,7 +46,7 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
         if (pending.Count == 0)
             return new CarriedTimers(null, next);
         var carried = history.ReadAsync(history.Next, cancellationToken).Where(recorded =>
-            TimerSetBy(recorded, Read(recorded)) is { } timer && pending.GetValueOrDefault(timer) == recorded.Version.Value);
+            TimerSetBy(recorded, Read(recorded)) is { } timer && pending.VersionOf(timer) == recorded.Version.Value);
         var summary = new TimerLedgerSummary(plan.Start, next, pending.Count);
         var ledger = await TimerLedger.WriteAsync(owner.Journal, summary, carried, models.Now.Codec.Transform, cancellationToken)
             .ConfigureAwait(false);
@@ -80,24 +80,12 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
         _ => null,
     };
 
-    /// <summary>Keeps the version that set each pending timer.</summary>
-    private void Fold(Dictionary<Guid, long> pending, RecordedEvent recorded, JournalOffset handled)
+    private void Fold(PendingTimers pending, RecordedEvent recorded, JournalOffset handled)
     {
-        switch (Read(recorded))
-        {
-            case TimersEnded { Failed: not null } or TimersLost when recorded.Position.Offset >= handled:
-                throw Refused(recorded.Position.Partition, $"the failed timer at offset {recorded.Position.Offset} is not handled");
-            case TimersEnded ended:
-                foreach (var timer in ended.Timers.Where(timer => pending.GetValueOrDefault(timer.Timer) == timer.Version))
-                    pending.Remove(timer.Timer);
-                break;
-            case CancelledCommand cancelled:
-                pending.Remove(TimerTable.TimerOf(recorded, cancelled.Name));
-                break;
-            case var body when TimerSetBy(recorded, body) is { } timer:
-                pending[timer] = recorded.Version.Value;
-                break;
-        }
+        var body = Read(recorded);
+        if (body is TimersEnded { Failed: not null } or TimersLost && recorded.Position.Offset >= handled)
+            throw Refused(recorded.Position.Partition, $"the failed timer at offset {recorded.Position.Offset} is not handled");
+        pending.Apply(recorded, body);
     }
 
     private object Read(RecordedEvent recorded)

@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
@@ -7,7 +8,7 @@ namespace Daybook.Projections;
 /// <param name="setup">Whose batches they are.</param>
 /// <param name="feed">What it reads.</param>
 /// <param name="tail">Its place in what others read of the same feed; null when it reads alone.</param>
-internal sealed class RunnerReader(RunnerSetup setup, IEventFeed feed, TailReader? tail)
+internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed, TailReader? tail) : BatchSource(setup)
 {
     private const int MostLoggedTypes = 100;
 
@@ -15,66 +16,115 @@ internal sealed class RunnerReader(RunnerSetup setup, IEventFeed feed, TailReade
     private readonly RunnerMachine _machine = setup.Machine;
     private readonly ProjectionId _consumer = setup.Writer.Projection;
     private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
-    private readonly ReadAhead _ahead = new();
     private readonly Lock _lock = new();
     private BatchMemory? _usual, _small, _paced;
     private BatchLease? _lease;
+    private (JournalOffset From, BatchLease Lease, Task<DecodedBatch> Reading)? _ahead;
+    private long _next;
+    private bool _wasCut;
 
-    internal EventAudience Audience { get; init; } = EventAudience.In(setup.Context, setup.Writer.Projection.Name);
+    public override Epoch Epoch => feed.Epoch;
+
+    public override IEnumerable<PartitionId> Partitions => field ??= [feed.Partition];
+
+    public override bool WasCut => _wasCut;
+
+    protected IEventFeed Feed => feed;
+
+    /// <summary>The batch that was read and not applied yet.</summary>
+    protected DecodedBatch Last { get; private set; } = DecodedBatch.Nothing;
+
+    /// <summary>The first record that was neither applied nor passed over.</summary>
+    protected JournalOffset Next
+    {
+        get => new(Volatile.Read(ref _next));
+        set => Volatile.Write(ref _next, value.Value);
+    }
+
+    protected EventAudience Audience { get; init; } = EventAudience.In(setup.Context, setup.Writer.Projection.Name);
 
     /// <summary>Limits for a consumer that keeps a batch for long. It reads nothing ahead.</summary>
-    internal (int Records, int Parts)? Limit { get; init; }
-
-    /// <inheritdoc cref="BatchSource.WasCut"/>
-    internal bool WasCut { get; private set; }
+    protected (int Records, int Parts)? Limit { get; init; }
 
     /// <summary>A paced build keeps a batch of every partition while they take turns. Large documents need room of their own.</summary>
-    private BatchMemory MemoryNow => setup.Pace is not null
+    private BatchMemory MemoryNow => Setup.Pace is not null
         ? _paced ??= new(_context.HolderOf(_consumer.Name, isPaced: true), feed, parts: 64)
-        : setup.Writer is IGroupedWriter { Weight.BytesPerEvent: > 0 } ? _small ??= new(_context.HolderOf(_consumer.Name), feed, parts: 64)
+        : Setup.Writer is IGroupedWriter { Weight.BytesPerEvent: > 0 } ? _small ??= new(_context.HolderOf(_consumer.Name), feed, parts: 64)
         : _usual ??= new(_context.HolderOf(_consumer.Name), feed, Limit?.Parts ?? 16);
 
-    /// <summary>Discards what was read ahead, because the runner starts again.</summary>
-    internal void Reset() => _ahead.Drop();
-
-    /// <summary>Returns the memory of the last batch, which the caller no longer has.</summary>
-    internal void Release() => _lease?.Dispose();
-
-    /// <summary>Reads the batch at an offset. The tokens are those of <see cref="BatchSource.ReadAsync"/>.</summary>
-    /// <returns>Null if the runner must start again.</returns>
-    internal async ValueTask<DecodedBatch?> ReadAsync(JournalOffset from, CancellationToken wait, CancellationToken stop)
+    public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop)
     {
-        Release();
-        var lease = _lease = BatchLease.Begin();
-        if (setup.Guard is { } guard && feed.Head <= from)
+        if (await ReadAtAsync(Next, wait, stop).ConfigureAwait(false) is not { } read)
+            return new RunnerInput.Paused();
+        Last = read;
+        return new RunnerInput.BatchRead(
+            new OffsetCheckpoint(read.Next), read.Next >= read.Head, read.Poison, static at => new OffsetCheckpoint(at.Position.Offset));
+    }
+
+    public override void PassOver() => MoveTo(Last.Next);
+
+    public override ValueTask ReleaseAsync()
+    {
+        MoveTo(Next);
+        DropAhead();
+        return default;
+    }
+
+    /// <summary>Waits until nothing is read any more, and leaves the shared tail.</summary>
+    public override async ValueTask EndAsync()
+    {
+        MoveTo(Next);
+        await (_ahead?.Reading ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        DropAhead();
+        tail?.Dispose();
+    }
+
+    /// <summary>Drops the last batch, and returns its memory.</summary>
+    protected void MoveTo(JournalOffset next)
+    {
+        (Next, Last) = (next, DecodedBatch.Nothing);
+        _lease?.Dispose();
+    }
+
+    /// <returns>Null if the runner must start again.</returns>
+    [Unsupervised("The runner's next read gets what is read ahead.")]
+    private async ValueTask<DecodedBatch?> ReadAtAsync(JournalOffset from, CancellationToken wait, CancellationToken stop)
+    {
+        var pace = Setup.Pace;
+        if (pace is not null || _ahead?.From != from)
+            DropAhead();
+        _lease?.Dispose();
+        var lease = _lease = _ahead?.Lease ?? BatchLease.Begin();
+        (var ahead, _ahead) = (_ahead?.Reading, null);
+        if (Setup.Guard is { } guard && feed.Head <= from)
         {
             DecodedBatch? next = null;
             await guard.WaitAsync(async token => next = await FetchAsync(from, lease, _machine.Skips, token).ConfigureAwait(false), wait)
                 .ConfigureAwait(false);
             return next;
         }
-        var pace = setup.Pace;
-        if (pace is not null)
-            _ahead.Drop(); // from before the build got a pace
         if (pace is not null && feed.Head > from) // before its turn, which others need to release their memory
             await MemoryNow.ReserveAsync(lease, from, _context.Options.BatchRecords, stop).ConfigureAwait(false);
         var read = pace is not null && feed.Head > from
             ? await pace.RunAsync(() => FetchAsync(from, lease, _machine.Skips, stop), stop).ConfigureAwait(false)
-            : await (_ahead.Take(from, lease) ?? FetchAsync(from, lease, _machine.Skips, feed.Head <= from ? wait : stop))
+            : await (ahead ?? FetchAsync(from, lease, _machine.Skips, feed.Head <= from ? wait : stop))
                 .ConfigureAwait(false);
         // A batch after which a person wants an event skipped is decoded when its turn has come.
         if (pace is null && Limit is null && read.Poison is null && !_machine.SkipsAny
             && feed.Head.Value - read.Next.Value >= _context.Options.BatchRecords
             && MemoryNow.TryReserve(read.Next, _context.Options.RecordsOf(feed.Head.Value - read.Next.Value)) is { } spare)
-            _ahead.Start(read.Next, spare, FetchAsync(read.Next, spare, static _ => false, stop));
+            _ahead = (read.Next, spare, FetchAsync(read.Next, spare, static _ => false, stop));
         return read;
     }
 
-    /// <summary>Waits until nothing is read any more, and leaves the shared tail.</summary>
-    internal async Task EndAsync()
+    [Unsupervised("Nobody needs the batch any more. Only records that exist are read ahead, so the read ends by itself.")]
+    private void DropAhead()
     {
-        await _ahead.EndAsync().ConfigureAwait(false);
-        tail?.Dispose();
+        // If it fails, the next reader of the same place fails the same way and reports it.
+        _ahead?.Reading.ContinueWith(static t => t.Exception, CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        _ahead?.Lease.Dispose();
+        _ahead = null;
     }
 
     private async Task<DecodedBatch> FetchAsync(
@@ -83,16 +133,16 @@ internal sealed class RunnerReader(RunnerSetup setup, IEventFeed feed, TailReade
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await _context.Scheduler.YieldAsync().ConfigureAwait(false);
         var (head, memory) = (feed.Head, MemoryNow);
-        var records = setup.Pace is null && Limit is null ? _context.Options.RecordsOf(head.Value - from.Value)
+        var records = Setup.Pace is null && Limit is null ? _context.Options.RecordsOf(head.Value - from.Value)
             : Math.Min(_context.Options.BatchRecords, Limit?.Records ?? int.MaxValue);
         // The tail has all events, so a reader that can skip uses it only once it has caught up.
         var ranges = Audience.Ranges;
-        if (tail is not null && setup.Pace is null && !_machine.SkipsAny
+        if (tail is not null && Setup.Pace is null && !_machine.SkipsAny
             && (ranges is null || head <= from || _machine.State == ProjectionState.Running)
             && await tail.ReadAsync(from, records, lease, stop).ConfigureAwait(false) is { } shared)
         {
             shared.Events.RemoveAll(projected => !Audience.MayGet(projected.Recorded) || _context.Decoder.IsDeleted(projected.Recorded));
-            WasCut = tail.WasCut;
+            _wasCut = tail.WasCut;
             await memory.CountSharedAsync(lease, shared, stop).ConfigureAwait(false);
             return Sifted(shared);
         }
@@ -100,7 +150,7 @@ internal sealed class RunnerReader(RunnerSetup setup, IEventFeed feed, TailReade
         var batch = Audience.Narrow(memory.Count(lease, ranges is null
             ? await ReadFeedAsync(from, limit, null, stop).ConfigureAwait(false)
             : await RangeFilter.ReadAsync(ranges, filter => ReadFeedAsync(from, limit, filter, stop)).ConfigureAwait(false)));
-        WasCut = memory.WasCut;
+        _wasCut = memory.WasCut;
         if (batch.First != from || batch.Next <= from)
             throw new InvalidOperationException(
                 $"The feed of partition {feed.Partition} was read from {from} but returned {batch.First} to {batch.Next}.");
@@ -112,7 +162,7 @@ internal sealed class RunnerReader(RunnerSetup setup, IEventFeed feed, TailReade
     private DecodedBatch Sifted(DecodedBatch batch) => Audience.Sift(batch, _consumer.Name, _context.Logger);
 
     private ValueTask<FeedBatch> ReadFeedAsync(JournalOffset from, ReadLimit limit, RangeFilter? filter, CancellationToken stop) =>
-        setup.Completeness is { } completeness ? completeness.ReadAsync(from, limit, filter, stop)
+        Setup.Completeness is { } completeness ? completeness.ReadAsync(from, limit, filter, stop)
         : feed is PartitionFeed owned ? owned.ReadFilteredAsync(from, limit, filter, stop)
         : feed.ReadAsync(from, limit.Records, stop);
 

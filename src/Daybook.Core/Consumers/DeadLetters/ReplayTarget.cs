@@ -2,14 +2,6 @@ using Daybook.Projections;
 
 namespace Daybook.Reactions;
 
-/// <summary>A reaction that can get an event again, outside the order of its partition.</summary>
-internal interface IRedelivering
-{
-    /// <summary>Makes one attempt with the same <see cref="ReactionContext.Id"/>, records no progress, and throws what the reaction
-    /// throws.</summary>
-    ValueTask RedeliverAsync(ProjectedEvent projected, int attempt, CancellationToken cancellationToken);
-}
-
 /// <summary>Where a dead letter goes when it is replayed.</summary>
 internal interface IReplayTarget
 {
@@ -25,7 +17,7 @@ internal interface ILetterSource : IReplayTarget
 }
 
 /// <summary>A reaction of this process, with the way its events are read.</summary>
-internal sealed record ReplayTarget(string Name, IRedelivering Reaction, IEventDecoder Decoder, EventAudience Audience) : IReplayTarget
+internal sealed record ReplayTarget(string Name, RegisteredReaction Reaction, IEventDecoder Decoder, EventAudience Audience) : IReplayTarget
 {
     /// <summary>Decodes an event as the reaction's runner would, and delivers it.</summary>
     /// <returns>Why that failed; null if it succeeded.</returns>
