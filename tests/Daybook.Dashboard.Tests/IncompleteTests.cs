@@ -1,4 +1,5 @@
 using Daybook.Cli;
+using Daybook.Core.Features;
 using Daybook.Embedded;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Outboxes;
 using Microsoft.Extensions.DependencyInjection;

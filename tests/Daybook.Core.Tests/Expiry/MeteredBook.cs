@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Features;
 using Daybook.Core.Tests.Engine;
 using Daybook.Ledgers;
 using Daybook.Memory;

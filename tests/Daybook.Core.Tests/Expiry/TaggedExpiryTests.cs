@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Core.Tests.Engine;

@@ -1,7 +1,7 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
-
 using static Daybook.Core.Tests.Heads.PagedBook;
 
 namespace Daybook.Core.Tests.Heads;

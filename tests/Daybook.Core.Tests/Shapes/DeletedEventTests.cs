@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Core.Tests.Engine;

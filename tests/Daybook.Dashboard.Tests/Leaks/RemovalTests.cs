@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Daybook.Core.Features;
 
 namespace Daybook.Dashboard.Tests.Leaks;
 

@@ -1,4 +1,5 @@
 using Daybook.Core.Consumers;
+using Daybook.Core.Features;
 
 namespace Daybook.Hosting.Tests.Consumers;
 

@@ -1,3 +1,5 @@
+using Daybook.Core.Features;
+
 namespace Daybook.Hosting.Tests.Consumers;
 
 [Integration]

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Daybook.Core.Consumers;
+using Daybook.Core.Features;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;

@@ -1,4 +1,5 @@
 using System.Net;
+using Daybook.Core.Features;
 using Daybook.Embedded;
 using Daybook.Hosting;
 using Daybook.Orleans.Tests.Replicas;

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Postgres.Operations;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Servers;

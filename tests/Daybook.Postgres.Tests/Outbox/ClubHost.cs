@@ -1,7 +1,7 @@
+using Daybook.Core.Features;
 using Daybook.Embedded;
 using Daybook.EntityFrameworkCore;
 using Daybook.Hosting;
-using Daybook.Outboxes;
 using Daybook.Reactions;
 using Daybook.Servers;
 using Daybook.Subjects;

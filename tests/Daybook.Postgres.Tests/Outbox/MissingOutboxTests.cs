@@ -1,4 +1,5 @@
 using System.Text;
+using Daybook.Core.Features;
 using Daybook.Servers;
 
 namespace Daybook.Postgres.Tests.Outbox;

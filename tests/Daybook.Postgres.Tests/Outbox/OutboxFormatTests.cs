@@ -1,10 +1,10 @@
 using System.Text;
 using Daybook.Core.Common;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
 using Daybook.Memory;
-using Daybook.Outboxes;
 
 namespace Daybook.Postgres.Tests.Outbox;
 

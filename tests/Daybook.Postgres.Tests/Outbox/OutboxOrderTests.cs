@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
+using Daybook.Core.Features;
 using Daybook.EntityFrameworkCore;
-using Daybook.Outboxes;
 using Daybook.Servers;
 using Microsoft.EntityFrameworkCore;
 

@@ -1,6 +1,6 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Outboxes;
 using Daybook.Servers;
 
 namespace Daybook.Postgres.Tests.Outbox;

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Embedded.Coordination;
 using Daybook.Embedded.Store;

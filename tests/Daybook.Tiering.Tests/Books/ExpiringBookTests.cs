@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Embedded;
 
 namespace Daybook.Tiering.Tests.Books;

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Embedded.Tests.Truncation;
 using Daybook.Memory;

@@ -1,6 +1,6 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
-
 using static Daybook.Core.Tests.Records.Batches.HandBook;
 
 namespace Daybook.Core.Tests.Records.Batches;

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Tiering;
 
 namespace Daybook.Testing.Tests.Lives;

@@ -3,8 +3,9 @@ using Daybook.Coordination;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Jobs;
+using Daybook.Outboxes;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>The outboxes of a running book. The owner of one partition relays all of them.</summary>
 internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> tables) : IPendingCommands

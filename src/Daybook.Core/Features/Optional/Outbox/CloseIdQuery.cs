@@ -3,7 +3,7 @@ using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// Records a rejection under the id of a command that was not accepted, unless the id has an outcome. A failure or a behavior's

@@ -2,7 +2,7 @@ using System.Globalization;
 using Daybook.Coordination;
 using Daybook.Core.Log;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// Replaces the content of a letter that is the only copy of its command. The parts of a large letter change one by one, so the new ones

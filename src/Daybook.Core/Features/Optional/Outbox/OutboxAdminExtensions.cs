@@ -1,5 +1,5 @@
 using Daybook.Coordination;
-using Daybook.Outboxes;
+using Daybook.Core.Features;
 
 namespace Daybook;
 

@@ -1,9 +1,8 @@
 using System.Collections.Frozen;
-using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Writes, encrypts and reads queued commands, with the code that timers use.</summary>
 internal static class OutboxBodies

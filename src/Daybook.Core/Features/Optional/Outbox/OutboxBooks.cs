@@ -1,6 +1,6 @@
 using Daybook.Coordination;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// The books whose rows this one sends. A book records its id before it writes that into a row. Copies carry the record, so a restored or

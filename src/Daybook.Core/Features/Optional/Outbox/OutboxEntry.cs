@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Daybook.Core.Features;
 using Daybook.Core.Model;
+using Daybook.Outboxes;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>A queued command as its row and its dead letter store it. The layout is in docs/internals/journal-format.md.</summary>
 internal sealed record OutboxEntry

@@ -1,8 +1,9 @@
 using System.Globalization;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Outboxes;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>The parts of <see cref="OutboxRow.Key"/>. The rows of one transaction are a batch.</summary>
 internal static class OutboxKey

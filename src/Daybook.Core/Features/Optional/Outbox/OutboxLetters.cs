@@ -5,7 +5,7 @@ using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Reactions;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Keeps the commands that were not accepted among the book's dead letters, and replays them.</summary>
 internal sealed class OutboxLetters(Book book) : ILetterSource

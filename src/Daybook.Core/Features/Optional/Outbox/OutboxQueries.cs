@@ -1,7 +1,7 @@
 using Daybook.Core.Common;
 using Daybook.Core.Rpc;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Wakes the relay for a row. If it awaits the row, it responds whether that has left the table within a short time.</summary>
 internal sealed class RelayQuery(string outbox, string key, bool awaitsRow) : RpcRequest<bool>(Number, BookOutboxes.Lead)

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json;
-using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Jobs;
+using Daybook.Outboxes;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Applies redactions and deletions of tenants to waiting rows, and then to the dead letters that rows turn into.</summary>
 internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPlace

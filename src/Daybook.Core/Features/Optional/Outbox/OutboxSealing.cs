@@ -1,4 +1,4 @@
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Completes the content of a row: it encrypts personal data, and names the book.</summary>
 internal sealed class OutboxSealing(OutboxSite site)

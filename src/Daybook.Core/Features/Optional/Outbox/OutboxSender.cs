@@ -1,10 +1,9 @@
 using Daybook.Core.Common;
-using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Diagnostics;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Makes one attempt at a queued command. Its id is remembered for ever, so attempts can be repeated at any time.</summary>
 internal sealed class OutboxSender(BookClient client)

@@ -3,10 +3,11 @@ using System.Runtime.CompilerServices;
 using Daybook.Core.Model;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
+using Daybook.Outboxes;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>One outbox as the code that queues commands sees it, in an open book, a client of silos, or a host that is not running.
 /// </summary>

@@ -1,8 +1,8 @@
 using System.Text;
-using Daybook.Core.Features;
 using Daybook.Core.Log;
+using Daybook.Outboxes;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>The dry run of a redaction. It edits each row and dead letter in memory, and searches the result for old values.</summary>
 internal sealed class OutboxSurvey(OutboxRemoval removal, IDataSurvey survey)

@@ -1,4 +1,4 @@
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Finds the aggregates of a queued command, and the partition that remembers its id.</summary>
 internal static class OutboxTargets

@@ -1,9 +1,9 @@
 using System.Transactions;
-using Daybook.Core.Features;
 using Daybook.Core.Rpc;
+using Daybook.Outboxes;
 using Daybook.Scheduling;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// Finds out what became of a queued command. A row is deleted only after its outcome or dead letter is durable. So if the transaction has

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Model;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>The command types in which the book encrypts nothing. A release can add marks, so that is trusted only briefly.</summary>
 internal sealed class PlainTypes(TimeProvider clock)

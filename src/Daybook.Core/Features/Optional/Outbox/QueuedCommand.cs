@@ -1,4 +1,4 @@
-using Daybook.Outboxes;
+using Daybook.Core.Features;
 
 namespace Daybook;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Daybook.Core.Log;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>A set of names in a coordination record.</summary>
 internal sealed class RecordedNames(Book book, string recordName)

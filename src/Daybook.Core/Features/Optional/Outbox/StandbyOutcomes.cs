@@ -2,7 +2,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Scheduling;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Reads outcomes from the book's store, because a standby cannot reach the owner. The end of a journal becomes readable with a
 /// delay, so finding nothing proves nothing.</summary>

@@ -1,6 +1,7 @@
 using Daybook.Jobs;
+using Daybook.Outboxes;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Keeps a table prepared while the book is open, even in a process that does not relay it.</summary>
 internal sealed class TableReservation : IAsyncDisposable

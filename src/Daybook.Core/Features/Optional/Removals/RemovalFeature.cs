@@ -1,8 +1,7 @@
-using Daybook.Core.Features;
 using Daybook.Core.Operations;
 using Daybook.Core.Rpc;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>Carries out orders to remove stored bytes. Other features add the <see cref="RemovalWorker.Kinds"/> of orders.</summary>
 internal sealed class RemovalFeature : BookFeature, IHasQueries

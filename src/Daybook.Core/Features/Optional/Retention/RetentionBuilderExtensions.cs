@@ -1,3 +1,5 @@
+using Daybook.Core.Features;
+
 namespace Daybook;
 
 /// <summary>Extension methods that configure when a book's events expire.</summary>

@@ -1,6 +1,4 @@
-using Daybook.Core.Features;
-
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>Deletes expired events in a book with retention policies.</summary>
 internal sealed class RetentionFeature : BookFeature

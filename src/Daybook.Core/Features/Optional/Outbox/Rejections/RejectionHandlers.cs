@@ -1,9 +1,8 @@
-using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>The application's handlers of rejections, in the order of their registration.</summary>
 internal sealed partial class RejectionHandlers(Func<IServiceProvider> container)

@@ -1,4 +1,4 @@
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>What is ahead in each lane, while a pass visits the rows in order.</summary>
 internal sealed class LaneOrder

@@ -2,8 +2,9 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Daybook.Core.Common;
 using Daybook.Diagnostics;
+using Daybook.Outboxes;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>The gauges of one relay. All relays of a process share the instruments.</summary>
 internal sealed class OutboxBacklog

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
+using Daybook.Outboxes;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Consecutive rows of a table, limited in number and size.</summary>
 /// <param name="Rows">The rows in key order.</param>

@@ -1,9 +1,10 @@
 using Daybook.Coordination;
 using Daybook.Jobs;
+using Daybook.Outboxes;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// The job that empties one outbox table. A step starts the rows that can be sent, and deletes the finished ones. It locks nothing: a

@@ -1,4 +1,4 @@
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Tells a test that waits for the book to settle whether a relay has work left.</summary>
 internal static class PendingRows

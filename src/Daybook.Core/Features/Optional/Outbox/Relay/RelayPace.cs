@@ -1,4 +1,4 @@
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Chooses when the relay reads, and how far. It affects only delay and cost.</summary>
 internal sealed class RelayPace(TimeProvider clock)

@@ -1,6 +1,7 @@
 using Daybook.Jobs;
+using Daybook.Outboxes;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// Reads the table from its start, in one snapshot, and starts the rows that can be sent. A snapshot that has a row also has all that was

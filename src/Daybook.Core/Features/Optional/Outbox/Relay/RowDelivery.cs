@@ -2,7 +2,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 internal enum RowState
 {

@@ -1,4 +1,4 @@
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Rows that share a lane are sent in order. A row's lanes are hashes of its transaction, its aggregates and its id.</summary>
 internal static class RowLanes

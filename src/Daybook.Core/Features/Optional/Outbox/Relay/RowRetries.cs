@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Scheduling;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// The rows that must be tried again. Each backs off by itself, and only a few are tried in a second, so an outage causes little load

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
+using Daybook.Outboxes;
 using Daybook.Scheduling;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Lets callers wait until the relay has deleted or parked their rows. Its passes answer most of them without a query.
 /// </summary>

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Log;
+using Daybook.Outboxes;
 using Daybook.Scheduling;
 
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>A row that is being sent, or waits for those ahead of it. Its task never throws.</summary>
 internal sealed record RowInFlight(string Key, string? Tenant, long Weight, ulong[] Lanes, DateTimeOffset At, Task<RowResult> Sending);

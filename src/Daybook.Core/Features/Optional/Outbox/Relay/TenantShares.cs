@@ -1,4 +1,4 @@
-namespace Daybook.Outboxes;
+namespace Daybook.Core.Features;
 
 /// <summary>Limits the weight in flight. A tenant's share shrinks as the room fills, so those whose commands hang never take all of it.
 /// </summary>
