@@ -39,7 +39,7 @@ internal sealed class TransactionFollower(SimulatedCluster cluster)
             var extent = await source.MeasureAsync(partition, default).ConfigureAwait(false);
             for (var batch = new StepBatch(extent.Start, []); batch.Next < extent.End;)
             {
-                batch = await source.ReadAsync(partition, batch.Next, 1000, default).ConfigureAwait(false);
+                batch = await source.ReadAsync(partition, batch.Next, 1000, null, default).ConfigureAwait(false);
                 aborts += batch.Steps.Count(step => step.Kind == TransactionStep.Aborted);
             }
         }
