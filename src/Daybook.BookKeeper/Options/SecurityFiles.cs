@@ -1,7 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Daybook.Certificates;
+using Daybook.ZooKeeper;
 
 namespace Daybook.BookKeeper;
 
@@ -30,4 +33,17 @@ internal static class SecurityFiles
         text.Trim().Split(':', 2) is [{ Length: > 0 } user, var password]
             ? (user, password)
             : throw new CryptographicException("it must hold user:password");
+
+    /// <summary>Adds a login, and gives only that user access to new nodes.</summary>
+    [SuppressMessage("Security", "CA5350", Justification = "ZooKeeper's digest scheme is defined with SHA-1.")]
+    public static ZooKeeperOptions WithLogin(ZooKeeperOptions options, ZooKeeperCredentials login)
+    {
+        if (options.Tls?.ClientCertificateContext is null)
+            return options with { Credentials = [login], Acl = ZooKeeperAcl.Creator };
+
+        // The creator's identities would include the certificate's subject.
+        var user = Encoding.UTF8.GetString(login.Value.Span).Split(':')[0];
+        var id = login.IsSasl ? user : $"{user}:{Convert.ToBase64String(SHA1.HashData(login.Value.Span))}";
+        return options with { Credentials = [login], Acl = [new(ZooKeeperPermissions.All, login.Scheme, id)] };
+    }
 }

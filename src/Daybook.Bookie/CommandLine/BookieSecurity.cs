@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Daybook.BookKeeper;
 using Daybook.ZooKeeper;
 
 namespace Daybook.Bookie.CommandLine;
@@ -24,6 +25,6 @@ internal sealed record BookieSecurity(SslStreamCertificateContext? Certificate, 
     public ZooKeeperOptions ZooKeeper(string connectString)
     {
         var options = new ZooKeeperOptions(connectString) { Tls = ForServers };
-        return Login is null ? options : options with { Credentials = [Login], Acl = ZooKeeperAcl.Creator };
+        return Login is null ? options : SecurityFiles.WithLogin(options, Login);
     }
 }

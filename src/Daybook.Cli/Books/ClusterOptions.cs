@@ -52,7 +52,7 @@ internal sealed class ClusterOptions
         var encrypted = words.GetValue(_tls) ?? (tls is { ClientCertificateContext: null, CertificateChainPolicy: null } ? null : All);
         var zooKeeper = client.ZooKeeper with { Tls = encrypted is All or ZooKeeper ? tls : null };
         if (Read(words, _login, file => Login(file, words.GetValue(_scheme))) is { } login)
-            zooKeeper = zooKeeper with { Credentials = [login], Acl = ZooKeeperAcl.Creator };
+            zooKeeper = SecurityFiles.WithLogin(zooKeeper, login);
         else if (words.GetValue(_scheme) is not null)
             throw new DaybookException(ErrorCode.InvalidArgument, $"{_scheme.Name} needs {_login.Name}.");
         return client with

@@ -33,7 +33,7 @@ public sealed partial record ZooKeeperOptions(string ConnectString)
 
     /// <summary>
     /// The access control list (ACL) for nodes that are created without one. Default: full access for everyone.
-    /// <see cref="ZooKeeperAcl.Creator"/> limits access to clients with the same <see cref="Credentials"/>. Existing nodes keep their ACLs.
+    /// <see cref="ZooKeeperAcl.Creator"/> limits access to the same login or client certificate. Existing nodes keep their ACLs.
     /// </summary>
     public IReadOnlyList<ZooKeeperAcl> Acl { get; init; } = ZooKeeperAcl.Open;
 

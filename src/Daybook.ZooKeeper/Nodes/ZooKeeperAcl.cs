@@ -38,7 +38,9 @@ public sealed record ZooKeeperAcl(ZooKeeperPermissions Permissions, string Schem
     /// <summary>An access control list that grants everyone read permission.</summary>
     public static IReadOnlyList<ZooKeeperAcl> ReadOnly { get; } = [new(ZooKeeperPermissions.Read, "world", "anyone")];
 
-    /// <summary>All permissions for the identities that this session has authenticated, and none for others.</summary>
+    /// <summary>
+    /// All permissions for each identity of this session, including the subject of its TLS client certificate, and none for others.
+    /// </summary>
     public static IReadOnlyList<ZooKeeperAcl> Creator { get; } = [new(ZooKeeperPermissions.All, "auth", "")];
 
     /// <exception cref="ZooKeeperException"><see cref="ZooKeeperError.BadArguments"/>: an entry, or a part of one, is missing.</exception>

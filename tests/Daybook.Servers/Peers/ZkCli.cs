@@ -12,15 +12,18 @@ public static class ZkCli
     /// <returns>Its output, without the first lines about the connection.</returns>
     /// <exception cref="InvalidOperationException">The command failed; the message contains its output.</exception>
     /// <exception cref="Debian.MissingToolException">ZooKeeper or Java is not on this machine and cannot be installed.</exception>
-    public static async Task<string> RunAsync(string connectString, params string[] command)
+    public static async Task<string> RunAsync(string connectString, params string[] command) =>
+        (await RunAsync([], connectString, command)).Succeeded();
+
+    /// <summary>Runs one command with additional options for Java, and returns its result even if it failed.</summary>
+    public static async Task<ToolRun> RunAsync(IEnumerable<string> javaOptions, string connectString, params string[] command)
     {
         await Java.RequireAsync();
-        var run = await Tool.RunAsync(
+        return await Tool.RunAsync(
             "java",
             [
-                .. Java.Arguments(isFullSpeed: false, "error"),
+                .. Java.Arguments(isFullSpeed: false, "error"), .. javaOptions,
                 "org.apache.zookeeper.ZooKeeperMain", "-waitforconnection", "-timeout", "60000", "-server", connectString, .. command,
             ]);
-        return run.Succeeded();
     }
 }
