@@ -50,6 +50,8 @@ public sealed class BookKeeperClient : IAsyncDisposable
 
     internal ClientConditions Conditions => _services.Conditions;
 
+    internal BookieSelection Selection => (BookieSelection)_services.Selection;
+
     internal CopyAuditor Copies { get; }
 
     /// <summary>The services for a new operation, which a closed client refuses.</summary>

@@ -19,10 +19,15 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
 
     private static readonly TimeSpan s_longestPause = TimeSpan.FromHours(1);
 
-    private readonly IEnsemblePlacement _policy = options.Placement ?? new SpreadPlacement(options.NewRandom());
     private readonly ILogger _log = options.Logging.CreateSafeLogger<BookieSelection>();
     private readonly ConcurrentDictionary<BookieId, Failures> _avoided = new();
     private readonly ConditionLog<BookieId> _failing = new(options.Time);
+
+    /// <summary>The tool sets it once it has read the book's policy, before it writes.</summary>
+    public IEnsemblePlacement Policy { get; set; } = options.Placement ?? new SpreadPlacement(options.NewRandom());
+
+    public RackQuorum? NewRackQuorum(QuorumSizes sizes) =>
+        Policy is RackAwarePlacement { AcksSpanRacks: true } racks ? new(Math.Min(racks.MinRacks, sizes.Write), racks.FindRack) : null;
 
     public ImmutableArray<BookieId> ChooseEnsemble(QuorumSizes sizes)
     {
@@ -80,7 +85,7 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     /// <returns>Null when the policy finds not enough.</returns>
     private ImmutableArray<BookieId>? Ask(PlacementRequest request)
     {
-        var chosen = Call(() => _policy.ChooseEnsemble(request)) ?? throw Bad("returned null for an ensemble");
+        var chosen = Call(() => Policy.ChooseEnsemble(request)) ?? throw Bad("returned null for an ensemble");
         var strangers = chosen.Except(request.Candidates).ToList();
         if (strangers.Count > 0)
             throw Bad($"chose {Names(strangers)}, which is not among the candidates {Names(request.Candidates)}");
@@ -94,7 +99,7 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     /// <returns>Null when the policy finds none.</returns>
     private BookieId? AskOne(PlacementRequest request, int position)
     {
-        if (Call(() => (BookieId?[])[_policy.ChooseReplacement(request, position)])[0] is not { } chosen)
+        if (Call(() => (BookieId?[])[Policy.ChooseReplacement(request, position)])[0] is not { } chosen)
             return null;
         return request.Candidates.Contains(chosen) ? chosen
             : throw Bad($"chose {chosen}, which is not among the candidates {Names(request.Candidates)}");
@@ -136,7 +141,7 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
         var count = good.Count + avoided.Count;
         var problem = count < sizes.Ensemble
             ? $"an ensemble of {sizes.Ensemble} is needed, but {count} bookies are writable"
-            : $"{_policy.GetType().Name} found no ensemble of {sizes.Ensemble} with a write quorum of {sizes.Write} among the {count} " +
+            : $"{Policy.GetType().Name} found no ensemble of {sizes.Ensemble} with a write quorum of {sizes.Write} among the {count} " +
                 "writable bookies";
         return new BookKeeperException(
             BookKeeperError.NotEnoughBookies,
@@ -145,7 +150,7 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     }
 
     private BookKeeperException Bad(string problem, Exception? inner = null) =>
-        new(BookKeeperError.IncorrectParameter, $"the placement policy {_policy.GetType().Name} {problem}", inner: inner);
+        new(BookKeeperError.IncorrectParameter, $"the placement policy {Policy.GetType().Name} {problem}", inner: inner);
 
     private static string Names(IEnumerable<BookieId> bookies) => string.Join(", ", bookies) is { Length: > 0 } names ? names : "none";
 

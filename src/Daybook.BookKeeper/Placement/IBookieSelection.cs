@@ -16,6 +16,9 @@ internal interface IBookieSelection
     /// <returns>Null when there is none.</returns>
     BookieId? ChooseReplacement(QuorumSizes sizes, ImmutableArray<BookieId> ensemble, int position);
 
+    /// <summary>The racks that must acknowledge each entry of a ledger; null if the ack quorum is enough.</summary>
+    RackQuorum? NewRackQuorum(QuorumSizes sizes) => null;
+
     /// <summary>A bookie failed a write: it is not chosen for a while, unless nobody else is left;
     /// for twice as long when it had failed shortly before.</summary>
     void Avoid(BookieId bookie);

@@ -31,6 +31,15 @@ public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsembl
     /// </summary>
     public bool Strict { get; init; }
 
+    /// <summary>
+    /// Whether an entry is acknowledged only when bookies in <see cref="MinRacks"/> racks have it, in addition to the ack quorum. Appends
+    /// fail while too few racks are available. It implies <see cref="Strict"/>, and corresponds to the Java client's
+    /// <c>enforceMinNumFaultDomainsForWrite</c>. Default false: all acknowledged copies may be in one rack.
+    /// </summary>
+    public bool AcksSpanRacks { get; init; }
+
+    private bool IsEnforced => Strict || AcksSpanRacks;
+
     /// <inheritdoc/>
     public IReadOnlyList<BookieId> ChooseEnsemble(PlacementRequest request)
     {
@@ -40,7 +49,7 @@ public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsembl
         {
             if (search.Find(racks) is { } ensemble)
                 return ensemble;
-            if (Strict)
+            if (IsEnforced)
                 break;
         }
         return [];
@@ -57,10 +66,24 @@ public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsembl
             .Select(bookie => (Bookie: bookie, Rack: _rackOf(bookie)))
             .Select(candidate =>
                 (candidate.Bookie, candidate.Rack, Lacking: Lacking(racks, position, candidate.Rack, request.WriteQuorum, needed)))
-            .Where(candidate => candidate.Lacking == 0 || !Strict)
+            .Where(candidate => candidate.Lacking == 0 || !IsEnforced)
             .OrderBy(candidate => candidate.Lacking).ThenBy(candidate => candidate.Rack == old ? 0 : 1)
+            .ThenBy(candidate => Lacking(racks, position, candidate.Rack, request.WriteQuorum, request.WriteQuorum))
             .ToList();
         return best.Count > 0 ? best[0].Bookie : null;
+    }
+
+    /// <summary>A bookie's rack; null if the application's function does not know it, as may happen for a removed bookie.</summary>
+    internal string? FindRack(BookieId bookie)
+    {
+        try
+        {
+            return _rackOf(bookie);
+        }
+        catch (Exception)
+        {
+            return null; // placement reports the exception if the bookie is ever a candidate
+        }
     }
 
     /// <summary>How many racks the write sets of a position lack, taken together, with a rack at that position.</summary>

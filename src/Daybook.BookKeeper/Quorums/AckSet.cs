@@ -25,5 +25,20 @@ internal struct AckSet(WriteSet copies, int ackQuorum)
     /// <summary>True when a position of the write set has not acknowledged the entry; false for positions outside it.</summary>
     public readonly bool Lacks(int position) => (Bit(position) & ~_acknowledged) != 0;
 
+    /// <summary>True when the bookie at a position has acknowledged the entry.</summary>
+    public readonly bool Has(int position) => (Bit(position) & _acknowledged) != 0;
+
+    /// <summary>The set as it will be if every position acknowledges that still can.</summary>
+    public readonly AckSet AtBest<TState>(TState state, Func<TState, int, bool> canAnswer)
+    {
+        var best = this;
+        for (var copy = 0; copy < copies.Count; copy++)
+        {
+            if (canAnswer(state, copies[copy]))
+                best.Acknowledge(copies[copy]);
+        }
+        return best;
+    }
+
     private readonly ulong Bit(int position) => copies.CopyAt(position) is >= 0 and var copy ? 1UL << copy : 0;
 }

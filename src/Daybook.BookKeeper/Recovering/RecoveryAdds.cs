@@ -21,6 +21,7 @@ internal sealed class RecoveryAdds(
     private readonly Queue<Pending> _pending = new();
     private readonly HashSet<BookieId> _failed = [];
     private readonly EntryId _acknowledged = lac;
+    private readonly RackQuorum? _racks = selection.NewRackQuorum(metadata.Sizes)?.Follow(metadata.Current.Bookies);
 
     /// <summary>With the replacements made so far.</summary>
     public LedgerMetadata Metadata { get; private set; } = metadata;
@@ -63,9 +64,13 @@ internal sealed class RecoveryAdds(
             Failure = BookieErrors.Of(answer.Status, isWrite: true, Metadata.Ledger, answer.Entry, answer.Bookie);
         else
             Replace(pending, answer);
-        while (_pending.TryPeek(out var first) && first.Acks.IsComplete)
+        while (_pending.TryPeek(out var first) && IsDurable(first.Acks))
             Complete = _pending.Dequeue().Entry;
     }
+
+    /// <summary>A ledger from before the rack policy may span fewer racks than it requires, and must still be recoverable.</summary>
+    private bool IsDurable(in AckSet acks) => acks.IsComplete
+        && (_racks is null || _racks.IsReached(acks) || _racks.Count(acks) == _racks.Count(acks.AtBest(0, static (_, _) => true)));
 
     private void Replace(Pending pending, AddAnswered answer)
     {
@@ -78,21 +83,29 @@ internal sealed class RecoveryAdds(
             return;
         }
         Metadata = Metadata.ChangeEnsemble(Complete.Next, bookies.SetItem(answer.Position, replacement));
+        _racks?.Follow(Metadata.Current.Bookies);
         foreach (var again in _pending)
         {
             if (again.Replace(answer.Position))
                 SendTo(again, answer.Position);
         }
+        if (_pending.Any(each => !IsDurable(each.AtBest)))
+            Fail(answer);
     }
 
     private void GoOnWithout(Pending pending, AddAnswered answer)
     {
-        if (pending.Fail(answer.Position) <= Metadata.Sizes.Write - Metadata.Sizes.Ack)
-            return;
-        const string Problem = "too few bookies stored a recovered entry, and no replacement bookie is available; the ledger stays in " +
-            "recovery";
+        pending.Fail(answer.Position);
+        if (!IsDurable(pending.AtBest))
+            Fail(answer);
+    }
+
+    private void Fail(AddAnswered answer)
+    {
+        var problem = $"too few bookies{(_racks is null ? "" : " or racks")} stored a recovered entry, and no replacement bookie is " +
+            "available; the ledger stays in recovery";
         var error = BookieErrors.Of(answer.Status, isWrite: true, Metadata.Ledger, answer.Entry, answer.Bookie);
-        Failure = new BookKeeperException(BookKeeperError.NotEnoughBookies, Problem, Metadata.Ledger, answer.Entry, answer.Bookie, error);
+        Failure = new BookKeeperException(BookKeeperError.NotEnoughBookies, problem, Metadata.Ledger, answer.Entry, answer.Bookie, error);
     }
 
     private Pending? Find(EntryId entry) => _pending.FirstOrDefault(pending => pending.Entry == entry);
@@ -112,13 +125,10 @@ internal sealed class RecoveryAdds(
 
         public WriteSet Copies { get; } = sizes.WriteSetOf(entry);
 
+        public AckSet AtBest => Acks.AtBest(_failed, static (failed, position) => !failed.Contains(position));
+
         /// <summary>A bookie failed and nobody replaces it.</summary>
-        /// <returns>How many have.</returns>
-        public int Fail(int position)
-        {
-            _failed.Add(position);
-            return _failed.Count;
-        }
+        public void Fail(int position) => _failed.Add(position);
 
         public bool Replace(int position)
         {

@@ -21,8 +21,8 @@ public sealed partial class BookKeeperLedgerStore
     private const string BookName = "book";
 
     private readonly BookKeeperClient _client;
-    private readonly BookKeeperStoreOptions _options;
     private readonly ReadOnlyMemory<byte> _name;
+    private BookKeeperStoreOptions _options;
 
     internal BookKeeperLedgerStore(BookKeeperClient client, BookKeeperStoreOptions options)
     {
@@ -138,7 +138,8 @@ public sealed partial class BookKeeperLedgerStore
     private async ValueTask<ILedgerWriter> CreateAsync(LedgerId? ledger, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
     {
         LedgerErrors.CheckMetadata(metadata);
-        var smallest = _options.AllowSmallerEnsembles ? _options.AckQuorum : _options.Ensemble;
+        if (_isRecordUnreadable)
+            throw LedgerReplication.Unreadable();
         string? shortage = null;
         for (var ensemble = _options.Ensemble; ; ensemble--)
         {
@@ -151,7 +152,7 @@ public sealed partial class BookKeeperLedgerStore
                     _client.Conditions.CreatedSmaller(writer.Id, ensemble, _options.Ensemble, shortage);
                 return writer;
             }
-            catch (BookKeeperException e) when (e.Error == BookKeeperError.NotEnoughBookies && ensemble > smallest)
+            catch (BookKeeperException e) when (e.Error == BookKeeperError.NotEnoughBookies && ensemble > SmallestEnsemble)
             {
                 shortage = e.Message;
             }

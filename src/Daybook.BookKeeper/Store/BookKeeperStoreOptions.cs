@@ -41,6 +41,9 @@ public sealed record BookKeeperStoreOptions
     /// </summary>
     public string Book { get; init; } = "daybook";
 
+    /// <inheritdoc cref="Ledgers.IReplicationSettings.FollowsRecord"/>
+    internal bool FollowsRecord { get; init; }
+
     internal QuorumSizes Sizes => new(Ensemble, WriteQuorum, AckQuorum);
 
     internal void Validate()

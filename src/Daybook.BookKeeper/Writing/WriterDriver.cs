@@ -35,7 +35,8 @@ internal sealed class WriterDriver : IAddAnswers, IWriterEffects, IDisposable
         _errands = new WriterErrands(services, created.Value, credentials, this);
         _timers = new WriterTimers(services, this);
         _watch = new WriterWatch(services, this);
-        _machine = new WriterMachine(created, credentials, new WriterWindow(options.MaxPendingAdds, options.MaxPendingAddBytes), this);
+        _machine = new WriterMachine(created, credentials, new WriterWindow(options.MaxPendingAdds, options.MaxPendingAddBytes), this,
+            services.Selection.NewRackQuorum(created.Value.Sizes));
     }
 
     public LedgerId Ledger { get; }

@@ -16,6 +16,9 @@ internal sealed partial class WriterMachine
     /// <summary>True while bookies have failed that nobody replaces; then <see cref="LookAgain"/> is due from time to time.</summary>
     public bool LacksBookies => _state == WriterState.Writing && _ensemble.HasFailed;
 
+    /// <summary>Racks can be too few without a failure, if the application's map has changed since the bookies were chosen.</summary>
+    private bool MayLackQuorum => _ensemble.HasFailed || _racks is not null;
+
     /// <summary>Time has passed: perhaps there are replacements now, or failed bookies are back.</summary>
     public void LookAgain()
     {
@@ -92,6 +95,7 @@ internal sealed partial class WriterMachine
     {
         _metadata = now;
         var bookies = now.Value.Current.Bookies;
+        _racks?.Follow(bookies);
         for (var position = 0; position < bookies.Length; position++)
         {
             if (_ensemble[position] == bookies[position])
@@ -108,7 +112,7 @@ internal sealed partial class WriterMachine
         _change = ChangeState.None;
         TakeObserved();
         BeginChange();
-        if (_state == WriterState.Writing && _change == ChangeState.None && _ensemble.HasFailed)
+        if (_state == WriterState.Writing && _change == ChangeState.None && MayLackQuorum)
             GoOnWithout();
         Advance();
         CloseIfDrained();
@@ -162,20 +166,15 @@ internal sealed partial class WriterMachine
         _effects.Read();
     }
 
-    private bool CanReachQuorum(EntryId entry)
-    {
-        var copies = _sizes.WriteSetOf(entry);
-        var possible = 0;
-        for (var copy = 0; copy < copies.Count; copy++)
-            possible += _ensemble.CanAnswer(copies[copy]) || !_adds[entry].Acks.Lacks(copies[copy]) ? 1 : 0;
-        return possible >= _sizes.Ack;
-    }
+    private bool CanReachQuorum(EntryId entry) =>
+        IsDurable(_adds[entry].Acks.AtBest(_ensemble, static (ensemble, position) => ensemble.CanAnswer(position)));
 
     private BookKeeperException NotEnough(EntryId entry)
     {
         var failed = string.Join(", ", _ensemble.Failed.Select(position => _ensemble[position]));
+        var racks = _racks is null ? "" : $" or {_racks.Needed} racks";
         return new BookKeeperException(BookKeeperError.NotEnoughBookies,
-            $"fewer than {_sizes.Ack} bookies of its write set are left, and no bookie can replace " +
+            $"fewer than {_sizes.Ack} bookies{racks} of its write set are left, and no bookie can replace " +
             $"{failed}", _ledger, entry, inner: _lastFailure);
     }
 }

@@ -18,6 +18,7 @@ internal sealed partial class WriterMachine
     private readonly IWriterEffects _effects;
     private readonly WriterEnsemble _ensemble;
     private readonly PendingAdds _adds;
+    private readonly RackQuorum? _racks;
     private VersionedMetadata _metadata;
     private WriterState _state = WriterState.Writing;
     private EntryId _unsent = EntryId.None.Next;
@@ -28,11 +29,14 @@ internal sealed partial class WriterMachine
     /// <param name="credentials">What it was created with.</param>
     /// <param name="window">How much is under way at most.</param>
     /// <param name="effects">Carries out what follows.</param>
-    public WriterMachine(VersionedMetadata metadata, LedgerCredentials credentials, WriterWindow window, IWriterEffects effects)
+    /// <param name="racks">The racks that must have an entry; null if the ack quorum is enough.</param>
+    public WriterMachine(
+        VersionedMetadata metadata, LedgerCredentials credentials, WriterWindow window, IWriterEffects effects, RackQuorum? racks = null)
     {
         (_metadata, _credentials, _window, _effects) = (metadata, credentials, window, effects);
         (_ledger, _sizes) = (metadata.Value.Ledger, metadata.Value.Sizes);
         _ensemble = new WriterEnsemble(metadata.Value.Current.Bookies);
+        _racks = racks?.Follow(metadata.Value.Current.Bookies);
         _adds = new PendingAdds(EntryHeader.Size + credentials.Digest.Size);
     }
 
@@ -98,7 +102,7 @@ internal sealed partial class WriterMachine
     {
         var before = LastAddConfirmed;
         while (_state == WriterState.Writing && _change != ChangeState.Writing && _adds.First < _unsent
-            && _adds[_adds.First].Acks.IsComplete)
+            && IsDurable(_adds[_adds.First].Acks))
         {
             ref var add = ref _adds[_adds.First];
             Length = add.Length;
@@ -112,6 +116,8 @@ internal sealed partial class WriterMachine
         SendWaiting();
         CloseIfDrained();
     }
+
+    private bool IsDurable(in AckSet acks) => acks.IsComplete && (_racks is null || _racks.IsReached(acks));
 
     private void SendWaiting()
     {
@@ -139,7 +145,7 @@ internal sealed partial class WriterMachine
             if (_ensemble.TakesNext(copies[copy]))
                 Send(copies[copy], entry);
         }
-        if (_ensemble.HasFailed && _change == ChangeState.None && !CanReachQuorum(entry))
+        if (MayLackQuorum && _change == ChangeState.None && !CanReachQuorum(entry))
             LackQuorum(entry);
     }
 

@@ -5,6 +5,7 @@ using Daybook.Cli.Copies;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
+using Daybook.Coordination;
 using Daybook.Scheduling;
 using Daybook.Tiering;
 using Daybook.Tiering.Backups;
@@ -69,6 +70,8 @@ internal static class BackupCommands
             Description = "Keep reactions, outlets and timers off until 'daybook side-effects on'. Raises level 0.2.0 to 0.3.0.",
         };
         var command = new Command("restore", "Create a new book from a backup.") { from, to, name, at, clone, off };
+        var quorums = new QuorumOptions();
+        quorums.AddTo(command);
         cluster.AddTo(command);
         command.SetAction(async (words, token) =>
         {
@@ -80,10 +83,13 @@ internal static class BackupCommands
             if (TimeOption.WarningFor(words.GetValue(at)) is { } warning)
                 await words.InvocationConfiguration.Error.WriteLineAsync(warning).ConfigureAwait(false);
             var (under, raised) = (UnderPlace.Existing(words.GetRequiredValue(from)), "");
+            address = await quorums.ApplyAsync(words, address, stop => ReplicationOfAsync(under, options, stop), token)
+                .ConfigureAwait(false);
             var end = await ProgressBar.RunAsync(words, "entries", () => ToRestoreAsync(under, options.Backup, token), meter =>
                 BackupRestore.IntoAsync(address.Choose(), under, options,
                     ledgers => new MeteredLedgers(ledgers, meter), token, level => raised = LevelNotice.Of(level)).AsTask())
                 .ConfigureAwait(false);
+            await quorums.RecordAsync(words, address, token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync($"Restored a book into '{place}'. It ends at position {end}.{raised}")
                 .ConfigureAwait(false);
         });
@@ -187,6 +193,13 @@ internal static class BackupCommands
         (await new BackupObjects(under).ReadAllAsync(cancellationToken).ConfigureAwait(false)).LastOrDefault(backup =>
             name is null || backup.Name == name)
             .Manifest?.Copies().Sum(copy => copy.Copy.Entries) ?? 0;
+
+    private static async ValueTask<CoordinationRecord?> ReplicationOfAsync(
+        IUnderStore under, RestoreOptions options, CancellationToken cancellationToken)
+    {
+        var (_, backup) = await BackupChoice.FindAsync(new BackupObjects(under), options, cancellationToken).ConfigureAwait(false);
+        return backup.Replication();
+    }
 
     /// <summary>Reads the value of <c>--at</c>.</summary>
     internal static RestoreOptions At(string? text)

@@ -16,6 +16,8 @@ internal static class PromoteCommand
             Description = $"The target: {PostgresAddress.Form} or zookeeper://HOST:PORT,…/ROOT." };
         var command = new Command("promote",
             "Move a book from a closed folder or from PostgreSQL to a larger store. It keeps its id and positions.") { to };
+        var quorums = new QuorumOptions();
+        quorums.AddTo(command);
         from.AddTo(command);
         command.SetAction(async (words, token) =>
         {
@@ -25,6 +27,7 @@ internal static class PromoteCommand
                     $"The target must be PostgreSQL or BookKeeper. Use --to {PostgresAddress.Form} or --to zookeeper://HOST:PORT.");
             await using var book = await from.OpenAsync(words, token).ConfigureAwait(false);
             await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false); // empty stores would be given an id, and be moved
+            target = await quorums.ApplyAsync(words, target, book.Stored.ReadReplicationAsync, token).ConfigureAwait(false);
             var reactions = await SinkProgress.ReadAsync(words, book, source, token).ConfigureAwait(false);
             var stored = book.Stored.Adopting(reactions, TimeProvider.System);
             var (keys, advice) = (source.OpenKeys()?.Store, await KeysAdvice.AfterMoveAsync(source, target, token).ConfigureAwait(false));
@@ -34,6 +37,7 @@ internal static class PromoteCommand
                     stored with { Ledgers = new MeteredLedgers(book.Ledgers, meter) }, keys, target.Choose(), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
+            await quorums.RecordAsync(words, target, token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output
                 .WriteLineAsync($"The book has moved. Open it with {target.Method} from now on.{advice}").ConfigureAwait(false);
         });

@@ -31,6 +31,8 @@ internal static class RepartitionCommand
         {
             to, partitions, placement, unmatched, database.Connection, database.Schema,
         };
+        var quorums = new QuorumOptions();
+        quorums.AddTo(command);
         from.AddTo(command);
         command.Validators.Add(result =>
         {
@@ -44,6 +46,7 @@ internal static class RepartitionCommand
             await using var book = await from.OpenAsync(words, token).ConfigureAwait(false);
             var layout = await BookLayout.ReadAsync(book.Coordinator, token).ConfigureAwait(false) ?? throw StoredBook.Missing();
             var (count, rule) = (words.GetValue(partitions) ?? layout.Partitions, words.GetValue(placement) ?? layout.Placement);
+            address = await quorums.ApplyAsync(words, address, book.Stored.ReadReplicationAsync, token).ConfigureAwait(false);
             var readModels = database.Find(words);
             var inFolder = readModels is null
                 ? await SinkProgress.ReadAsync(words, book, source, token).ConfigureAwait(false)
@@ -58,6 +61,7 @@ internal static class RepartitionCommand
                     ProgressBar.IsShown(words) ? null : new Tenths(output), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
+            await quorums.RecordAsync(words, address, token).ConfigureAwait(false);
             var withRule = rule.IsSpread ? "" : $" and UsePlacement(PlacementRule.Parse(\"{rule}\"))";
             await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
                 $"The book has moved to '{Passwords.Hide(place)}'. Open it there with Partitions set to {count}{withRule}.{advice}"))

@@ -1,4 +1,6 @@
 using Daybook.BookKeeper;
+using Daybook.BookKeeper.Store;
+using Daybook.Coordination;
 using Daybook.Embedded;
 using Daybook.Postgres;
 using Daybook.Subjects;
@@ -57,7 +59,24 @@ internal abstract record BookAddress
     /// <param name="Root">Its node in ZooKeeper.</param>
     public sealed record OnCluster(BookKeeperOptions Client, string Root) : Stored("UseBookKeeper")
     {
-        public override DaybookBuilder Choose() => new DaybookBuilder().UseBookKeeper(Client, Root);
+        /// <summary>The quorums of new ledgers. By default, the quorums and placement are those that the book there records.</summary>
+        public BookKeeperStoreOptions Store { get; init; } = new() { Book = Root, FollowsRecord = true };
+
+        public override DaybookBuilder Choose() => new DaybookBuilder().UseBookKeeper(Client, Store, Root);
+
+        /// <summary>The same place, written with other quorums and racks.</summary>
+        public OnCluster With(LedgerReplication replication) => this with
+        {
+            Client = Client with { Placement = replication.NewPlacement() },
+            Store = replication.ApplyTo(Store) with { FollowsRecord = false },
+        };
+
+        /// <summary>The book's record of its quorums and racks; null if there is none.</summary>
+        public async ValueTask<CoordinationRecord?> ReadReplicationAsync(CancellationToken cancellationToken)
+        {
+            await using var stores = await Choose().Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
+            return await stores.ReadReplicationAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>A book that a running process shows.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Daybook.BookKeeper;
+using Daybook.BookKeeper.Store;
 using Daybook.Cli.Books;
 using Daybook.Core.Operations;
 using Daybook.ZooKeeper;
@@ -10,9 +11,6 @@ namespace Daybook.Cli.Diagnosis;
 /// Books that run are not disturbed.</summary>
 internal static class ClusterDoctor
 {
-    /// <summary>As many bookies as <c>UseBookKeeper</c> asks for if nothing else is chosen.</summary>
-    private const int Ensemble = 3;
-
     /// <summary>Times of events come from the clocks of the owners. More than this confuses people who read them.</summary>
     private static readonly TimeSpan s_tolerated = TimeSpan.FromSeconds(1);
 
@@ -20,7 +18,7 @@ internal static class ClusterDoctor
     {
         if (!await checkup.RunAsync("ZooKeeper", () => ClockAsync(cluster.Client.ZooKeeper, cancellationToken)).ConfigureAwait(false))
             return;
-        await checkup.RunAsync("bookies", () => BookiesAsync(cluster.Client, cancellationToken)).ConfigureAwait(false);
+        await checkup.RunAsync("bookies", () => BookiesAsync(cluster, cancellationToken)).ConfigureAwait(false);
         var opens = await checkup.RehearseAsync(cluster, cancellationToken).ConfigureAwait(false);
         await checkup.RunAsync("copies", () => CopiesAsync(cluster, cancellationToken)).ConfigureAwait(false);
         if (!opens)
@@ -52,14 +50,17 @@ internal static class ClusterDoctor
                 $"the server's. Synchronize both with NTP."));
     }
 
-    private static async Task<string> BookiesAsync(BookKeeperOptions servers, CancellationToken cancellationToken)
+    private static async Task<string> BookiesAsync(BookAddress.OnCluster cluster, CancellationToken cancellationToken)
     {
-        await using var client = await BookKeeperClient.ConnectAsync(servers, cancellationToken).ConfigureAwait(false);
+        await using var client = await BookKeeperClient.ConnectAsync(cluster.Client, cancellationToken).ConfigureAwait(false);
         var (writable, all) = (client.Bookies.Count(bookie => !bookie.IsReadOnly), client.Bookies.Count);
-        return writable >= Ensemble
+        var recorded = await cluster.ReadReplicationAsync(cancellationToken).ConfigureAwait(false) is { } record
+            ? LedgerReplication.TryParse(record.Value.Span) ?? throw LedgerReplication.Unreadable()
+            : LedgerReplication.Default;
+        return writable >= recorded.Ensemble
             ? $"{writable} take writes"
             : throw new DaybookException(ErrorCode.InvalidArgument,
-                $"{writable} of {all} take writes; a book needs {Ensemble} unless UseBookKeeper is given a smaller ensemble. "
+                $"{writable} of {all} take writes; a book needs {recorded.Ensemble} unless UseBookKeeper is given a smaller ensemble. "
                 + "Start more, or free disk space where they are read-only.");
     }
 }

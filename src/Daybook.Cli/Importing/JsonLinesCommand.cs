@@ -42,6 +42,7 @@ internal sealed class JsonLinesCommand
         Description = "Import transactions of which the file has only some events. Readers will take them for whole ones.",
     };
     private readonly KeysFile _keys = new("The keys of personal data from 'daybook export'. They go into the book's default key store.");
+    private readonly QuorumOptions _quorums = new();
     private readonly ClusterOptions _cluster = new();
 
     public static Command Create()
@@ -52,6 +53,7 @@ internal sealed class JsonLinesCommand
             import._from, import._to, import._partitions, import._placement, import._unmatched, import._partial,
         };
         import._keys.AddTo(command);
+        import._quorums.AddTo(command);
         import._cluster.AddTo(command);
         command.SetAction(import.RunAsync);
         return command;
@@ -74,7 +76,9 @@ internal sealed class JsonLinesCommand
                 file.Read(null, cancellationToken).Select(line => line.Event.Stream).ToAsyncEnumerable()).ConfigureAwait(false);
         var layout = existing ?? new BookLayout(
             words.GetValue(_partitions) ?? contents.Layout.Partitions, words.GetValue(_placement) ?? contents.Layout.Placement);
+        address = await _quorums.ApplyAsync(words, address, read: null, cancellationToken).ConfigureAwait(false);
         await using var book = await OpenAsync(address, layout, contents, cancellationToken).ConfigureAwait(false);
+        await _quorums.RecordAsync(words, address, cancellationToken).ConfigureAwait(false);
         var hasReactions = await book.HasReactionsAsync(cancellationToken).ConfigureAwait(false);
         using var import = new JsonLinesImport(file, contents, book, layout) { AsHistory = hasReactions && contents.HasOnlyTenants };
         if (existing is not null)

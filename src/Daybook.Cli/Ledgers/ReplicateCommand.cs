@@ -21,11 +21,14 @@ internal static class ReplicateCommand
             Description = "Close open ledgers that cannot be completed otherwise. Their partitions continue in new ledgers.",
         };
         var command = new Command("replicate", "Restore missing copies of entries. Exits with 1 if any remain.") { bookie, recover };
+        var racks = new QuorumOptions();
+        racks.AddRacksTo(command);
         place.AddTo(command);
         command.SetAction(async (words, token) =>
         {
-            await using var client = await BookKeeperClient.ConnectAsync(LedgerCommands.ClusterOf(place, words).Client, token)
-                .ConfigureAwait(false);
+            var cluster = LedgerCommands.ClusterOf(place, words);
+            var replication = racks.Choose(words, await cluster.ReadReplicationAsync(token).ConfigureAwait(false));
+            await using var client = await BookKeeperClient.ConnectAsync(cluster.With(replication).Client, token).ConfigureAwait(false);
             var options = new ReplicationOptions { RecoverOpenLedgers = words.GetValue(recover) };
             BookieId? named = words.GetValue(bookie) is { } name ? new BookieId(name) : null;
             var (lines, isComplete) = named is { } lost && !client.Bookies.Any(each => each.Id == lost)

@@ -11,6 +11,10 @@ internal sealed class ListedBookies(params string[] bookies) : IBookieSelection
 
     public List<BookieId> Avoided { get; } = [];
 
+    public RackQuorum? Racks { get; set; }
+
+    public RackQuorum? NewRackQuorum(QuorumSizes sizes) => Racks;
+
     public ImmutableArray<BookieId> ChooseEnsemble(QuorumSizes sizes) => Candidates.Count >= sizes.Ensemble
         ? [.. Candidates.Take(sizes.Ensemble)]
         : throw new BookKeeperException(BookKeeperError.NotEnoughBookies, $"{Candidates.Count} bookies are not {sizes.Ensemble}");

@@ -12,7 +12,7 @@ internal sealed class SteppedWriter : IWriterEffects
     private readonly List<string> _effects = [];
     private readonly Dictionary<(string Bookie, long Entry), int> _tags = [];
 
-    public SteppedWriter(int write = 3, int ack = 2, int windowBytes = 1000)
+    public SteppedWriter(int write = 3, int ack = 2, int windowBytes = 1000, RackQuorum? racks = null)
     {
         Created = new LedgerMetadata
         {
@@ -21,7 +21,8 @@ internal sealed class SteppedWriter : IWriterEffects
             Segments = [new EnsembleSegment(new EntryId(0), Named("b0 b1 b2"))],
         };
         Proposed = new VersionedMetadata(Created, 0);
-        Machine = new WriterMachine(Proposed, new LedgerCredentials(DigestType.Crc32C, default), new WriterWindow(100, windowBytes), this);
+        Machine = new WriterMachine(
+            Proposed, new LedgerCredentials(DigestType.Crc32C, default), new WriterWindow(100, windowBytes), this, racks);
     }
 
     public WriterMachine Machine { get; }

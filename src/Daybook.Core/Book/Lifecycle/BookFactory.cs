@@ -62,6 +62,7 @@ internal static partial class BookFactory
             await storage.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+        ReplicationRecorder.Start(storage, plan.Jobs);
         if (storage.Ledgers is IHasCache tier)
             plan.Account.AddCache("memory-tier", tier.MostMemoryBytes, () => tier.MemoryBytes);
         plan.Models.Naming = storage.Naming;

@@ -96,6 +96,9 @@ internal sealed record BookImage
     public FormerPositions? Former() =>
         Where(key => key == BookKeys.Former).Select(record => FormerPositions.FromJson(record.Value.Span)).FirstOrDefault();
 
+    /// <inheritdoc cref="BookKeys.Replication"/>
+    public CoordinationRecord? Replication() => Where(key => key == BookKeys.Replication).FirstOrDefault();
+
     private bool IsValid() => this is { Ends.Count: > 0, CutLedgers: not null, Records: not null } && Ends.All(end => end >= 0)
         && NumbersBelow(BookKeys.Offloaded).All(number => number >= 0)
         && NumbersBelow(BookKeys.Journals).All(number => number >= 0 && number < Ends.Count)

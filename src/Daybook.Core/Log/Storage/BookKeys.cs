@@ -36,6 +36,9 @@ internal static class BookKeys
     /// <summary>The token of the last removal that was completed.</summary>
     public const string LastRemoval = "last-removal";
 
+    /// <summary>The quorums and rack policy of the ledgers. Every copy carries it.</summary>
+    public const string Replication = $"{Features}/replication";
+
     public const string KeysCheck = "checks/subject-keys";
     public const string UniqueCheck = "checks/unique-values";
     public const string MarksCheck = "checks/marks";

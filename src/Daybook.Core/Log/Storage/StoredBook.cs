@@ -79,6 +79,7 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
             var relocated = await RelocatedLedgers.OfBookAsync(store, records, cancellationToken).ConfigureAwait(false);
             return new StoredBook(relocated, records)
             {
+                Replication = await FollowReplicationAsync(store, records, cancellationToken).ConfigureAwait(false),
                 Replicas = store is IReplicatedLedgers ? (IReplicatedLedgers)relocated : null,
                 CanBeMirrored = store is ISharedLedgerIds { CanBeMirrored: true },
                 Parts = parts,
