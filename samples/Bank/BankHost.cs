@@ -4,11 +4,6 @@ using Bank.CommandLine;
 using Bank.Http;
 using Bank.Import;
 using Bank.ReadModels;
-using Daybook;
-using Daybook.BookKeeper;
-using Daybook.Embedded;
-using Daybook.Hosting;
-using Daybook.Postgres;
 
 namespace Bank;
 

@@ -5,10 +5,6 @@ using Bank.Cluster;
 using Bank.CommandLine;
 using Bank.Import;
 using Bank.ReadModels;
-using Daybook;
-using Daybook.Files;
-using Daybook.Projections;
-using Daybook.Terminals;
 
 namespace Bank;
 

@@ -1,7 +1,6 @@
 using Bank.CommandLine;
 using Bank.Http;
 using Bank.Import;
-using Daybook;
 
 namespace Bank;
 

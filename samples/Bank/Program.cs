@@ -1,5 +1,4 @@
 using Bank;
-using Daybook.Files;
 
 StandardStreams.UseUnicode();
 return await BankProgram.RunAsync(args, Console.Out, Console.Error, isTerminal: !Console.IsOutputRedirected);

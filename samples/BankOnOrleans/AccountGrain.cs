@@ -1,6 +1,5 @@
 using Bank.Accounts;
 using Bank.Amounts;
-using Daybook.Orleans;
 
 namespace BankOnOrleans;
 

@@ -1,11 +1,6 @@
 using System.Net;
 using Bank.Accounts;
 using BankOnOrleans;
-using Daybook.AspNetCore;
-using Daybook.BookKeeper;
-using Daybook.Dashboard;
-using Daybook.Hosting;
-using Daybook.Orleans;
 using Orleans.Configuration;
 
 // The bank on Orleans. A silo owns a share of the accounts; the front end owns none.

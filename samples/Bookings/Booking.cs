@@ -1,5 +1,3 @@
-using Daybook;
-
 namespace Bookings;
 
 [EventType("booking.held.v1")] public sealed record Held(string Customer, decimal Price);

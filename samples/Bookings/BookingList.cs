@@ -1,6 +1,3 @@
-using Daybook;
-using Daybook.Projections;
-
 namespace Bookings;
 
 public sealed record BookingRow(string Booking, string Customer, decimal Price, DateTimeOffset HeldAt, bool IsPaid);

@@ -1,6 +1,3 @@
-using Daybook;
-using Daybook.Projections;
-using Daybook.Reactions;
 using Microsoft.EntityFrameworkCore;
 
 namespace Bookings;

@@ -1,5 +1,3 @@
-using Daybook;
-using Daybook.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore;
 
 namespace Bookings;

@@ -1,8 +1,4 @@
 using System.Net.Mail;
-using Daybook;
-using Daybook.AspNetCore;
-using Daybook.EntityFrameworkCore;
-using Daybook.Projections;
 using Microsoft.EntityFrameworkCore;
 
 namespace Bookings;

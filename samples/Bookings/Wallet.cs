@@ -1,5 +1,3 @@
-using Daybook;
-
 namespace Bookings;
 
 [EventType("wallet.opened.v1")] public sealed record WalletOpened(decimal Credit);

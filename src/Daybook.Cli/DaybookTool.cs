@@ -20,6 +20,7 @@ using Daybook.Cli.Plugins;
 using Daybook.Cli.Projections;
 using Daybook.Cli.Redactions;
 using Daybook.Cli.Reports;
+using Daybook.Cli.Servers;
 using Daybook.Cli.Status;
 using Daybook.Cli.Streams;
 using Daybook.Cli.Tenants;
@@ -119,6 +120,7 @@ internal static class DaybookTool
             FolderCommands.Doctor(variable),
             FolderCommands.Repair(),
             BenchCommand.Create(),
+            ServersCommand.Create(),
             ImportCommand.Create(),
             ExportCommand.Create(variable),
             PluginCommands.Create(variable),

@@ -108,6 +108,8 @@ public sealed class ReferenceTests
             where package.Attribute("Version")?.Value != expected
             select $"{project}: {name} must have {expected}",
             "A new solution begins with the packages that Daybook is tested with.");
+        Assert.Contains($"\"{own}\"", Repository.Read($"{Repository.Templates}/daybook-silo/.config/dotnet-tools.json"),
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -15,6 +15,7 @@ public sealed partial class TextTests
     /// <summary>What wraps a banned member, or has threads of its own.</summary>
     private static readonly string[] Threads =
     [
+        "src/Daybook.Bookie/Local/ChildProcess.cs", // the kernel ends a child process with the thread that started it
         "src/Daybook.Abstractions/Scheduling/Promise.cs", "src/Daybook.Abstractions/Scheduling/Scheduler.cs",
         "src/Daybook.Embedded/Store/EmbeddedLedgerStore.cs", "src/Daybook.Embedded/Store/Log/LogQueue.cs",
         "src/Daybook.Testing/Simulation/SimulatedScheduler.cs", "src/Daybook.Testing/Simulation/SimulatedThread.cs",

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Bank.Amounts;
-using Daybook;
 
 namespace Bank.Accounts;
 

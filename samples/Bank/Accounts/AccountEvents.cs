@@ -1,6 +1,5 @@
 using Bank.Amounts;
 using Bank.Entries;
-using Daybook;
 
 namespace Bank.Accounts;
 

@@ -1,6 +1,5 @@
 using Bank.Amounts;
 using Bank.Input;
-using Daybook;
 
 namespace Bank.Accounts;
 

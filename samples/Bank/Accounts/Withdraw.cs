@@ -1,5 +1,4 @@
 using Bank.Amounts;
-using Daybook;
 
 namespace Bank.Accounts;
 

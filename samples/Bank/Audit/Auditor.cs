@@ -1,7 +1,5 @@
 using Bank.Accounts;
 using Bank.ReadModels;
-using Daybook;
-using Daybook.Projections;
 
 namespace Bank.Audit;
 

@@ -1,7 +1,6 @@
 using Bank.Accounts;
 using Bank.Entries;
 using Bank.ReadModels;
-using Daybook;
 
 namespace Bank.Audit;
 

@@ -1,7 +1,5 @@
 using System.Reflection;
 using Bank.Accounts;
-using Daybook;
-using Daybook.Core.Serialization;
 
 namespace Bank.Audit;
 

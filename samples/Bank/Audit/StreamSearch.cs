@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using Bank.Accounts;
 using Bank.Entries;
 using Bank.ReadModels;
-using Daybook;
 
 namespace Bank.Audit;
 

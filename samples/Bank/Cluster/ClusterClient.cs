@@ -1,11 +1,6 @@
 using Bank.Http;
 using Bank.Import;
 using Bank.ReadModels;
-using Daybook;
-using Daybook.Dashboard;
-using Daybook.Hosting;
-using Daybook.Orleans;
-using Daybook.Projections;
 using Orleans.Configuration;
 
 namespace Bank.Cluster;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Daybook;
 
 namespace Bank.Cluster;
 
@@ -96,12 +95,12 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
         }
     }
 
-    private static Signal? SignalOf(string verb) => verb switch
+    private static ChildSignal? SignalOf(string verb) => verb switch
     {
-        "kill" => Signal.Kill,
-        "freeze" => Signal.Stop,
-        "thaw" => Signal.Continue,
-        "stop" => Signal.Terminate,
+        "kill" => ChildSignal.Kill,
+        "freeze" => ChildSignal.Stop,
+        "thaw" => ChildSignal.Continue,
+        "stop" => ChildSignal.Terminate,
         _ => null,
     };
 }

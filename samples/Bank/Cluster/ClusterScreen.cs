@@ -1,5 +1,3 @@
-using Daybook.Terminals;
-
 namespace Bank.Cluster;
 
 /// <summary>

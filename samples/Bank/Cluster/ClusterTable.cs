@@ -1,5 +1,3 @@
-using Daybook;
-
 namespace Bank.Cluster;
 
 /// <summary>The silos with the partitions that each owns.</summary>

@@ -2,7 +2,6 @@ using Bank.Accounts;
 using Bank.Amounts;
 using Bank.Http;
 using Bank.Import;
-using Daybook;
 
 namespace Bank.Cluster;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Daybook;
 
 namespace Bank.Cluster;
 

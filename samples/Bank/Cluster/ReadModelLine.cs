@@ -1,6 +1,4 @@
 using Bank.ReadModels;
-using Daybook;
-using Daybook.Projections;
 
 namespace Bank.Cluster;
 

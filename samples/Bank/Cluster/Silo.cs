@@ -22,11 +22,11 @@ internal sealed class Silo(int number)
     public Task JoinedAsync(CancellationToken cancellationToken) => _process.UntilAsync(_joined.Task, cancellationToken);
 
     /// <summary>Sends a signal to the process.</summary>
-    public void Send(Signal signal)
+    public void Send(ChildSignal signal)
     {
         _process.Send(signal);
-        if (signal is Signal.Stop or Signal.Continue)
-            _isFrozen = signal == Signal.Stop;
+        if (signal is ChildSignal.Stop or ChildSignal.Continue)
+            _isFrozen = signal == ChildSignal.Stop;
     }
 
     /// <summary>The number of the silo, its process and its state.</summary>

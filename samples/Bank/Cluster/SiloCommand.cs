@@ -1,9 +1,4 @@
 using System.Net;
-using Daybook;
-using Daybook.BookKeeper;
-using Daybook.Hosting;
-using Daybook.Orleans;
-using Daybook.Postgres;
 using Orleans.Configuration;
 
 namespace Bank.Cluster;

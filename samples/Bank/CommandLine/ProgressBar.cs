@@ -1,6 +1,5 @@
 using System.Globalization;
 using Bank.Import;
-using Daybook.Terminals;
 
 namespace Bank.CommandLine;
 

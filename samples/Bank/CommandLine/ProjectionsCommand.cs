@@ -1,6 +1,4 @@
 using System.CommandLine;
-using Daybook.Postgres;
-using Daybook.Postgres.CommandLine;
 
 namespace Bank.CommandLine;
 

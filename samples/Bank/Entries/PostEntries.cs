@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Bank.Accounts;
-using Daybook;
 
 namespace Bank.Entries;
 

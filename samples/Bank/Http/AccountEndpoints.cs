@@ -2,9 +2,6 @@ using Bank.Accounts;
 using Bank.Amounts;
 using Bank.Input;
 using Bank.ReadModels;
-using Daybook;
-using Daybook.AspNetCore;
-using Daybook.Projections;
 
 namespace Bank.Http;
 

@@ -1,5 +1,4 @@
 using Bank.CommandLine;
-using Daybook.Dashboard;
 using Microsoft.AspNetCore.HostFiltering;
 using Microsoft.Extensions.FileProviders;
 

@@ -2,8 +2,6 @@ using Bank.Accounts;
 using Bank.Amounts;
 using Bank.Entries;
 using Bank.Input;
-using Daybook;
-using Daybook.AspNetCore;
 
 namespace Bank.Http;
 

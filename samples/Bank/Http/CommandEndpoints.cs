@@ -3,8 +3,6 @@ using System.Text.Json.Serialization;
 using Bank.Accounts;
 using Bank.Amounts;
 using Bank.Entries;
-using Daybook;
-using Daybook.AspNetCore;
 
 namespace Bank.Http;
 

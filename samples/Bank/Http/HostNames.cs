@@ -1,5 +1,4 @@
 using Bank.CommandLine;
-using Daybook.AspNetCore;
 using Microsoft.Extensions.Primitives;
 
 namespace Bank.Http;

@@ -1,6 +1,3 @@
-using Daybook;
-using Daybook.AspNetCore;
-using Daybook.Terminals;
 using Microsoft.AspNetCore.Diagnostics;
 
 namespace Bank.Http;

@@ -1,6 +1,4 @@
 using System.Globalization;
-using Daybook;
-using Daybook.AspNetCore;
 
 namespace Bank.Http;
 

@@ -1,8 +1,5 @@
 using Bank.Entries;
 using Bank.ReadModels;
-using Daybook;
-using Daybook.AspNetCore;
-using Daybook.Projections;
 
 namespace Bank.Http;
 

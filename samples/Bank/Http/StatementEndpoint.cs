@@ -3,8 +3,6 @@ using Bank.Accounts;
 using Bank.Amounts;
 using Bank.Audit;
 using Bank.ReadModels;
-using Daybook;
-using Daybook.AspNetCore;
 
 namespace Bank.Http;
 

@@ -1,5 +1,3 @@
-using Daybook;
-
 namespace Bank.Import;
 
 /// <summary>Sends commands until their outcome is known: a retry with the same id is safe and has no second effect.</summary>

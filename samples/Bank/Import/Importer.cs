@@ -1,5 +1,4 @@
 using Bank.Entries;
-using Daybook;
 
 namespace Bank.Import;
 

@@ -1,5 +1,3 @@
-using Daybook;
-
 namespace Bank.Import;
 
 /// <summary>The import of the shipped journal into a new book began.</summary>

@@ -1,6 +1,5 @@
 using Bank.Accounts;
 using Bank.Input;
-using Daybook;
 
 namespace Bank.Import;
 

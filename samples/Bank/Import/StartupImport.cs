@@ -1,8 +1,5 @@
 using Bank.CommandLine;
 using Bank.ReadModels;
-using Daybook;
-using Daybook.Projections;
-using Daybook.Terminals;
 
 namespace Bank.Import;
 

@@ -1,6 +1,5 @@
 using Bank.Accounts;
 using Bank.Amounts;
-using Daybook;
 
 namespace Bank.Input;
 

@@ -1,7 +1,6 @@
 using Bank.Accounts;
 using Bank.Amounts;
 using Bank.Audit;
-using Daybook.Projections;
 
 namespace Bank.ReadModels;
 

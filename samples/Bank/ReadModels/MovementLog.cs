@@ -1,7 +1,6 @@
 using System.Globalization;
 using Bank.Accounts;
 using Bank.Entries;
-using Daybook.Projections;
 
 namespace Bank.ReadModels;
 

@@ -1,6 +1,4 @@
 using Bank.Accounts;
-using Daybook;
-using Daybook.Projections;
 
 namespace Bank.ReadModels;
 

@@ -3,8 +3,6 @@ using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Bank.Accounts;
 using Bank.Entries;
-using Daybook;
-using Daybook.Projections;
 
 namespace Bank.ReadModels;
 

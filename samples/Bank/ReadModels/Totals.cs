@@ -1,5 +1,4 @@
 using Bank.Accounts;
-using Daybook.Projections;
 
 namespace Bank.ReadModels;
 

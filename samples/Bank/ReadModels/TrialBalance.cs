@@ -1,5 +1,4 @@
 using Bank.Audit;
-using Daybook.Projections;
 
 namespace Bank.ReadModels;
 

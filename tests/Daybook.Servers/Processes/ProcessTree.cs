@@ -35,7 +35,7 @@ public static class ProcessTree
     }
 
     /// <summary>Kills processes with SIGKILL and waits until they are gone.</summary>
-    internal static Task KillAsync(IEnumerable<int> ids) => Task.WhenAll(ids.Select(KillAsync));
+    public static Task KillAsync(IEnumerable<int> ids) => Task.WhenAll(ids.Select(KillAsync));
 
     private static string ChildrenOfThread(string thread)
     {

@@ -1,4 +1,3 @@
-using Daybook;
 using Xunit;
 
 namespace App._1;

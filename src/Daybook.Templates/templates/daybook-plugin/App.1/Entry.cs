@@ -1,5 +1,3 @@
-using Daybook.Plugins;
-
 namespace App._1;
 
 /// <summary>What the host calls when it loads the plugin.</summary>

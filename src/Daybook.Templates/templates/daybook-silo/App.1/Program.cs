@@ -1,22 +1,38 @@
+using System.Net;
 using App._1;
-using Daybook.AspNetCore;
-using Daybook.BookKeeper;
-using Daybook.Dashboard;
-using Daybook.Hosting;
-using Daybook.Orleans;
+using OpenTelemetry;
 using Orleans.Configuration;
 
-// Each process owns a share of the book and takes every request. Start several; on one machine, each with ports of its own:
-//   dotnet run --project App.1 -- --urls http://localhost:5001 --Silo:SiloPort 11112 --Silo:GatewayPort 30001
+// Each silo owns a share of the book and takes every request. README.md shows how to start several.
 var builder = WebApplication.CreateBuilder(args);
-var zooKeeper = builder.Configuration["ZooKeeper"] ?? "localhost:2181";
+var (zooKeeper, postgres) = (Required("ZooKeeper"), Required("ConnectionStrings:ReadModels"));
 builder.UseOrleans(silo => silo
     .UseDaybookClustering(zooKeeper)
     .Configure<ClusterOptions>(options => options.ClusterId = options.ServiceId = "App.1")
-    .Configure<EndpointOptions>(builder.Configuration.GetSection("Silo")));
-builder.AddDaybook(book => book.UseBookKeeper(zooKeeper).AddHandlersFrom<Item>().AddReaction<Notifications>().OnSilos()
+    .Configure<EndpointOptions>(options =>
+    {
+        options.SiloPort = builder.Configuration.GetValue("Silo:SiloPort", options.SiloPort);
+        options.GatewayPort = builder.Configuration.GetValue("Silo:GatewayPort", options.GatewayPort);
+        if (builder.Configuration["Silo:AdvertisedIPAddress"] is { Length: > 0 } address)
+            options.AdvertisedIPAddress = IPAddress.Parse(address);
+    }));
+builder.AddDaybook(book => book
+    // Each entry is written to three bookies, and a command is acknowledged when two have it on disk.
+    .UseBookKeeper(zooKeeper, ensemble: 3, writeQuorum: 3, ackQuorum: 2).OnSilos()
+    .UsePostgresProjections(postgres).UseSubjectKeys(new PostgresSubjectKeyStore(postgres))
+    // Choose Daybook:Partitions before the first start: at least as many as you will have silos.
+    .Configure(options => builder.Configuration.GetSection("Daybook").Bind(options))
+    .AddHandlersFrom<Item>().AddProjection<Levels, Level>().AddReaction<Notifications>()
     // A reaction or projection that parks on an unknown error is tried again after 1, 4, 16, 64 and 256 minutes.
     .ConfigureProjections(options => options with { RetriesAfterParking = 5 }));
+
+// Sends metrics, traces and logs to your OpenTelemetry collector.
+if (!string.IsNullOrEmpty(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]))
+{
+    builder.Services.AddOpenTelemetry().UseOtlpExporter()
+        .WithMetrics(metrics => metrics.AddMeter("Daybook", "Daybook.*", "Microsoft.AspNetCore.Hosting", "System.Runtime"))
+        .WithTracing(tracing => tracing.AddSource("Daybook", "Microsoft.AspNetCore"));
+}
 
 // Validates bearer tokens from your identity provider. Set Authority and ValidAudience in the section Authentication:Schemes:Bearer.
 builder.Services.AddAuthentication().AddJwtBearer(options => options.TokenValidationParameters.ValidateAudience = true);
@@ -26,19 +42,28 @@ var app = builder.Build();
 // POST /daybook/commands/Add with an Idempotency-Key, GET /daybook/aggregates/item/nail
 // Only what is exposed here is served.
 var gateway = app.MapDaybook(configure: options => options.Expose<Add>().Expose<Item>());
+var queries = app.MapGroup("/levels");
+queries.MapGet("/{item}", async (string item, IReadModel<Level> levels) =>
+    await levels.GetAsync(item) is { } level ? Results.Ok(level) : Results.NotFound());
 
 // Outside Development, a request without a valid token gets 401. To opt out, set Daybook:AllowAnonymous to true.
 if (!app.Configuration.GetValue("Daybook:AllowAnonymous", defaultValue: app.Environment.IsDevelopment()))
 {
     gateway.RequireAuthorization();
+    queries.RequireAuthorization();
     if (!app.Configuration.GetSection("Authentication").Exists())
         app.Logger.LogWarning("The gateway rejects all requests. Configure Authentication:Schemes:Bearer, or set Daybook:AllowAnonymous");
 }
 
-// http://localhost:5000/dashboard; outside Development it needs a policy, or a token in the setting Daybook:Dashboard:Token
+// http://localhost:5001/dashboard; outside Development it needs a policy, or a token in the setting Daybook:Dashboard:Token
 app.MapDaybookDashboard();
 
-// The first is for the load balancer. The second is for alerts: it shows failing reactions and dead letters.
+// /health is for the load balancer, /health/live for restarts, and /health/progress for alerts on failing reactions and dead letters.
 app.MapHealthChecks("/health", new() { Predicate = check => check.Tags.Contains("ready") });
+app.MapHealthChecks("/health/live", new() { Predicate = check => check.Tags.Contains("live") });
 app.MapHealthChecks("/health/progress", new() { Predicate = check => check.Tags.Contains("progress") });
 await app.RunAsync();
+
+string Required(string setting) => builder.Configuration[setting] is { Length: > 0 } value
+    ? value
+    : throw new InvalidOperationException($"The setting '{setting}' is missing. See README.md.");

@@ -1,11 +1,4 @@
 using App._1;
-using Daybook;
-using Daybook.AspNetCore;
-using Daybook.Dashboard;
-using Daybook.Embedded;
-using Daybook.Hosting;
-using Daybook.Orleans;
-using Daybook.Postgres;
 
 var builder = WebApplication.CreateBuilder(args);
 var settings = builder.Configuration.GetSection("Daybook");

@@ -1,4 +1,3 @@
-using Daybook.Testing.Scenarios;
 using Xunit;
 
 namespace App._1.Tests;

@@ -1,5 +1,3 @@
-using Daybook;
-
 namespace App._1;
 
 /// <summary>A command: it names its aggregate, an item, by the key.</summary>

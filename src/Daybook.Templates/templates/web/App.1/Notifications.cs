@@ -1,6 +1,3 @@
-using Daybook.Projections;
-using Daybook.Reactions;
-
 namespace App._1;
 
 /// <summary>A reaction: a side effect that follows an event, at least once. Call your mail server or another service here.</summary>

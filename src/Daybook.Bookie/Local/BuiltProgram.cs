@@ -1,4 +1,4 @@
-namespace Bank.Cluster;
+namespace Daybook.Bookie.Local;
 
 /// <summary>Starts .NET programs that were built with this one.</summary>
 internal static class BuiltProgram

@@ -1,4 +1,4 @@
-namespace Bank.Cluster;
+namespace Daybook.Bookie.Local;
 
 /// <summary>The ZooKeeper server of the Debian package <c>zookeeper</c>.</summary>
 internal static class ZooKeeperProgram

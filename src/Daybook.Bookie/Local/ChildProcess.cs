@@ -1,11 +1,13 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Text;
+using Daybook.Scheduling;
 
-namespace Bank.Cluster;
+namespace Daybook.Bookie.Local;
 
 /// <summary>The signals that a child process is sent, with their numbers on Linux.</summary>
-internal enum Signal
+internal enum ChildSignal
 {
     Quit = 3,
     Kill = 9,
@@ -25,8 +27,8 @@ internal sealed class ChildProcess : IAsyncDisposable
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
     private static readonly string[] s_guard = File.Exists(Setpriv) ? [Setpriv, "--pdeathsig", "KILL", "--"] : [];
 
-    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource<int> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Promise<bool> _started = new(Scheduler.ThreadPool);
+    private readonly Promise<int> _ended = new(Scheduler.ThreadPool);
     private readonly Process _process;
     private volatile string _lastLine = "";
 
@@ -47,6 +49,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <param name="program">Its name on PATH, or its path.</param>
     /// <param name="args">Its arguments.</param>
     /// <param name="onLine">Receives each line that it writes, to its standard output or error.</param>
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "The program lives as long as the thread that started it.")]
     public static async Task<ChildProcess> StartAsync(string program, IEnumerable<string> args, Action<string>? onLine = null)
     {
         var child = new ChildProcess(program, args);
@@ -64,31 +67,31 @@ internal sealed class ChildProcess : IAsyncDisposable
     }
 
     /// <summary>Sends a signal; does nothing if the program has ended.</summary>
-    public void Send(Signal signal)
+    public void Send(ChildSignal signal)
     {
         if (ExitCode is null)
             _ = kill(Id, NumberOf(signal));
     }
 
     /// <summary>Sends a signal, and waits a little for the program to end by it.</summary>
-    public async Task EndAsync(Signal signal)
+    public async Task EndAsync(ChildSignal signal)
     {
         Send(signal);
-        await Task.WhenAny(_ended.Task, Task.Delay(s_grace));
+        await Task.WhenAny(_ended.Task, Task.Delay(s_grace, TimeProvider.System));
     }
 
     /// <summary>Kills the program if it still runs, and waits until it is gone.</summary>
     public async ValueTask DisposeAsync()
     {
-        Send(Signal.Kill);
+        Send(ChildSignal.Kill);
         await _ended.Task;
         _process.Dispose();
     }
 
-    private static int NumberOf(Signal signal) => signal switch
+    private static int NumberOf(ChildSignal signal) => signal switch
     {
-        Signal.Stop when !OperatingSystem.IsLinux() => 17, // macOS and the BSDs
-        Signal.Continue when !OperatingSystem.IsLinux() => 19,
+        ChildSignal.Stop when !OperatingSystem.IsLinux() => 17, // macOS and the BSDs
+        ChildSignal.Continue when !OperatingSystem.IsLinux() => 19,
         _ => (int)signal,
     };
 
@@ -101,17 +104,17 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
         catch (Exception e)
         {
-            _started.SetException(e);
+            _started.TrySetException(e);
             return;
         }
-        _started.SetResult();
+        _started.TrySetResult(true);
         while (_process.StandardOutput.ReadLine() is { } line)
         {
             _lastLine = line;
             onLine?.Invoke(line);
         }
         _process.WaitForExit();
-        _ended.SetResult(_process.ExitCode);
+        _ended.TrySetResult(_process.ExitCode);
     }
 
     [DllImport("libc")]

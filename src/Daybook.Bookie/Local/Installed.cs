@@ -1,4 +1,4 @@
-namespace Bank.Cluster;
+namespace Daybook.Bookie.Local;
 
 /// <summary>Finds the programs of other packages on this machine.</summary>
 internal static class Installed

@@ -1,0 +1,9 @@
+global using Daybook;
+global using Daybook.AspNetCore;
+global using Daybook.Dashboard;
+global using Daybook.Embedded;
+global using Daybook.EntityFrameworkCore;
+global using Daybook.Hosting;
+global using Daybook.Postgres;
+global using Daybook.Projections;
+global using Daybook.Reactions;

@@ -1,0 +1,2 @@
+global using Daybook;
+global using Daybook.Plugins;
