@@ -76,15 +76,13 @@ public sealed class PostgresProjections
 
     void ILevelAwareSink.Follow(Func<Version> level) => Database.Level = level;
 
-    /// <summary>The server names the database, because a pooler may have several names for it.</summary>
-    async ValueTask<string> ILocatedSink.LocateAsync(CancellationToken cancellationToken)
-    {
-        using var guard = new GuardedToken(cancellationToken);
-        await using var connection = await Database.OpenAsync(guard.Token, ConnectionUse.Store).ConfigureAwait(false);
-        var names = await connection.QueryAsync("select current_database()::text", row => row.GetString(0), guard.Token)
-            .ConfigureAwait(false);
-        return $"{names[0]}.{Database.Schema.Name}";
-    }
+    ValueTask<string> ILocatedSink.LocateAsync(CancellationToken cancellationToken) => SinkIdentity.NameAsync(Database, cancellationToken);
+
+    ValueTask ILocatedSink.WriteMarkAsync(Guid mark, CancellationToken cancellationToken) =>
+        SinkIdentity.WriteMarkAsync(Database, mark, cancellationToken);
+
+    ValueTask<Guid?> ILocatedSink.ReadMarkAsync(CancellationToken cancellationToken) =>
+        SinkIdentity.ReadMarkAsync(Database, cancellationToken);
 
     /// <summary>One at a time, because any locked table holds a sweep up.</summary>
     async ValueTask ITenantSink.SweepAsync(string prefix, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
+using Daybook.Core.Partition;
 using Daybook.Diagnostics;
 using Daybook.Files;
 using Daybook.Jobs;
@@ -16,12 +17,13 @@ namespace Daybook.Tiering;
 /// </summary>
 /// <remarks>The coordinator's records state where a ledger is. The caller keeps the ledger store and the coordinator,
 /// and disposes of them after this one.</remarks>
-public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IHasCache, IAsyncDisposable
+public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IHasCache, INodeDependency, IAsyncDisposable
 {
     private readonly ILedgerStore _ledgers;
     private readonly LedgerCopies _copies;
     private readonly LedgerPages _pages;
     private readonly RootOwnership _ownership;
+    private readonly RootOwnership _unpaced;
     private readonly DiskSweeper? _sweeper;
     private readonly JobSupervisor _jobs;
 
@@ -49,6 +51,7 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
         options.Peers?.Serve(_pages.ServeAsync);
         var paced = new PacedUnderStore(options.UnderStore);
         _ownership = new RootOwnership(_copies.Records, paced, options.Scheduler);
+        _unpaced = new RootOwnership(_copies.Records, options.UnderStore, options.Scheduler);
         var holds = new LedgerHolds(paced, options.Scheduler, options.Time);
         var collector = new ObjectCollector(paced, _copies, _ownership, holds);
         Offload = new LedgerOffload(ledgers, _copies, _ownership, collector, paced, options);
@@ -77,6 +80,8 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
     internal Offloader Offloader { get; }
 
     JobSupervisor IHasJobs.Jobs => _jobs;
+
+    string INodeDependency.Name => "under-store";
 
     /// <inheritdoc/>
     public async ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default,
@@ -146,6 +151,12 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
 
     /// <summary>Stops moving ledgers. Closes neither the ledger store nor the coordinator.</summary>
     public ValueTask DisposeAsync() => _jobs.DisposeAsync();
+
+    async Task INodeDependency.CheckAsync(ICoordinator records, CancellationToken cancellationToken)
+    {
+        if (await _copies.Records.ReadRootAsync(cancellationToken).ConfigureAwait(false) is { Root: var root })
+            await _unpaced.ExpectAsync(root, cancellationToken).ConfigureAwait(false);
+    }
 
     async ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken)
     {

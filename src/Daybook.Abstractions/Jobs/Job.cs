@@ -193,7 +193,7 @@ internal sealed class Job : IThreadPoolWorkItem, IAsyncDisposable
     {
         lock (_lock)
         {
-            _failures = failure is null ? 0 : _failures + 1;
+            (_failures, Progress.Fault) = (failure is null ? 0 : _failures + 1, failure);
             var pause = failure is not null ? Options.Backoff.After(_failures) : _isWoken ? TimeSpan.Zero : next.Delay;
             var continues = !_isStopped && !TryPause(pause);
             if (failure is not null)

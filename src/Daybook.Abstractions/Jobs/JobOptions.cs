@@ -11,6 +11,9 @@ internal sealed record JobOptions(string Name)
 
     public PartitionId? Partition { get; init; }
 
+    /// <summary>Whether a job without a <see cref="Partition"/> works for the partitions that this process owns.</summary>
+    public bool FollowsPartitions { get; init; }
+
     /// <summary>When the first step runs.</summary>
     public NextRun First { get; init; } = NextRun.Now;
 

@@ -29,6 +29,9 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
     /// <inheritdoc cref="JobOptions.StuckAfter"/>
     public TimeSpan StuckAfter { get; set; } = options.StuckAfter;
 
+    /// <summary>The error that holds the job up, unless an event or the application's code has caused it.</summary>
+    public Exception? Fault { get; set; }
+
     /// <summary>Changes with every report.</summary>
     public long Reports => Volatile.Read(ref _reports);
 

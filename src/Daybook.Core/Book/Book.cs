@@ -78,7 +78,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     internal CheckedBook Checked => new(Client.Models, Client.Partitions,
         async token => (await Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, Scheduler, Time)
     {
-        Findings = Findings, Logger = _engine.Plan.Logger, HandlerTimeout = _engine.Plan.Limits.HandlerTimeout,
+        Findings = Findings, Logger = _engine.Plan.Logger, HandlerTimeout = _engine.Plan.Limits.HandlerTimeout, Node = _engine.Services,
     };
 
     /// <summary>How far its start is.</summary>

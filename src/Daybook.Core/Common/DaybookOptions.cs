@@ -91,11 +91,11 @@ public sealed partial class DaybookOptions
     public int MaxRequestsInFlight { get; set; } = 100_000;
 
     /// <summary>
-    /// The timeout for a command in a cluster, and for retrying any request whose partition is unavailable; 100 ms to an hour. Default 10
+    /// The timeout for a command in a cluster, and for retrying any request whose partition is unavailable; 100 ms to an hour. Default 15
     /// s, longer than a killed silo keeps its leases. A command that times out fails, or is in doubt if it may have run. Without a cluster,
     /// commands have no timeout.
     /// </summary>
-    public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(10);
+    public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <summary>The number of bytes after which a journal continues in a new ledger; at least 1 MiB. Default 256 MiB.</summary>
     public long LedgerBytes { get; set; } = 256L * 1024 * 1024;

@@ -1,4 +1,5 @@
 using Daybook.Projections;
+using Daybook.Scheduling;
 
 namespace Daybook.Testing.Clusters;
 
@@ -50,6 +51,9 @@ public sealed record ClusterSettings
 
     /// <summary>Whether the book keeps its number of partitions and its limits, instead of getting small random ones.</summary>
     internal bool KeepsOptions { get; init; }
+
+    /// <summary>Builds the book of each process, for a test that gives the nodes different stores.</summary>
+    internal Func<SimulatedNode, Scheduler, DaybookBuilder>? BookOfNode { get; init; }
 
     internal ClusterBug Bug { get; init; }
 

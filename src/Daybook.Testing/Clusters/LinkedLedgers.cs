@@ -13,7 +13,8 @@ internal sealed class LinkedLedgers(ILedgerStore store, SimulatedLink link, Sche
 
     public async ValueTask<ILedgerWriter> CreateAsync(
         ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) => new Writer(
-        await link.CallAsync(process, () => store.CreateAsync(metadata, cancellationToken), cancellationToken).ConfigureAwait(false),
+        await link.ForWrite().CallAsync(process, () => store.CreateAsync(metadata, cancellationToken), cancellationToken)
+            .ConfigureAwait(false),
         link, process);
 
     public ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
@@ -23,7 +24,7 @@ internal sealed class LinkedLedgers(ILedgerStore store, SimulatedLink link, Sche
         ReadAsync(() => store.RecoverAsync(ledger, cancellationToken), cancellationToken);
 
     public ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
-        link.CallAsync(process, () => store.DeleteAsync(ledger, cancellationToken), cancellationToken);
+        link.ForWrite().CallAsync(process, () => store.DeleteAsync(ledger, cancellationToken), cancellationToken);
 
     public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default) => store.ListAsync(cancellationToken);
 
@@ -32,6 +33,7 @@ internal sealed class LinkedLedgers(ILedgerStore store, SimulatedLink link, Sche
 
     private sealed class Writer(ILedgerWriter writer, SimulatedLink link, Scheduler process) : ILedgerWriter
     {
+        private readonly AsyncLock _acknowledging = new(process);
         private bool _hasFailed;
 
         public LedgerId Id => writer.Id;
@@ -41,8 +43,11 @@ internal sealed class LinkedLedgers(ILedgerStore store, SimulatedLink link, Sche
         /// <summary>Nothing is written or acknowledged after an append that was dropped (invariant L14).</summary>
         public async Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry)
         {
-            _hasFailed |= link.Fault.HasFlag(LinkFault.Outgoing);
+            _hasFailed |= link.Fault.HasFlag(LinkFault.Outgoing) || link.RefusesWrites;
+            var delay = link.Delay?.Invoke(process, default) ?? Task.CompletedTask;
             var written = _hasFailed ? default : await writer.AppendAsync(entry).ConfigureAwait(false);
+            using (await _acknowledging.EnterAsync().ConfigureAwait(false))
+                await delay.ConfigureAwait(false);
             _hasFailed |= link.Fault.HasFlag(LinkFault.Incoming);
             if (!_hasFailed)
                 return written;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Reactions;
@@ -6,8 +7,8 @@ using Daybook.Scheduling;
 namespace Daybook.Testing.Clusters;
 
 /// <summary>Read models whose projections write through a link that can fail. Tests read them directly.</summary>
-internal sealed class LinkedProjections(MemoryProjections sink, SimulatedLink link, Scheduler process)
-    : IProjectionSink, ICheckpointSink, IRollbackAwareSink
+internal sealed class LinkedProjections(MemoryProjections sink, StrongBox<Guid?> stored, SimulatedLink link, Scheduler process)
+    : IProjectionSink, ICheckpointSink, IRollbackAwareSink, ILocatedSink
 {
     public bool CanRollBack => false;
 
@@ -23,6 +24,14 @@ internal sealed class LinkedProjections(MemoryProjections sink, SimulatedLink li
     public ValueTask<IReadOnlyList<JournalOffset>?> ReadCheckpointsAsync(
         IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default) =>
         link.CallAsync(process, () => ((IRollbackAwareSink)sink).ReadCheckpointsAsync(keys, cancellationToken), cancellationToken);
+
+    public ValueTask<string> LocateAsync(CancellationToken cancellationToken) => new("simulated sink");
+
+    public async ValueTask WriteMarkAsync(Guid mark, CancellationToken cancellationToken) =>
+        await link.ForWrite().CallAsync(process, () => new ValueTask<Guid?>(stored.Value = mark), cancellationToken).ConfigureAwait(false);
+
+    public ValueTask<Guid?> ReadMarkAsync(CancellationToken cancellationToken) =>
+        link.CallAsync(process, () => new ValueTask<Guid?>(stored.Value), cancellationToken);
 
     private sealed class LinkedWriter(IProjectionWriter writer, SimulatedLink link, Scheduler process) : IAtomicWriter, IOrderedWriter
     {
@@ -41,13 +50,13 @@ internal sealed class LinkedProjections(MemoryProjections sink, SimulatedLink li
             link.CallAsync(process, () => ((IAtomicWriter)writer).ReadPositionAsync(cancellationToken), cancellationToken);
 
         public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default) =>
-            link.CallAsync(process, () => ((IAtomicWriter)writer).ApplyAsync(batch, cancellationToken), CancellationToken.None);
+            link.ForWrite().CallAsync(process, () => ((IAtomicWriter)writer).ApplyAsync(batch, cancellationToken), CancellationToken.None);
 
         public ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
-            link.CallAsync(process, () => writer.StartAsync(partition, epoch, cancellationToken), cancellationToken);
+            link.ForWrite().CallAsync(process, () => writer.StartAsync(partition, epoch, cancellationToken), cancellationToken);
 
         public ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default) =>
-            link.CallAsync(process, () => writer.ApplyAsync(batch, cancellationToken), CancellationToken.None);
+            link.ForWrite().CallAsync(process, () => writer.ApplyAsync(batch, cancellationToken), CancellationToken.None);
 
         public ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
             link.CallAsync(process, () => writer.CaughtUpAsync(partition, epoch, cancellationToken), cancellationToken);

@@ -12,16 +12,17 @@ internal sealed class ProcessCoordinator(
 
     public ValueTask<CoordinationRecord> CreateAsync(string key, ReadOnlyMemory<byte> value,
         CancellationToken cancellationToken = default) =>
-        ReachAsync(() => records.CreateAsync(key, value, cancellationToken), cancellationToken);
+        ReachAsync(() => ForWrite().CreateAsync(key, value, cancellationToken), cancellationToken);
 
     public ValueTask<CoordinationRecord> UpdateAsync(
         string key, ReadOnlyMemory<byte> value, long expectedVersion, CancellationToken cancellationToken = default) =>
-        ReachAsync(() => records.UpdateAsync(key, tamper(key, value), expectedVersion, cancellationToken), cancellationToken);
+        ReachAsync(() => ForWrite().UpdateAsync(key, tamper(key, value), expectedVersion, cancellationToken), cancellationToken);
 
     public async ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default)
     {
         await ReachAsync(cancellationToken).ConfigureAwait(false);
-        await session.Link.CallAsync(session.Process, () => records.DeleteAsync(key, expectedVersion, cancellationToken), cancellationToken)
+        await session.Link.ForWrite()
+            .CallAsync(session.Process, () => records.DeleteAsync(key, expectedVersion, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -31,8 +32,14 @@ internal sealed class ProcessCoordinator(
     public async ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default)
     {
         await ReachAsync(cancellationToken).ConfigureAwait(false);
-        await session.Link.PassAsync(LinkFault.Both, session.Process, cancellationToken).ConfigureAwait(false);
+        await session.Link.ForWrite().PassAsync(LinkFault.Both, session.Process, cancellationToken).ConfigureAwait(false);
         return await leases.AcquireAsync(session, name, cancellationToken).ConfigureAwait(false);
+    }
+
+    private ICoordinator ForWrite()
+    {
+        _ = session.Link.ForWrite();
+        return records;
     }
 
     private async ValueTask<T> ReachAsync<T>(Func<ValueTask<T>> call, CancellationToken cancellationToken)

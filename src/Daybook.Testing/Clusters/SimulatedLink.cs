@@ -29,6 +29,17 @@ internal enum LinkFault
     Refused = 4 | Both,
 }
 
+/// <summary>What is wrong with a server that a node does reach.</summary>
+internal enum ServerDefect
+{
+    None,
+    Denied,
+    ReadOnly,
+
+    /// <summary>The node's next process is configured with another server.</summary>
+    OtherInstance,
+}
+
 /// <summary>One node's connection to a server or to its peers. A call whose request or response is dropped hangs until the fault ends, and
 /// then fails.</summary>
 internal sealed class SimulatedLink
@@ -46,6 +57,20 @@ internal sealed class SimulatedLink
         }
     }
 
+    public ServerDefect Defect { get; set; }
+
+    /// <summary>Delays each request of a process; null if the server responds at once.</summary>
+    public Func<Scheduler, CancellationToken, Task>? Delay { get; set; }
+
+    public bool RefusesWrites => Defect is ServerDefect.Denied or ServerDefect.ReadOnly;
+
+    /// <summary>This link, for a call that writes.</summary>
+    public SimulatedLink ForWrite() =>
+        Defect == ServerDefect.ReadOnly ? throw new DaybookException(ErrorCode.StoreFailed, "The server is read-only.") : this;
+
+    /// <summary>The server at the other end.</summary>
+    public T Choose<T>(T shared, Func<T> createOther) => Defect == ServerDefect.OtherInstance ? createOther() : shared;
+
     public async ValueTask<T> CallAsync<T>(Scheduler process, Func<ValueTask<T>> call, CancellationToken cancellationToken)
     {
         await PassAsync(LinkFault.Outgoing, process, cancellationToken).ConfigureAwait(false);
@@ -61,9 +86,13 @@ internal sealed class SimulatedLink
         await PassAsync(LinkFault.Incoming, process, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Returns at once unless the link drops one of the directions.</summary>
+    /// <summary>Returns at once unless the link drops one of the directions, or the server has a defect or a delay.</summary>
     public async ValueTask PassAsync(LinkFault directions, Scheduler process, CancellationToken cancellationToken)
     {
+        if (directions != LinkFault.Incoming && Defect == ServerDefect.Denied)
+            throw new DaybookException(ErrorCode.InvalidArgument, "The server denies access.");
+        if (directions != LinkFault.Incoming && Delay is { } delay)
+            await delay(process, cancellationToken).ConfigureAwait(false);
         if ((Fault & directions) == 0)
             return;
         if (Fault != LinkFault.Refused)

@@ -118,7 +118,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, int number)
     public void Heal()
     {
         Cut(TimeSpan.Zero);
-        Array.ForEach(_links, link => link.Fault = LinkFault.None);
+        Array.ForEach(_links, link => (link.Fault, link.Defect, link.Delay) = (LinkFault.None, ServerDefect.None, null));
         _process?.Thaw();
         Start();
     }

@@ -73,7 +73,7 @@ internal sealed class SimulatedSession
     {
         if (HasExpired || !IsValid)
             LoseAll();
-        if (!IsCut && Link.Fault == LinkFault.None)
+        if (!IsCut && Link is { Fault: LinkFault.None, RefusesWrites: false })
             Extend();
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Projections.Memory;
@@ -15,6 +16,7 @@ internal sealed class SimulatedWorld
     private readonly SimulatedLeases _leases;
     private readonly MemoryProjections _projections = new() { IsShared = true };
     private readonly MemorySubjectKeyStore _subjectKeys = new() { IsShared = true };
+    private readonly StrongBox<Guid?> _sinkMark = new();
     private readonly BookSimulation _books;
 
     public SimulatedWorld(int seed, DaybookBuilder builder, ClusterSettings settings)
@@ -54,13 +56,14 @@ internal sealed class SimulatedWorld
     /// <summary>Opens the book in a process.</summary>
     public Book Open(SimulatedProcess process, SimulatedSession session, SimulatedNode node)
     {
-        _builder.UseScheduler(process).UseSubjectKeysByDefault(_subjectKeys)
-            .UseLedgers(_ => new(
-                Settings.HasLinks ? new LinkedLedgers(Ledgers.For(process), node[LinkTarget.Ledgers], process) : Ledgers.For(process)))
-            .UseCoordinator(_ => new(new ProcessCoordinator(_records, _leases, session, Settings.Tamper)))
-            .UseProjectionSink(_ => new(Settings.HasLinks ? new LinkedProjections(_projections, node[LinkTarget.ReadModels], process)
+        var own = Settings.BookOfNode?.Invoke(node, process);
+        (own ?? _builder).UseScheduler(process).UseSubjectKeysByDefault(_subjectKeys)
+            .UseLedgers(_ => new(Settings.HasLinks ? LedgersBehind(node[LinkTarget.Ledgers], process) : Ledgers.For(process)))
+            .UseCoordinator(_ => new(new ProcessCoordinator(
+                session.Link.Choose(_records, () => new()), session.Link.Choose(_leases, () => new(default)), session, Settings.Tamper)))
+            .UseProjectionSink(_ => new(Settings.HasLinks ? SinkBehind(node[LinkTarget.ReadModels], process)
                 : Settings.Bug == ClusterBug.HastyReadModel ? new HastyProjections(_projections) : Settings.WatchSink(_projections)));
-        return _books.Start(process.Time, new SimulatedTransport(process, Faults).Send, node.Network);
+        return _books.Start(process.Time, new SimulatedTransport(process, Faults).Send, node.Network, own);
     }
 
     /// <summary>Checks what must hold of the journals when nothing is sent any more.</summary>
@@ -79,4 +82,11 @@ internal sealed class SimulatedWorld
 
     /// <summary>Lets leases go whose sessions have expired.</summary>
     public void ExpireLeases() => _leases.Expire();
+
+    private LinkedLedgers LedgersBehind(SimulatedLink link, SimulatedProcess process) =>
+        new(link.Choose(Ledgers, () => new(Scheduler, Random, false, false) { SkipsFlush = _ => false }).For(process), link, process);
+
+    /// <summary>Another instance has the same mark, as a copy would.</summary>
+    private LinkedProjections SinkBehind(SimulatedLink link, SimulatedProcess process) =>
+        new(link.Choose(_projections, () => new() { IsShared = true }), link.Choose(_sinkMark, () => new(_sinkMark.Value)), link, process);
 }

@@ -27,6 +27,7 @@ internal sealed partial class Offloader(
     private JobOptions Schedule => new("offload")
     {
         Backoff = new(options.OffloadEvery, options.OffloadEvery),
+        FollowsPartitions = true,
         StuckAfter = TimeSpan.FromSeconds(90), // longer than the pause after a failed hold
         LogFailure = failure => LogFailure(options.Logger, failure.Message),
         LogRecovery = duration => LogMoving(options.Logger, duration),

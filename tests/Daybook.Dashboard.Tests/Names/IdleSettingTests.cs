@@ -75,7 +75,7 @@ public sealed class IdleSettingTests
 
     [Theory]
     [InlineData("Partitons", "4", "Did you mean Daybook:Partitions?"), InlineData("Replica:Port", "1", "Daybook:Replicas:Port?")]
-    [InlineData("RequestTimeout", "00:00:20", "Bind the section"), InlineData("RequestTimeout", "00:00:10", null)]
+    [InlineData("RequestTimeout", "00:00:20", "Bind the section"), InlineData("RequestTimeout", "00:00:15", null)]
     [InlineData("partitions", "4", null), InlineData("Folder", "data", null)]
     public async Task Misspelled_or_unbound_configuration_is_logged(string key, string value, string? advice)
     {

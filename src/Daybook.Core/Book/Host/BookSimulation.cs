@@ -33,18 +33,19 @@ internal sealed class BookSimulation
     /// <param name="time">The clock of the process.</param>
     /// <param name="carry">Takes each message between partitions of the process, and calls back to deliver it.</param>
     /// <param name="network">Reaches the other processes; null if one of them owns all partitions.</param>
-    public Book Start(TimeProvider time, Action<byte[], Action<byte[]>> carry, ClusterNetwork? network)
+    /// <param name="own">The process's own registrations, with which it has its own model; null to share them.</param>
+    public Book Start(TimeProvider time, Action<byte[], Action<byte[]>> carry, ClusterNetwork? network, DaybookBuilder? own = null)
     {
-        _builder.Setup.UseSeams(_ => new BookSeams
+        (own ?? _builder).Setup.UseSeams(_ => new BookSeams
         {
-            Model = _model,
+            Model = own is null ? _model : null,
             Limits = _limits,
             Carry = carry,
             Network = network,
             ObservedAs = null, // metrics are collected on other threads
-            IsChecked = false, // the processes share one model, and with it the keys in memory
+            IsChecked = own is not null, // processes that share a model also share the keys in memory
         });
-        var book = _builder.Start(time: time);
+        var book = (own ?? _builder).Start(time: time);
         _model = book.Model;
         return book;
     }

@@ -15,6 +15,7 @@ internal abstract class PartitionPlacer<TNode>
     private readonly TNode _self;
     private readonly MemberSurvey<TNode> _survey;
     private readonly PartitionMover<TNode> _mover;
+    private readonly SinkComparison _sinks = new();
     private volatile bool _isAdmitted;
 
     protected PartitionPlacer(BookNode book, TNode self, Scheduler scheduler, TimeProvider time)
@@ -40,7 +41,12 @@ internal abstract class PartitionPlacer<TNode>
     /// <summary>Why this node cannot speak for the cluster's book; null if it can.</summary>
     public DaybookException? WhyNotAdmitted => _isAdmitted ? null : Refusal ?? NotAdmitted();
 
-    private NodeStatus Own => _book.Status with { IsAdmitted = _isAdmitted };
+    /// <summary>A node that got partitions during an outage of the sink keeps them while it compares.</summary>
+    private NodeStatus Own => _book.Status with
+    {
+        IsAdmitted = _isAdmitted,
+        SinkMatch = _book.Serving.Sink.Mark is null || (_sinks.Result == SinkMatch.Unchecked && _book.OwnsAny) ? default : _sinks.Result,
+    };
 
     public static DaybookException OtherBook(Guid? own, Guid? clusters, string member) => new(ErrorCode.OtherBook,
         $"This silo is configured with {(own == clusters ? "a copy of " : "")}book {own}, but its cluster serves book {clusters}, as " +
@@ -65,6 +71,9 @@ internal abstract class PartitionPlacer<TNode>
             _book.Serving.Exclusion = WhyNotAdmitted;
             return;
         }
+        self.Heard(Own);
+        _sinks.Step(members.Where(each => each.SilentFor < ServingTimes.Stall).Select(each => each.Status).OfType<NodeStatus>(), Own);
+        _book.Serving.FailedWork.HasPeers = members.Length > 1;
         var own = Own;
         self.Heard(own);
         var view = new MemberView<TNode>(members, own);

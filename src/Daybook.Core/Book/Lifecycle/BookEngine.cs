@@ -222,7 +222,10 @@ internal sealed class BookEngine
     private BookNode NewNode(RemotePartitions? remote)
     {
         var log = new RemoteLog(Plan.Logging.CreateLogger(LogCategories.Rpc), Plan.Time);
-        var server = new PartitionServer(Plan.Models, BookId, Local, Router.ArrivedAsync, Plan.Time, log);
+        var server = new PartitionServer(Plan.Models, BookId, Local, Router.ArrivedAsync, Plan.Time, log)
+        {
+            FailedWork = Services.FailedWork,
+        };
         var inbox = new MessageInbox(Router, _codec, log, Send, remote?.Folds);
         var moved = new MovedPartitions(() => Storage.Value?.Coordinator);
         return new BookNode(Router, server, inbox, moved, Plan.Models, BookId)

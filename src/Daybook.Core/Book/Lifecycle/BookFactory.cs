@@ -22,6 +22,7 @@ internal static partial class BookFactory
         var book = new Book(engine);
         EngineMemory.Attach(engine);
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
+        book.Findings.Report("node", () => engine.Node.Serving.Finding);
         if (plan.Seams.ObservedAs is { } name)
             engine.Parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status, engine.Router, plan.Account));
         made(book);

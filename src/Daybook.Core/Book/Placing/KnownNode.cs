@@ -38,10 +38,12 @@ internal sealed class KnownNode<TNode>(TNode node, string address, bool isOlder)
     /// <summary>Ends a round.</summary>
     /// <param name="elapsed">Its duration.</param>
     /// <param name="mayJudge">Whether this node has the coordinator.</param>
-    public void Tick(TimeSpan elapsed, bool mayJudge)
+    /// <param name="isSlow">Whether this node's stores are slow. The member's may only be a little slower, so it gets more time.</param>
+    public void Tick(TimeSpan elapsed, bool mayJudge, bool isSlow)
     {
         var isSilent = !Interlocked.Exchange(ref _hasResponded, false);
         SilentFor = isSilent ? SilentFor + elapsed : TimeSpan.Zero;
-        DoubtedFor = mayJudge && (isSilent || _status?.Impairment == Impairment.Coordinator) ? DoubtedFor + elapsed : TimeSpan.Zero;
+        var isDoubted = mayJudge && (isSilent || _status?.Impairment == Impairment.Coordinator);
+        DoubtedFor = isDoubted ? DoubtedFor + (isSlow && !isSilent ? elapsed / 8 : elapsed) : TimeSpan.Zero;
     }
 }

@@ -17,6 +17,7 @@ internal sealed class MemberSurvey<TNode>(
 {
     private readonly Dictionary<TNode, KnownNode<TNode>> _known = [];
     private Task _reading = Task.CompletedTask;
+    private Task _comparing = Task.CompletedTask;
     private long _endedAt = time.GetTimestamp();
 
     public static NodeReach ReachOf(TNode self, KnownNode<TNode>[] members) => new(
@@ -41,7 +42,9 @@ internal sealed class MemberSurvey<TNode>(
         var elapsed = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(_endedAt).Ticks, (1.5 * ServingTimes.Round).Ticks));
         _endedAt = time.GetTimestamp();
         foreach (var member in members)
-            member.Tick(elapsed, mayJudge: book.Serving.Impairment != Impairment.Coordinator);
+            member.Tick(elapsed, mayJudge: book.Serving.Impairment != Impairment.Coordinator, book.Serving.IsSlow);
+        if (_comparing.IsCompleted && book.Serving.Sink.Mark is { } mark && members.Any(each => (each.Status?.SinkMark ?? mark) != mark))
+            _comparing = calls.TryAsync(book.Serving.Sink.RefreshAsync, stopping);
         return members;
     }
 

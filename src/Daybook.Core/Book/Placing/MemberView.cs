@@ -42,6 +42,8 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
     {
         if (own.Sink is { } sink && Serving.Select(each => each.Status!.Sink ?? sink).FirstOrDefault(each => each != sink) is { } shared)
             return $"Its read models are in {sink} instead of {shared}. Give all silos the same database and schema.";
+        if (own.SinkMatch == SinkMatch.Other)
+            return $"Its read models are in another {own.Sink} than those of the other silos. Give all silos the same database server.";
         return Serving.SelectMany(each => own.Lacks(each.Status!)).Distinct().ToList() is [_, ..] lacking
             ? $"It lacks the aggregates {string.Join(", ", lacking)}. Register their handlers, or call RetireCategory."
             : null;
@@ -62,6 +64,7 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
         var best = present.GroupBy(each => Rank(each.Status!)).MinBy(group => group.Key)?.ToList() ?? [];
         var sink = best.Select(each => each.Status!.Sink).FirstOrDefault(location => location is not null);
         best.RemoveAll(each => (each.Status!.Sink ?? sink) != sink);
+        best = best.GroupBy(each => each.Status!.SinkMatch).MinBy(group => group.Key)?.ToList() ?? [];
         var complete = best.FindAll(
             each => !best.Exists(other => each.Status!.Lacks(other.Status!).Any() && !other.Status!.Lacks(each.Status).Any()));
         return complete is [] ? best : complete;

@@ -15,8 +15,15 @@ internal sealed record NodeStatus
     /// <inheritdoc cref="NodeProbe.Location"/>
     public string? Location { get; init; }
 
-    /// <inheritdoc cref="NodeProbe.SinkLocation"/>
+    /// <inheritdoc cref="SinkProbe.Location"/>
     public string? Sink { get; init; }
+
+    /// <inheritdoc cref="SinkProbe.Mark"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? SinkMark { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public SinkMatch SinkMatch { get; init; }
 
     /// <summary>Whether it has found that the cluster serves this book.</summary>
     public bool IsAdmitted { get; init; }
@@ -46,7 +53,8 @@ internal sealed record NodeStatus
         {
             Book = node.Book, Location = serving.Location, IsProven = serving.IsProven, HasWithdrawn = serving.Candidacy.Why is not null,
             Impairment = serving.Impairment, Categories = categories, Claimed = node.Claims.Bits.ToArray(),
-            Missing = [.. known.Categories.Keys.Except(categories).Except(known.Retired)], Sink = serving.SinkLocation,
+            Missing = [.. known.Categories.Keys.Except(categories).Except(known.Retired)], Sink = serving.Sink.Location,
+            SinkMark = serving.Sink.Mark,
         };
     }
 

@@ -7,13 +7,19 @@ namespace Daybook;
 [Unsupervised("The caller gets the error or a timeout.")]
 internal sealed class BoundedCall(Scheduler scheduler, TimeProvider time)
 {
+    /// <summary>The timestamp at which the last call ended that took longer than <see cref="ServingTimes.Quick"/>.</summary>
+    public long? SlowAt { get; private set; }
+
     /// <returns>Null if the call succeeded in time; otherwise its error, or a <see cref="TimeoutException"/>.</returns>
     public async Task<Exception?> TryAsync(Func<CancellationToken, Task> call, CancellationToken stopping)
     {
         stopping.ThrowIfCancellationRequested();
         var abandoned = new CancellationTokenSource(); // not disposed, because the call may outlive this method
-        var running = CatchAsync(call, abandoned.Token);
-        if (await EndsWithinAsync(running, ServingTimes.Response, stopping).ConfigureAwait(false))
+        var (began, running) = (time.GetTimestamp(), CatchAsync(call, abandoned.Token));
+        var hasEnded = await EndsWithinAsync(running, ServingTimes.Response, stopping).ConfigureAwait(false);
+        if (time.GetElapsedTime(began) > ServingTimes.Quick)
+            SlowAt = time.GetTimestamp();
+        if (hasEnded)
             return await running.ConfigureAwait(false);
         _ = CatchAsync(_ => scheduler.CancelAsync(abandoned), CancellationToken.None);
         stopping.ThrowIfCancellationRequested();

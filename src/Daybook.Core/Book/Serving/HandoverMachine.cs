@@ -19,7 +19,10 @@ internal sealed record NodeReach(string Node, IReadOnlyList<string> Unreachable,
 /// <remarks>It has no clock or I/O. Times are measured from any fixed moment.</remarks>
 internal sealed class HandoverMachine(Func<Guid> newId)
 {
+    private readonly HashSet<Guid> _ownIds = [];
     private Dictionary<Guid, TimeSpan> _seenAt = [];
+    private TimeSpan? _firstReadAt;
+    private HandoverRequest[] _stored = [];
     private TimeSpan _askedAt;
     private TimeSpan _offeredAt;
 
@@ -29,18 +32,27 @@ internal sealed class HandoverMachine(Func<Guid> newId)
     /// <summary>The node for which this one has withdrawn; null if it has not.</summary>
     public string? ReplacedBy { get; private set; }
 
+    /// <summary>The requests that other nodes have made lately. An older one may be from a node that was killed.</summary>
+    public IEnumerable<HandoverRequest> RecentRequests(TimeSpan now) => _stored.Where(
+        each => _seenAt[each.Id] > _firstReadAt && now - _seenAt[each.Id] < ServingTimes.Unanswered);
+
     /// <summary>Updates <see cref="Request"/> and <see cref="ReplacedBy"/>.</summary>
     /// <param name="stored">The requests, read before the probe. An offer from after the end of an outage then moves nothing.</param>
-    /// <param name="impairment">The result of the probe.</param>
+    /// <param name="problem">What this node lacks; null if nothing.</param>
+    /// <param name="failing">The work that keeps failing here.</param>
     /// <param name="reach">Whom this node reaches.</param>
     /// <param name="now">When the requests were read.</param>
-    public void Step(HandoverRequest[] stored, Impairment impairment, NodeReach reach, TimeSpan now)
+    public void Step(HandoverRequest[] stored, NodeProblem? problem, string[] failing, NodeReach reach, TimeSpan now)
     {
         _seenAt = stored.Select(each => each.Id).Distinct().ToDictionary(id => id, id => _seenAt.GetValueOrDefault(id, now));
+        (_stored, _firstReadAt) = (Array.FindAll(stored, each => !_ownIds.Contains(each.Id)), _firstReadAt ?? now);
+        _ownIds.IntersectWith(_seenAt.Keys);
+        var (impairment, isSlow) = (problem?.Impairment ?? Impairment.None, problem is { IsSlow: true });
         if (impairment == Impairment.None && reach.Unreachable.Count == 0)
         {
-            (Request, ReplacedBy) = (null, null);
-            return;
+            (Request, ReplacedBy) = (failing is [] ? null : Request, null);
+            if (failing is [])
+                return;
         }
         string[] named = [.. reach.Unreachable.Take(HandoverRequests.MostUnreachable)];
         var own = Array.Find(stored, each => each.Id == Request?.Id
@@ -49,8 +61,11 @@ internal sealed class HandoverMachine(Func<Guid> newId)
             (ReplacedBy, _offeredAt) = (other, now);
         else if (now - _offeredAt > ServingTimes.Unanswered)
             ReplacedBy = null;
-        if (own is null || (own.OfferedBy is not null && now - _askedAt >= ServingTimes.Repeat))
-            (Request, _askedAt) = (new HandoverRequest(newId(), reach.Node, impairment, named, reach.Silent), now);
+        if (own?.IsSlow == isSlow && !((own.OfferedBy is not null || failing is not []) && now - _askedAt >= ServingTimes.Repeat))
+            return;
+        Request = new(newId(), reach.Node, impairment, named, reach.Silent) { IsSlow = isSlow, Failing = failing is [] ? null : failing };
+        _ownIds.Add(Request.Id);
+        _askedAt = now;
     }
 
     /// <summary>The requests to which this node should make an offer.</summary>

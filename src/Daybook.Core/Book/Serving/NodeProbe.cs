@@ -1,61 +1,74 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
-using Daybook.Projections;
 using Daybook.Scheduling;
 
 namespace Daybook;
 
 /// <summary>What a node lacks, and a sentence about it for people.</summary>
-internal sealed record NodeProblem(Impairment Impairment, string Reason);
+internal sealed record NodeProblem(Impairment Impairment, string Reason)
+{
+    /// <inheritdoc cref="HandoverRequest.IsSlow"/>
+    public bool IsSlow { get; init; }
+}
 
-/// <summary>Tries everything that this process needs to serve a partition.</summary>
+/// <summary>Tries the stores that this process needs to serve a partition.</summary>
 /// <param name="services">What the partitions share.</param>
 /// <param name="level">The level of the book.</param>
 /// <param name="agreement">The plugins of the cluster; null outside of one.</param>
-/// <param name="readModels">The program's read models.</param>
+/// <param name="sink">Tries the program's read models.</param>
 /// <param name="calls">Limits the time of each step.</param>
-internal sealed class NodeProbe(
-    PartitionServices services, CurrentLevel level, BookAgreement? agreement, ReadModels readModels, BoundedCall calls)
+internal sealed class NodeProbe(PartitionServices services, CurrentLevel level, BookAgreement? agreement, SinkProbe sink, BoundedCall calls)
 {
     private Task _writing = Task.CompletedTask;
 
     /// <summary>Where the records are stored, which tells a book from a copy with the same id; null if that is not known.</summary>
     public string? Location { get; private set; }
 
-    /// <summary>Where the read models of a spread book are stored; null if they are not shared, or that is not known.</summary>
-    public string? SinkLocation { get; private set; }
+    /// <summary>The stores besides the records and the ledgers.</summary>
+    public IEnumerable<INodeDependency> DependenciesOf(StoredBook book) =>
+        [sink, .. services.Features.OfType<INodeDependency>(), .. new[] { book.Ledgers }.OfType<INodeDependency>()];
 
     /// <returns>The first problem found; null if there is none.</returns>
     [Unsupervised("The call is bounded and awaited. Its task is kept only for the cleanup.")]
     public async Task<NodeProblem?> RunAsync(StoredBook book, CancellationToken stopping)
     {
-        if ((services.Stop() ?? await calls.TryAsync(token => ReadAsync(book, token), stopping).ConfigureAwait(false)) is { } records)
-            return level.IsTooNew ? Unfit(records) : new(Impairment.Coordinator, $"It cannot use the book's records: {Text(records)}");
+        if ((services.Stop() ?? await calls.TryAsync(token => ReadAsync(book, token), stopping).ConfigureAwait(false)
+            ?? await calls.TryAsync(token => WriteAsync(book, token), stopping).ConfigureAwait(false)) is { } records)
+            return level.IsTooNew ? Unfit(records) : Problem(Impairment.Coordinator, "It cannot use the book's records", records);
         if (await calls.TryAsync(token => _writing = StoreRehearsal.ProbeAsync(book.Ledgers, token), stopping).ConfigureAwait(false)
             is { } ledgers)
-            return new(Impairment.Ledgers, $"It cannot write to the ledger store: {Text(ledgers)}");
+            return Problem(Impairment.Ledgers, "It cannot write to the ledger store", ledgers);
+        if (await calls.TryAsync(token => OpenJournalAsync(book, token), stopping).ConfigureAwait(false) is { } journals)
+            return Problem(Impairment.Ledgers, "It cannot open the book's ledgers", journals);
         if (await calls.TryAsync(LoadPluginsAsync, stopping).ConfigureAwait(false) is { } plugins)
             return plugins is TimeoutException or DaybookException { IsTransient: true }
-                ? new(Impairment.Ledgers, $"It cannot read the book's plugins: {Text(plugins)}")
+                ? Problem(Impairment.Ledgers, "It cannot read the book's plugins", plugins)
                 : Unfit(plugins);
-        return await TryReadModelsAsync(stopping).ConfigureAwait(false);
+        return await TryDependenciesAsync(book, stopping).ConfigureAwait(false);
     }
 
-    /// <summary>The last step alone, which writes nothing.</summary>
-    public async Task<NodeProblem?> TryReadModelsAsync(CancellationToken stopping)
+    /// <summary>The last steps alone, which write no ledger.</summary>
+    public async Task<NodeProblem?> TryDependenciesAsync(StoredBook book, CancellationToken stopping)
     {
-        var failure = await calls.TryAsync(ReadCheckpointAsync, stopping).ConfigureAwait(false);
-        return services.Readiness.Refusal is { } refusal ? Unfit(refusal)
-            : failure is null ? null : new(Impairment.ReadModels, $"It cannot reach its read models: {Text(failure)}");
+        foreach (var dependency in DependenciesOf(book))
+        {
+            var failure = await calls.TryAsync(token => dependency.CheckAsync(book.Coordinator, token), stopping).ConfigureAwait(false);
+            if (services.Readiness.Refusal is { } refusal)
+                return Unfit(refusal);
+            if (failure is not null)
+                return Problem(Impairment.ReadModels, $"It cannot reach its {dependency.Name}", failure);
+        }
+        return null;
     }
 
     /// <summary>Gives an interrupted probe a moment to delete its ledger.</summary>
     public Task CleanUpAsync() => calls.EndsWithinAsync(_writing, ServingTimes.Round, CancellationToken.None);
 
-    private static NodeProblem Unfit(Exception why) => new(Impairment.Program, $"Its program cannot run the book: {Text(why)}");
+    private static NodeProblem Unfit(Exception why) => Problem(Impairment.Program, "Its program cannot run the book", why);
 
-    private static string Text(Exception why) => $"{why.Message.TrimEnd('.')}.";
+    private static NodeProblem Problem(Impairment impairment, string what, Exception why) =>
+        new(impairment, $"{what}: {why.Message.TrimEnd('.')}.") { IsSlow = why is TimeoutException };
 
     /// <summary>Fails for a book that has ended, so that nothing is written to its store.</summary>
     private async Task ReadAsync(StoredBook book, CancellationToken cancellationToken)
@@ -66,17 +79,36 @@ internal sealed class NodeProbe(
         await level.RefreshAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>A silo that can only read would get partitions, and could not even ask to be replaced.</summary>
+    private Task WriteAsync(StoredBook book, CancellationToken cancellationToken) =>
+        services.Ownership.IsWhole || level.Value < HandoverRequests.Level
+            ? Task.CompletedTask
+            : new HandoverRequests(book.Coordinator).RewriteAsync(cancellationToken);
+
+    /// <summary>Another password or another store fails for every journal, but damage only for some.</summary>
+    private async Task OpenJournalAsync(StoredBook book, CancellationToken cancellationToken)
+    {
+        DaybookException? failure = null;
+        foreach (var partition in services.Map.All.Take(3))
+        {
+            try
+            {
+                var manifest = book.Follow(partition);
+                await manifest.RefreshAsync(cancellationToken).ConfigureAwait(false);
+                if (manifest.Now.Recent is not [.., var last])
+                    continue;
+                await book.Ledgers.OpenAsync(last.Stored, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (DaybookException e)
+            {
+                failure ??= e;
+            }
+        }
+        if (failure is not null)
+            throw failure;
+    }
+
     private Task LoadPluginsAsync(CancellationToken cancellationToken) =>
         agreement?.ReachAsync(considers: false, cancellationToken).AsTask() ?? Task.CompletedTask;
-
-    /// <summary>Checkpoints have connections of their own. Busy queries or projections would follow the partitions to any node.</summary>
-    private async Task ReadCheckpointAsync(CancellationToken cancellationToken)
-    {
-        await readModels.Opening.TriedAsync(cancellationToken).ConfigureAwait(false);
-        if (readModels.Opened() is not { Projections: [{ Writer: var writer }, ..], Sink: IRollbackAwareSink sink })
-            return;
-        await sink.ReadCheckpointsAsync([new(writer.Projection, writer.Build, default)], cancellationToken).ConfigureAwait(false);
-        if (!services.Ownership.IsWhole && sink is ILocatedSink located)
-            SinkLocation ??= await located.LocateAsync(cancellationToken).ConfigureAwait(false);
-    }
 }

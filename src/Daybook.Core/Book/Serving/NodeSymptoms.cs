@@ -14,12 +14,15 @@ internal sealed class NodeSymptoms(PartitionRouter router, Candidacy candidacy, 
     private long _rounds;
     private long _records;
 
+    /// <summary>How long the oldest append has waited; null if the node owns no partition.</summary>
+    public TimeSpan? Stall => router.Owners.Max(owner => (TimeSpan?)owner.Status().StalledFor);
+
     /// <summary>Whether something has failed, or an append or a takeover is slow.</summary>
     public bool InPartitions()
     {
         var isSlow = _wasTakingOver && router.IsTakingOver;
         _wasTakingOver = router.IsTakingOver;
-        return candidacy.TakeFailure() || isSlow || router.Owners.Any(owner => owner.Status().StalledFor > ServingTimes.Stall);
+        return candidacy.TakeFailure() || isSlow || Stall > ServingTimes.Stall;
     }
 
     /// <summary>Whether a consumer has work, and has not moved since the last round.</summary>

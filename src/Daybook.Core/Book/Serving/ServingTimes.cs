@@ -12,6 +12,21 @@ internal static class ServingTimes
     /// <summary>How long a store or a node has to respond.</summary>
     public static readonly TimeSpan Response = TimeSpan.FromSeconds(3);
 
+    /// <summary>A node counts as slow if a store has taken longer than this within the last <see cref="Hang"/>.</summary>
+    public static readonly TimeSpan Quick = Response / 3;
+
+    /// <summary>An append that has waited this long is more than slow.</summary>
+    public static readonly TimeSpan Hang = TimeSpan.FromSeconds(10);
+
+    /// <summary>How often a node of a spread book checks that it still has the same stores as the others.</summary>
+    public static readonly TimeSpan Recheck = TimeSpan.FromSeconds(15);
+
+    /// <summary>How long a node first stays out after another one has succeeded at its work.</summary>
+    public static readonly TimeSpan FirstAbsence = TimeSpan.FromMinutes(2);
+
+    /// <summary>How long work that has failed on two nodes moves no partition.</summary>
+    public static readonly TimeSpan SharedFailure = TimeSpan.FromHours(1);
+
     /// <summary>How often a node without a problem reads the handover requests.</summary>
     public static readonly TimeSpan Poll = TimeSpan.FromSeconds(3);
 

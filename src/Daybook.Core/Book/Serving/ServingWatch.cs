@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Daybook;
 
 /// <summary>
-/// Knows whether this process can serve, and withdraws it while another one can do better. It drives the <see cref="HandoverMachine"/>,
-/// and probes the node when it joins, shows symptoms, has a problem, or is about to make an offer.
+/// Knows whether this process can serve, and withdraws it while another one can do better. It feeds the
+/// <see cref="HandoverMachine"/> with the results of probes and of real work.
 /// </summary>
 internal sealed partial class ServingWatch : IAsyncDisposable
 {
@@ -16,13 +16,13 @@ internal sealed partial class ServingWatch : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly BoundedCall _calls;
-    private readonly NodeProbe _probe;
-    private readonly NodeSymptoms _symptoms;
+    private readonly NodeDiagnosis _diagnosis;
+    private readonly WorkSurvey _survey;
+    private readonly WorkTrial _trial = new();
     private readonly HandoverMachine _machine;
     private readonly long _began;
     private TimeSpan _readAt;
-    private TimeSpan _probedAt = -ServingTimes.Repeat;
-    private bool _isSuspect;
+    private WorkFailure[] _failures = [];
     private Guid? _posted;
     private Job? _job;
 
@@ -31,27 +31,35 @@ internal sealed partial class ServingWatch : IAsyncDisposable
         var scheduler = engine.Plan.Scheduler;
         (_engine, _time, _logger) = (engine, scheduler.RunningClock(engine.Plan.Time), engine.Plan.Logger);
         (_calls, _machine, _began) = (new BoundedCall(scheduler, _time), new HandoverMachine(scheduler.NewId), _time.GetTimestamp());
-        _probe = new NodeProbe(engine.Services, engine.Level, agreement, engine.Projections.Models, _calls);
-        _symptoms = new NodeSymptoms(engine.Router, Candidacy, engine.Projections);
+        Sink = new SinkProbe(engine.Projections.Models, engine.Services);
+        Probe = new NodeProbe(engine.Services, engine.Level, agreement, Sink, _calls);
+        (_diagnosis, _survey) = (new NodeDiagnosis(engine, Probe, _time), new WorkSurvey(FailedWork, engine.Plan.Jobs, engine.Router));
+        FailedWork.HasPeers = engine.Plan.Seams.Network is { HasOneOwner: true };
     }
+
+    public NodeProbe Probe { get; }
+
+    public SinkProbe Sink { get; }
+
+    public FailedWork FailedWork => _engine.Services.FailedWork;
 
     public Candidacy Candidacy => _engine.Services.Candidacy;
 
-    /// <summary>What the last probe found.</summary>
-    public NodeProblem? Problem { get; private set; }
+    /// <summary>What the last probe found, or else the work that keeps failing.</summary>
+    public NodeProblem? Problem => _diagnosis.Problem ?? _trial.Problem;
 
     public Impairment Impairment => Problem?.Impairment ?? Impairment.None;
 
-    public bool WasProbed { get; private set; }
+    public bool WasProbed => _diagnosis.WasProbed;
 
-    /// <summary>Whether a probe has ever found no problem.</summary>
-    public bool IsProven { get; private set; }
+    /// <inheritdoc cref="NodeDiagnosis.IsProven"/>
+    public bool IsProven => _diagnosis.IsProven;
+
+    /// <summary>Whether a store has lately been slow to respond.</summary>
+    public bool IsSlow => _calls.SlowAt is { } at && _time.GetElapsedTime(at) < ServingTimes.Hang;
 
     /// <inheritdoc cref="NodeProbe.Location"/>
-    public string? Location => _probe.Location;
-
-    /// <inheritdoc cref="NodeProbe.SinkLocation"/>
-    public string? SinkLocation => _probe.SinkLocation;
+    public string? Location => Probe.Location;
 
     /// <summary>Set by the placement of a spread book.</summary>
     public NodeReach Reach { get; set; } = new(RunningProcess.Here.Name, [], 0);
@@ -65,12 +73,13 @@ internal sealed partial class ServingWatch : IAsyncDisposable
     /// <summary>What an operator must look at; null if nothing. Read models that all nodes lack are reported by their consumers.</summary>
     public string? Trouble => WhyNotReady ?? (Problem is { Impairment: >= Impairment.Ledgers } problem ? problem.Reason : Reach.Mismatch);
 
+    /// <summary>Continues "The node" with a problem that no handover has solved, and that is no <see cref="Trouble"/>.</summary>
+    public string? Finding => Trouble is not null ? null
+        : _trial.Finding ?? (Problem is { } problem && FailedWork.HasPeers ? $"has a problem. {problem.Reason}" : null);
+
     private TimeSpan Now => _time.GetElapsedTime(_began);
 
     private bool MayOffer => _engine.Node.Network is not { IsMember: false } && Exclusion is null;
-
-    /// <summary>The first owner of a whole book proves itself by its takeover.</summary>
-    private bool OwesProof => !WasProbed && _engine.Services.Ownership is { IsWhole: false } or { StandingBy.IsCompleted: true };
 
     /// <remarks>Each call of a round is bounded, but in an outage they add up.</remarks>
     public void Start() => _job = _engine.Plan.Jobs.Start(
@@ -81,7 +90,7 @@ internal sealed partial class ServingWatch : IAsyncDisposable
     {
         if (_job is { } job)
             await job.DisposeAsync().ConfigureAwait(false);
-        await _probe.CleanUpAsync().ConfigureAwait(false);
+        await Probe.CleanUpAsync().ConfigureAwait(false);
     }
 
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stopping)
@@ -97,13 +106,13 @@ internal sealed partial class ServingWatch : IAsyncDisposable
     {
         var record = new HandoverRequests(book.Coordinator);
         var stored = await ReadAsync(record, stopping).ConfigureAwait(false);
-        var isAsked = stored is not null && MayOffer && _machine.Answerable(stored, Impairment, Reach, _readAt) is not [];
-        if (await NeedsProbeAsync(stopping).ConfigureAwait(false) || isAsked)
-            Note(await _probe.RunAsync(book, stopping).ConfigureAwait(false));
+        var isAsked = stored is not null && MayOffer && Answerable(stored) is not [];
+        await _diagnosis.UpdateAsync(book, isAsked, _failures is not [] || _survey.HasFailingJob, stopping).ConfigureAwait(false);
+        JudgeWork();
         if (stored is null || Impairment == Impairment.Coordinator)
             return;
-        var offers = isAsked ? _machine.Answerable(stored, Impairment, Reach, _readAt) : [];
-        _machine.Step(stored, Impairment, Reach, _readAt);
+        var offers = isAsked ? Answerable(stored) : [];
+        _machine.Step(stored, Problem, _trial.Failing, Reach, _readAt);
         if (offers is not [])
             _machine.Offered();
         FollowMachine();
@@ -113,13 +122,15 @@ internal sealed partial class ServingWatch : IAsyncDisposable
     /// <returns>Null if it is not time to read them, or if that fails.</returns>
     private async Task<HandoverRequest[]?> ReadAsync(HandoverRequests record, CancellationToken stopping)
     {
-        var isDue = Problem is not null || Reach.Unreachable.Count > 0 || _posted is not null || Now - _readAt >= ServingTimes.Poll;
+        var isDue = Problem is not null || _trial.Failing is not [] || Reach.Unreachable.Count > 0 || _posted is not null
+            || Now - _readAt >= ServingTimes.Poll;
         if (!isDue || Impairment == Impairment.Coordinator || _engine.Level.Value < HandoverRequests.Level)
             return null;
         HandoverRequest[]? stored = null;
         _readAt = Now;
-        _isSuspect |= await _calls.TryAsync(async token => stored = await record.ReadAsync(token).ConfigureAwait(false), stopping)
-            .ConfigureAwait(false) is not null;
+        if (await _calls.TryAsync(async token => stored = await record.ReadAsync(token).ConfigureAwait(false), stopping)
+            .ConfigureAwait(false) is not null)
+            Candidacy.NoteFailure();
         return stored;
     }
 
@@ -133,26 +144,25 @@ internal sealed partial class ServingWatch : IAsyncDisposable
         await record.ReplaceAsync(former, request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>A probe writes a ledger. So while only the read models are in doubt, they are tried alone until that result
-    /// changes.</summary>
-    private async Task<bool> NeedsProbeAsync(CancellationToken stopping)
+    /// <summary>A node makes no offer if it is slow too, or has failed at the same work.</summary>
+    private Guid[] Answerable(HandoverRequest[] stored)
     {
-        _isSuspect |= _symptoms.InPartitions();
-        var (isBehind, isRested) = (_symptoms.InReadModels(), Now - _probedAt >= ServingTimes.Repeat);
-        if (OwesProof || Impairment > Impairment.ReadModels || (_isSuspect && isRested))
-            return true;
-        if (Problem is null && !(isBehind && isRested))
-            return false;
-        if (Problem is null)
-            _probedAt = Now;
-        return (await _probe.TryReadModelsAsync(stopping).ConfigureAwait(false))?.Impairment != Problem?.Impairment;
+        var failed = _failures.Select(each => each.Work).Concat(_trial.Shared);
+        var solvable = Array.FindAll(stored, each => !(each.IsSlow && IsSlow) && each.Failing?.Except(failed).Any() != false);
+        return _machine.Answerable(solvable, Impairment, Reach, _readAt);
     }
 
-    private void Note(NodeProblem? problem)
+    private void JudgeWork()
     {
-        (Problem, _probedAt, _isSuspect) = (problem, Now, false);
-        IsProven |= problem is null;
-        WasProbed = true;
+        var others = _machine.RecentRequests(Now).ToList();
+        _failures = _survey.Run(
+            _diagnosis.Problem is not null, Reach.Silent > 0 || others.Exists(each => each.Impairment >= Impairment.Ledgers));
+        if (Array.Exists(_failures, each => each is { Work: FailedWork.Loads or FailedWork.Reads, IsLasting: false }))
+            Candidacy.NoteFailure();
+        if (_engine.Level.Value < BookLevels.V05) // older nodes would drop the work from the record
+            return;
+        _trial.Step(_failures, others.SelectMany(each => each.Failing ?? []), Candidacy.Why is not null, Now);
+        FailedWork.Shared = _trial.Shared;
     }
 
     private void FollowMachine()

@@ -9,7 +9,7 @@ internal enum Impairment
 {
     None = 0,
 
-    /// <summary>It can decide commands, but its projections, reactions and timers stand still.</summary>
+    /// <summary>It can decide commands, but lacks its read models or the store of a feature, or one of its jobs keeps failing.</summary>
     ReadModels = 1,
 
     Ledgers = 2,
@@ -28,12 +28,22 @@ internal enum Impairment
 /// <param name="Silent">How many nodes do not respond to it.</param>
 /// <param name="OfferedBy">A node that has since proved to be better off; null if none has.</param>
 internal sealed record HandoverRequest(
-    Guid Id, string Node, Impairment Impairment, IReadOnlyList<string> Unreachable, int Silent, string? OfferedBy = null);
+    Guid Id, string Node, Impairment Impairment, IReadOnlyList<string> Unreachable, int Silent, string? OfferedBy = null)
+{
+    /// <summary>Whether its store may only be slow. That may be so for everybody, so only a node with quick responses offers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSlow { get; init; }
+
+    /// <summary>The work that keeps failing there; null if none does. It is written from level 0.5.0 on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Failing { get; init; }
+}
 
 /// <summary>The record of the requests. They are repeated while they matter, so a damaged record counts as empty.</summary>
 internal sealed class HandoverRequests(ICoordinator coordinator)
 {
     public const int MostUnreachable = 8;
+    public const int MostFailing = 4;
 
     /// <summary>A node that is killed leaves its request behind, so the oldest are dropped.</summary>
     private const int MostRequests = 48;
@@ -52,6 +62,9 @@ internal sealed class HandoverRequests(ICoordinator coordinator)
         all => all.Select(each => each.OfferedBy is null && requests.Contains(each.Id) ? each with { OfferedBy = node } : each),
         cancellationToken);
 
+    /// <summary>Writes the record unchanged, to show that this node may write.</summary>
+    public Task RewriteAsync(CancellationToken cancellationToken) => ChangeAsync(null, cancellationToken);
+
     private static HandoverRequest[] Parse(CoordinationRecord? record)
     {
         try
@@ -65,14 +78,14 @@ internal sealed class HandoverRequests(ICoordinator coordinator)
         }
     }
 
-    private async Task ChangeAsync(Func<HandoverRequest[], IEnumerable<HandoverRequest>> change, CancellationToken cancellationToken)
+    private async Task ChangeAsync(Func<HandoverRequest[], IEnumerable<HandoverRequest>>? change, CancellationToken cancellationToken)
     {
         while (true)
         {
             var record = await coordinator.ReadAsync(BookKeys.Handovers, cancellationToken).ConfigureAwait(false);
             var before = Parse(record);
-            var after = change(before).TakeLast(MostRequests).ToArray();
-            if (Enumerable.SequenceEqual(before, after))
+            var after = (change?.Invoke(before) ?? before).TakeLast(MostRequests).ToArray();
+            if (change is not null && Enumerable.SequenceEqual(before, after))
                 return;
             try
             {

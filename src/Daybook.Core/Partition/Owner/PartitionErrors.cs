@@ -130,6 +130,10 @@ internal static class PartitionErrors
         "This book accepts no commands, because another book uses its read models. To run several replicas, give them one shared store " +
         $"instead of a folder each. {conflict.Message}", conflict);
 
+    /// <summary>For an error that the next owner may not have.</summary>
+    public static DaybookException OfOneNode(DaybookException why) => new(ErrorCode.Unavailable,
+        $"The owner of the partition has failed ({why.Code}), and another node may take over; try again. {why.Message}", why);
+
     /// <summary>Whether a takeover will keep failing until an operator fixes the cause.</summary>
     public static bool IsPermanent(DaybookException why) => why is not InDoubtException && !why.IsTransient && !IsOvertaken(why);
 

@@ -49,6 +49,9 @@ internal sealed partial class PartitionHost(
 
     public bool IsTakingOver { get; private set; }
 
+    /// <summary>Why the last two takeovers or more have failed; null after a success.</summary>
+    public DaybookException? RepeatedFailure { get; private set; }
+
     /// <summary>Why there is no owner; null while there is one or none was tried yet.</summary>
     public DaybookException? LastFailure { get; private set; }
 
@@ -93,7 +96,7 @@ internal sealed partial class PartitionHost(
     }
 
     public DaybookException NoOwner() => services.Closing.HasBegun ? BookClosing.Error()
-        : services.Ownership.Why is null && _permanentFailure is { } why ? PartitionErrors.Stopped(id, why)
+        : services.Ownership.Why is null && _permanentFailure is { } why && !MayMove ? PartitionErrors.Stopped(id, why)
         : services.Stop() is { } stop ? PartitionErrors.BookStopped(stop)
         : PartitionErrors.NoOwner(id, Why);
 
@@ -125,6 +128,8 @@ internal sealed partial class PartitionHost(
         var error => new Reply(request, error),
     };
 
+    private bool MayMove => services.Candidacy.Why is not null || services.FailedWork.MayMove(FailedWork.Takeovers);
+
     private DaybookException? Why => services.Stop() ?? services.Candidacy.Why ?? services.Ownership.Why ?? LastFailure;
 
     private async Task RunAsync(CancellationToken stopping)
@@ -144,6 +149,7 @@ internal sealed partial class PartitionHost(
     private async Task KeepOwnedAsync(CancellationToken stopping)
     {
         ILease? lease = null;
+        RepeatedFailure = null;
         for (var retries = 0; !stopping.IsCancellationRequested;)
         {
             try
@@ -181,7 +187,7 @@ internal sealed partial class PartitionHost(
                 retries++;
             }
             if (!stopping.IsCancellationRequested)
-                services.Candidacy.NoteFailure();
+                NoteFailure(isRepeated: retries > 1);
             var isOvertaken = PartitionErrors.IsOvertaken(LastFailure);
             if (isOvertaken)
                 await services.Ownership.OvertakenAsync(id).ConfigureAwait(false);
@@ -216,6 +222,15 @@ internal sealed partial class PartitionHost(
         _caughtUp.TrySetResult(true);
         if (services.Ownership.Owner is not null)
             _former.Forget(); // they are outdated, and two windows would exceed the memory budget
+    }
+
+    private void NoteFailure(bool isRepeated)
+    {
+        services.Candidacy.NoteFailure();
+        if (LastFailure is not { Code: not (ErrorCode.NotOwner or ErrorCode.Closed) } why || PartitionErrors.IsOvertaken(why))
+            return;
+        services.FailedWork.Note(FailedWork.Takeovers, why);
+        RepeatedFailure = isRepeated ? why : null;
     }
 
     private void FollowingFailed(Exception why)
@@ -275,7 +290,7 @@ internal sealed partial class PartitionHost(
         var ids = _former.Replace(state, book.Lease ?? lease);
         var owner = new PartitionOwner(id, lease, journal, state, index, heads, ids, services, send, e => ended.TrySetResult(e));
         _takeoverFails.End(out _); // the next line in the log is its end
-        (LastFailure, _permanentFailure, IsTakingOver) = (null, null, false);
+        (LastFailure, RepeatedFailure, _permanentFailure, IsTakingOver) = (null, null, null, false);
         if (!_firstOwner.IsSettled)
             BeganEmpty = journal.RecoveredNext.Value == 0;
         _owner = owner;

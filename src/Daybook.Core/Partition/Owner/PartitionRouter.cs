@@ -56,6 +56,10 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>Whether a partition has its lease, and no owner yet.</summary>
     public bool IsTakingOver => Array.Exists(_hosts, static host => host.IsTakingOver);
 
+    /// <summary>The error of a partition that is being taken over after several failures; null if there is none.</summary>
+    public DaybookException? RetriedTakeover =>
+        Array.Find(_hosts, static host => host is { IsTakingOver: true, RepeatedFailure: not null })?.RepeatedFailure;
+
     /// <summary>Starts all partitions.</summary>
     public void Start()
     {

@@ -12,6 +12,7 @@ internal sealed record PartitionServices
 {
     private AsyncLock? _backfilling;
     private Candidacy? _candidacy;
+    private FailedWork? _failedWork;
     private BookSequencer? _sequencer;
 
     public required IBookOwnership Ownership { get; init; }
@@ -19,6 +20,8 @@ internal sealed record PartitionServices
     public required BookReadiness Readiness { get; init; }
 
     public Candidacy Candidacy => LazyInitializer.EnsureInitialized(ref _candidacy, () => new(Scheduler));
+
+    public FailedWork FailedWork => LazyInitializer.EnsureInitialized(ref _failedWork, () => new(Scheduler.RunningClock(Time)));
 
     /// <summary>Why the store has stopped the book, with the remedy; null while it has not.</summary>
     public Func<DaybookException?> Stop { get; init; } = () => null;

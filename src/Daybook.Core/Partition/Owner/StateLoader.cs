@@ -119,6 +119,12 @@ internal sealed class StateLoader(
     private Task<object?> WatchAsync(Func<FoldWatch, ValueTask<object?>> work) =>
         FoldWatch.RunAsync(services.Scheduler, services.Time, services.Limits.HandlerTimeout, work);
 
-    private void Fail(StateLoad load, Exception e) => post(new StateLoaded(load.Head, load.Model, null, e as DaybookException
-        ?? new DaybookException(ErrorCode.StoreFailed, $"The stream '{load.Head.Name}' cannot be read: {ExceptionText.Of(e)}", e)));
+    private void Fail(StateLoad load, Exception e)
+    {
+        var error = e as DaybookException
+            ?? new DaybookException(ErrorCode.StoreFailed, $"The stream '{load.Head.Name}' cannot be read: {ExceptionText.Of(e)}", e);
+        if (!ended.IsCancellationRequested)
+            error = services.FailedWork.Report(FailedWork.Loads, error);
+        post(new StateLoaded(load.Head, load.Model, null, error));
+    }
 }

@@ -20,6 +20,8 @@ internal sealed class PartitionServer(
 
     private readonly SlowResponses _slow = new(time);
 
+    public FailedWork FailedWork { private get; init; } = new(time);
+
     /// <summary>The response, or the error in its place. Never throws.</summary>
     public ValueTask<byte[]> AnswerAsync(byte[] request) =>
         RpcFrame.TicketOf(request) is { } ticket ? PollAsync(ticket, request)
@@ -76,12 +78,27 @@ internal sealed class PartitionServer(
         if (frame[0] == RpcFrame.TicketFormat)
             answer.WriteByte(1); // done
         await arrived(request.Partition, s_longestWait).ConfigureAwait(false);
-        if (request.Waits)
-            await AnswerInTimeAsync(request, answer).ConfigureAwait(false);
-        else
-            await request.AnswerAsync(owners, answer, abandoned).ConfigureAwait(false);
-        return true;
+        try
+        {
+            if (request.Waits)
+                await AnswerInTimeAsync(request, answer).ConfigureAwait(false);
+            else
+                await request.AnswerAsync(owners, answer, abandoned).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception e) when (IsFailedRead(request, e))
+        {
+            throw FailedWork.Report(FailedWork.Reads, e as DaybookException ?? Unexpected(e, abandoned));
+        }
     }
+
+    /// <summary>A store that denies access reports an invalid argument. So does a wrong request, unless the engine built it.</summary>
+    private static bool IsFailedRead(RpcRequest request, Exception error) => !request.Writes && FailedWork.MayBeLocal(error) && error switch
+    {
+        DaybookException { IsTransient: true } => false,
+        DaybookException { Code: ErrorCode.InvalidArgument } => request is StepsRpc or ExtentRpc or BoundRpc or RangeRpc or ResolutionRpc,
+        _ => true,
+    };
 
     private DaybookException Unexpected(Exception failure, CancellationToken abandoned)
     {

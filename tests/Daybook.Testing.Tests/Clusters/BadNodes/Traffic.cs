@@ -14,7 +14,7 @@ public static class TrafficHandlers
 [Projection("last_values")]
 public sealed class LastValues : IDocumentProjection<Put>
 {
-    public IEnumerable<string> KeysOf(ProjectedEvent projected) => [projected.Recorded.Stream.Value];
+    public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Put ? [projected.Recorded.Stream.Value] : [];
 
     public Put? Apply(string key, Put? document, ProjectedEvent projected) => (Put)projected.Body;
 }
@@ -39,6 +39,9 @@ internal sealed class Traffic(SimulatedCluster cluster)
     /// <summary>A node through which nothing is sent, unless no other one takes commands.</summary>
     public SimulatedNode? Avoided { get; set; }
 
+    /// <summary>Makes one more command for each round; null for none.</summary>
+    public Func<object>? Extra { get; set; }
+
     public List<string> Failures { get; } = [];
 
     /// <summary>The latest time at which a command was sent that failed, or a slow one was accepted.</summary>
@@ -59,7 +62,7 @@ internal sealed class Traffic(SimulatedCluster cluster)
         for (var (tick, end) = (0, Now + TimeSpan.FromSeconds(seconds)); Now < end || _sent.Count > 0; tick++)
         {
             if (Now < end && tick % ticksPerRound == 0)
-                _sent.AddRange(Enumerable.Range(0, Partitions).Select(SendAsync));
+                _sent.AddRange(Enumerable.Range(0, Partitions).Select(NewWrite).Concat(Extra is null ? [] : [Extra()]).Select(SendAsync));
             await Task.Delay(TimeSpan.FromMilliseconds(50), cluster.Time).ConfigureAwait(false);
             _sent.RemoveAll(command => command.IsCompletedSuccessfully);
             WatchOwners();
@@ -88,12 +91,14 @@ internal sealed class Traffic(SimulatedCluster cluster)
     private Book Entry() => cluster.Nodes.Where(node => node.Book is not null)
         .OrderBy(node => (node.Network is null && !node.IsOwner, node == Avoided, cluster.Random.Next())).First().Book!;
 
-    private async Task SendAsync(int number)
+    private object NewWrite(int number) => new WriteBoth(_keys[number], _keys[(number + 1) % Partitions], Now.Ticks);
+
+    private async Task SendAsync(object command)
     {
-        var (start, command) = (Now, new WriteBoth(_keys[number], _keys[(number + 1) % Partitions], Now.Ticks));
+        var start = Now;
         try
         {
-            var outcome = await Entry().SendAsync(command, cluster.NewId()).AsTask().WaitAsync(15 * s_slow, cluster.Time)
+            var outcome = await Entry().SendAsync(command, cluster.NewId()).AsTask().WaitAsync(20 * s_slow, cluster.Time)
                 .ConfigureAwait(false);
             if (outcome is not Outcome.Accepted)
                 Failed($"{outcome}");

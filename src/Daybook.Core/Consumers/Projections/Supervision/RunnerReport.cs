@@ -13,6 +13,7 @@ internal sealed class RunnerReport(BatchSource source, Job job)
 
     public void Publish(RunnerAct act, JournalOffset checkpoint, ActiveFailure? worst)
     {
+        job.Progress.Fault = worst is { IsOfRunner: true, Recorded: null } ? worst.Error : null;
         var isFailing = worst is not null && (!worst.IsOfRunner || act == RunnerAct.Wait);
         var (before, activity) = (_reported, isFailing ? null : source.ActivityOf(act));
         var hasAdvanced = act != RunnerAct.Start && checkpoint > _checkpoint;

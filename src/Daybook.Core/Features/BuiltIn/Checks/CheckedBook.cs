@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
 using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
@@ -23,6 +24,9 @@ internal sealed record CheckedBook(
 
     /// <summary>Where the checks leave what they find.</summary>
     public CheckFindings Findings { get; init; } = new();
+
+    /// <summary>The partitions of this process; null in a tool.</summary>
+    public PartitionServices? Node { get; init; }
 
     /// <summary>Receives the progress of long checks.</summary>
     public required ILogger Logger { get; init; }

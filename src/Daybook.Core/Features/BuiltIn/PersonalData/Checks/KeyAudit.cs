@@ -78,10 +78,10 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
 
     /// <summary>The first <see cref="KeyWitnesses"/> of the book: a new key without a subject, which no earlier copy of the store has, and
     /// the key with the last name, which an interrupted copy lacks.</summary>
-    /// <returns>None for a small book that has no personal data yet.</returns>
-    public async Task<IReadOnlyList<SubjectKey>> MarkAsync(Guid id, CancellationToken cancellationToken)
+    /// <returns>None for a small book that has no personal data yet, unless it is spread and its nodes must share the store.</returns>
+    public async Task<IReadOnlyList<SubjectKey>> MarkAsync(Guid id, bool isSpread, CancellationToken cancellationToken)
     {
-        if (!_hasSubjects && _events < FewEvents)
+        if (!_hasSubjects && _events < FewEvents && !isSpread)
             return [];
         var mark = await store.AddAsync([SubjectKeyRing.NewKey($"{SubjectKeyRing.OwnPrefix}check-{id:N}")], cancellationToken)
             .ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Scheduling;
 using Daybook.Subjects;
 using Microsoft.Extensions.Logging;
@@ -45,6 +46,7 @@ internal sealed partial class KeyStoreCheck(
             return null;
         var check = new KeyStoreCheck(book, keys, mayLackKeys, logger, closing);
         keys.Attach(check, book.Scheduler);
+        book.Node?.Features.Add(new KeyStoreProbe(book, keys));
         return check;
     }
 
@@ -79,6 +81,20 @@ internal sealed partial class KeyStoreCheck(
 
     /// <summary>This process or another one has erased the key of a subject.</summary>
     public void Forgotten(string subject) => _missing?.Forgotten(subject);
+
+    /// <summary>Awaits a call to the store, and counts its failure against this node unless one subject may be the cause.</summary>
+    public async ValueTask WatchAsync(ValueTask call)
+    {
+        try
+        {
+            await call.ConfigureAwait(false);
+        }
+        catch (Exception e) when (FailedWork.MayBeLocal(e) && e is not DaybookException { Code: ErrorCode.InvalidArgument })
+        {
+            book.Node?.FailedWork.Note("calls to the key store", e);
+            throw;
+        }
+    }
 
     /// <summary>Notes keys that the store has created or erased, so that an older copy of it is recognized. Never fails.</summary>
     public async Task NoteAsync(IReadOnlyList<SubjectKey> changed)
@@ -180,7 +196,7 @@ internal sealed partial class KeyStoreCheck(
         if (audit.Lost.Count > 0)
             return;
         _witnesses.AllowCreating();
-        var mark = await audit.MarkAsync(book.Scheduler.NewId(), closing).ConfigureAwait(false);
+        var mark = await audit.MarkAsync(book.Scheduler.NewId(), book.Node is { Ownership.IsWhole: false }, closing).ConfigureAwait(false);
         await _witnesses.AddAsync(mark, closing).ConfigureAwait(false);
     }
 

@@ -57,8 +57,8 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
     /// <summary>Serves a book that is being opened. The store may have been replaced since the last one was closed.</summary>
     public void Attach(KeyStoreCheck guard, Scheduler scheduler)
     {
-        _loads = new(scheduler, (subjects, token) => ReadAsync(subjects, guard, token));
-        _creations = new(scheduler, (subjects, token) => CreateAsync(subjects, guard, token));
+        _loads = new(scheduler, (subjects, token) => guard.WatchAsync(ReadAsync(subjects, guard, token)));
+        _creations = new(scheduler, (subjects, token) => guard.WatchAsync(CreateAsync(subjects, guard, token)));
         Volatile.Write(ref _guard, guard);
         Clear();
     }
