@@ -27,6 +27,15 @@ public sealed class HandoverRequestTests
     }
 
     [Fact]
+    public async Task Slowness_and_failing_work_have_their_golden_bytes()
+    {
+        await Requests.ReplaceAsync(null, s_request with { IsSlow = true, Failing = ["takeovers"] }, default);
+
+        Assert.EndsWith(""","offeredBy":null,"isSlow":true,"failing":["takeovers"]}]""",
+            Encoding.UTF8.GetString((await _coordinator.ReadAsync("handovers"))!.Value.Span), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Status_has_its_golden_bytes_and_ignores_unknown_members()
     {
         const string Members = $"\"book\":\"{Id}\"," + """

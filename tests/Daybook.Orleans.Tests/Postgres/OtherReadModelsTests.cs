@@ -31,4 +31,24 @@ public sealed class OtherReadModelsTests(ITestOutputHelper output) : ClusterTest
                 $"{entry.Data.GetValueOrDefault("node")}".Contains("postgres.daybk instead of postgres.daybook", StringComparison.Ordinal)),
             "the progress check names both schemas");
     }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task O9_silo_with_the_same_names_on_another_server_gets_no_partition()
+    {
+        await using var server = await PostgresServer.StartAsync();
+        await using var other = await PostgresServer.StartAsync();
+        await using var cluster = new MemoryCluster();
+        var first = await cluster.AddAsync(book => book.UsePurseTotals(server.ConnectionString));
+        await Wait.UntilAsync(() => MemoryCluster.OwnedBy(first) == 8, "the first silo has all partitions");
+
+        var astray = await cluster.AddAsync(book => book.UsePurseTotals(other.ConnectionString));
+        var third = await cluster.AddAsync(book => book.UsePurseTotals(server.ConnectionString));
+
+        await Wait.UntilAsync(() => MemoryCluster.OwnedBy(first) == 4 && MemoryCluster.OwnedBy(third) == 4, "the others share the book");
+        var health = astray.Services.GetRequiredService<HealthCheckService>();
+        await Wait.UntilAsync(
+            async () => (await health.CheckHealthAsync(check => check.Tags.Contains("progress"))).Entries.Values.Any(entry =>
+                $"{entry.Data.GetValueOrDefault("node")}".Contains("the same database server", StringComparison.Ordinal)),
+            "the progress check names the remedy");
+    }
 }

@@ -6,7 +6,7 @@ namespace Daybook;
 /// <summary>Adds the failures that are too far apart to show by themselves: those of jobs and long takeovers.</summary>
 internal sealed class WorkSurvey(FailedWork failed, JobSupervisor jobs, PartitionRouter router)
 {
-    private Dictionary<Job, Exception> _firstFaults = [];
+    private Dictionary<Job, (Exception Error, bool IsExplained)> _firstFaults = [];
 
     /// <summary>Whether any job is failing, even one that would not move with the partitions.</summary>
     public bool HasFailingJob => _firstFaults.Count > 0;
@@ -25,8 +25,10 @@ internal sealed class WorkSurvey(FailedWork failed, JobSupervisor jobs, Partitio
         {
             if (job.Progress.Fault is not { } fault || !FailedWork.MayBeLocal(fault))
                 continue;
-            var first = _firstFaults[job] = before.GetValueOrDefault(job, fault);
-            if (fault != first && WouldMove(job.Options)) // after a single failure, the job may only be waiting for its retry
+            var first = _firstFaults[job] = before.GetValueOrDefault(job, (fault, isExplained || hasBrokenPeer));
+            // After a single failure, a job that is not parked may only be waiting for its retry.
+            var isParked = !first.IsExplained && fault is DaybookException { IsTransient: false } && job.Status().State == JobState.Waiting;
+            if ((fault != first.Error || isParked) && WouldMove(job.Options))
                 failed.Note($"the job {job.Options.Name} {job.Options.Instance}".TrimEnd(), fault);
         }
         return failed.Current();

@@ -13,8 +13,11 @@ public sealed class BrokenDependencyTests
 
     private readonly EquippedCluster _silos = new();
 
+    /// <summary>The default tier has each dependency and each way once.</summary>
     public static IEnumerable<object[]> Faults =>
-        from dependency in s_registered.Concat([Records, LedgerStore]) from way in s_ways select new object[] { dependency, way };
+        from dependency in s_registered.Concat([Records, LedgerStore]).Index()
+        from way in s_ways.Concat(s_ways).Skip(s_ways.Length - 1 - dependency.Index).Take(Tier.Size(1, soak: s_ways.Length))
+        select new object[] { dependency.Item, way };
 
     [Fact]
     public void Every_registered_dependency_is_covered() => _silos.Run(0, (cluster, _) =>

@@ -25,7 +25,7 @@ public sealed class FailingWorkTests
         });
     }
 
-    [Theory, InlineData(true, 2), InlineData(false, 3)]
+    [Theory, InlineData(true, 2), InlineData(false, 3), Soak]
     public void Replaced_silo_tries_again_after_two_minutes_and_then_waits_longer(bool isRepaired, int moves)
     {
         var silos = new EquippedCluster();
@@ -61,7 +61,7 @@ public sealed class FailingWorkTests
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Enrolled { Name: "bad" } ? ["all"] : [];
 
-        public Pupil? Apply(string key, Pupil? document, ProjectedEvent projected) => throw new TimeoutException();
+        public Pupil? Apply(string key, Pupil? document, ProjectedEvent projected) => throw new InvalidOperationException();
     }
 
     [Reaction("retrying")]

@@ -1,4 +1,5 @@
 using Daybook.Jobs;
+using Daybook.Reactions;
 
 namespace Daybook.Projections;
 
@@ -13,7 +14,7 @@ internal sealed class RunnerReport(BatchSource source, Job job)
 
     public void Publish(RunnerAct act, JournalOffset checkpoint, ActiveFailure? worst)
     {
-        job.Progress.Fault = worst is { IsOfRunner: true, Recorded: null } ? worst.Error : null;
+        job.Progress.Fault = worst is { IsOfRunner: true, Recorded: null } && !IsInvalidProjection(worst.Error) ? worst.Error : null;
         var isFailing = worst is not null && (!worst.IsOfRunner || act == RunnerAct.Wait);
         var (before, activity) = (_reported, isFailing ? null : source.ActivityOf(act));
         var hasAdvanced = act != RunnerAct.Start && checkpoint > _checkpoint;
@@ -35,6 +36,10 @@ internal sealed class RunnerReport(BatchSource source, Job job)
 
     /// <inheritdoc cref="JobProgress.Heartbeat"/>
     public void Heartbeat() => job.Progress.Heartbeat();
+
+    /// <summary>A sink rejects a wrong table or script on every node.</summary>
+    private bool IsInvalidProjection(Exception error) =>
+        error is DaybookException { Code: ErrorCode.InvalidArgument } && source.Setup.Writer is not SideEffect;
 
     /// <summary>Each failure is counted once, with the text of the status, which has no personal data.</summary>
     private void Report(ActiveFailure worst)
