@@ -5,7 +5,6 @@ using Daybook.Postgres.Builds;
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Events;
 using Daybook.Postgres.Operations;
-using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Raw;
 using Daybook.Postgres.Reactions;
 using Daybook.Postgres.Schema;
