@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
-using Daybook.Core.Partition;
 using Daybook.Diagnostics;
 using Daybook.Files;
 using Daybook.Jobs;

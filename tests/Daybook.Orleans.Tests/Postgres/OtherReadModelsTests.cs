@@ -32,7 +32,7 @@ public sealed class OtherReadModelsTests(ITestOutputHelper output) : ClusterTest
             "the progress check names both schemas");
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task O9_silo_with_the_same_names_on_another_server_gets_no_partition()
     {
         await using var server = await PostgresServer.StartAsync();

@@ -31,10 +31,8 @@ internal sealed partial class PartitionHost(
     private readonly Promise<bool> _caughtUp = new(services.Scheduler);
     private readonly FormerCommands _former = new(id, services);
     private readonly ReplayProgress _replay = new(id, services);
-    private readonly ConditionLog _takeoverFails = new(services.Time);
     private readonly ConditionLog _followingFails = new(services.Time);
     private volatile PartitionOwner? _owner;
-    private volatile DaybookException? _permanentFailure;
     private PartitionStandby? _standby;
     private Task _running = Task.CompletedTask;
     private int _started;
@@ -49,11 +47,7 @@ internal sealed partial class PartitionHost(
 
     public bool IsTakingOver { get; private set; }
 
-    /// <summary>Why the last two takeovers or more have failed; null after a success.</summary>
-    public DaybookException? RepeatedFailure { get; private set; }
-
-    /// <summary>Why there is no owner; null while there is one or none was tried yet.</summary>
-    public DaybookException? LastFailure { get; private set; }
+    public OwnershipFailures Failures { get; } = new(id, services);
 
     /// <summary>Completes with the first ownership.</summary>
     public Task FirstOwned => _firstOwner.Task;
@@ -96,7 +90,7 @@ internal sealed partial class PartitionHost(
     }
 
     public DaybookException NoOwner() => services.Closing.HasBegun ? BookClosing.Error()
-        : services.Ownership.Why is null && _permanentFailure is { } why && !MayMove ? PartitionErrors.Stopped(id, why)
+        : services.Ownership.Why is null && Failures.Permanent is { } why ? PartitionErrors.Stopped(id, why)
         : services.Stop() is { } stop ? PartitionErrors.BookStopped(stop)
         : PartitionErrors.NoOwner(id, Why);
 
@@ -128,9 +122,7 @@ internal sealed partial class PartitionHost(
         var error => new Reply(request, error),
     };
 
-    private bool MayMove => services.Candidacy.Why is not null || services.FailedWork.MayMove(FailedWork.Takeovers);
-
-    private DaybookException? Why => services.Stop() ?? services.Candidacy.Why ?? services.Ownership.Why ?? LastFailure;
+    private DaybookException? Why => services.Stop() ?? services.Candidacy.Why ?? services.Ownership.Why ?? Failures.Last;
 
     private async Task RunAsync(CancellationToken stopping)
     {
@@ -149,7 +141,7 @@ internal sealed partial class PartitionHost(
     private async Task KeepOwnedAsync(CancellationToken stopping)
     {
         ILease? lease = null;
-        RepeatedFailure = null;
+        Failures.Repeated = null;
         for (var retries = 0; !stopping.IsCancellationRequested;)
         {
             try
@@ -174,7 +166,7 @@ internal sealed partial class PartitionHost(
                 _former.Leased(lease);
                 await OwnAsync(book, lease, standby, taking, stopping).ConfigureAwait(false);
                 retries = 0;
-                if (PartitionErrors.IsRestart(LastFailure))
+                if (PartitionErrors.IsRestart(Failures.Last))
                     continue;
             }
             catch (Exception e)
@@ -182,13 +174,13 @@ internal sealed partial class PartitionHost(
                 IsTakingOver = false;
                 if (stopping.IsCancellationRequested)
                     break;
-                Failed(e as DaybookException
-                    ?? new DaybookException(ErrorCode.StoreFailed, $"Partition {id} could not be taken over: {e.Message}", e));
+                var why = e as DaybookException ?? new(ErrorCode.StoreFailed, $"Partition {id} could not be taken over: {e.Message}", e);
+                Failures.TakeoverFailed(why, wasOwned: _firstOwner.IsSettled);
                 retries++;
             }
             if (!stopping.IsCancellationRequested)
-                NoteFailure(isRepeated: retries > 1);
-            var isOvertaken = PartitionErrors.IsOvertaken(LastFailure);
+                Failures.Report(isRepeated: retries > 1);
+            var isOvertaken = PartitionErrors.IsOvertaken(Failures.Last);
             if (isOvertaken)
                 await services.Ownership.OvertakenAsync(id).ConfigureAwait(false);
             if (services.Readiness.Refusal is not null)
@@ -224,15 +216,6 @@ internal sealed partial class PartitionHost(
             _former.Forget(); // they are outdated, and two windows would exceed the memory budget
     }
 
-    private void NoteFailure(bool isRepeated)
-    {
-        services.Candidacy.NoteFailure();
-        if (LastFailure is not { Code: not (ErrorCode.NotOwner or ErrorCode.Closed) } why || PartitionErrors.IsOvertaken(why))
-            return;
-        services.FailedWork.Note(FailedWork.Takeovers, why);
-        RepeatedFailure = isRepeated ? why : null;
-    }
-
     private void FollowingFailed(Exception why)
     {
         services.Candidacy.NoteFailure();
@@ -252,20 +235,6 @@ internal sealed partial class PartitionHost(
         if (lease is not null)
             await lease.DisposeAsync().ConfigureAwait(false);
         return null;
-    }
-
-    /// <summary>Until the first ownership the failure is reported to the opener of the book. It is logged when its kind changes, and
-    /// once a minute.</summary>
-    private void Failed(DaybookException why)
-    {
-        var isNewKind = LastFailure?.Code != why.Code;
-        LastFailure = why;
-        _permanentFailure = PartitionErrors.IsPermanent(why) ? why : null;
-        if (!_firstOwner.IsSettled)
-            services.Readiness.Note(why);
-        var isDue = _takeoverFails.Observe(out var episode);
-        if ((isNewKind || isDue) && (why.IsTransient || _firstOwner.IsSettled || (isDue && episode.Count > 1)))
-            LogTakeoverFailed(id, why);
     }
 
     /// <summary>One ownership, from takeover to failure or stop.</summary>
@@ -289,8 +258,8 @@ internal sealed partial class PartitionHost(
         var ended = new Promise<DaybookException>(services.Scheduler);
         var ids = _former.Replace(state, book.Lease ?? lease);
         var owner = new PartitionOwner(id, lease, journal, state, index, heads, ids, services, send, e => ended.TrySetResult(e));
-        _takeoverFails.End(out _); // the next line in the log is its end
-        (LastFailure, RepeatedFailure, _permanentFailure, IsTakingOver) = (null, null, null, false);
+        Failures.Clear();
+        IsTakingOver = false;
         if (!_firstOwner.IsSettled)
             BeganEmpty = journal.RecoveredNext.Value == 0;
         _owner = owner;
@@ -327,7 +296,7 @@ internal sealed partial class PartitionHost(
                 await left(id).ConfigureAwait(false);
             return;
         }
-        LastFailure = failure;
+        Failures.Last = failure;
         down(id, journal.Epoch);
         if (!PartitionErrors.IsRestart(failure))
             LogSteppedDown(id, journal.Epoch, failure);
@@ -397,9 +366,6 @@ internal sealed partial class PartitionHost(
 
     [LoggerMessage(1002, LogLevel.Error, "Partition {Partition} stepped down from epoch {Epoch}")]
     private partial void LogSteppedDown(PartitionId partition, Epoch epoch, Exception failure);
-
-    [LoggerMessage(1004, LogLevel.Error, "Partition {Partition} could not be taken over")]
-    private partial void LogTakeoverFailed(PartitionId partition, Exception failure);
 
     [LoggerMessage(1360, LogLevel.Warning, "Unused ledgers of partition {Partition} could not be deleted: {Reason}")]
     private partial void LogNotCollected(PartitionId partition, string reason);

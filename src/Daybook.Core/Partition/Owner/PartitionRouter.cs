@@ -58,7 +58,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
     /// <summary>The error of a partition that is being taken over after several failures; null if there is none.</summary>
     public DaybookException? RetriedTakeover =>
-        Array.Find(_hosts, static host => host is { IsTakingOver: true, RepeatedFailure: not null })?.RepeatedFailure;
+        Array.Find(_hosts, static host => host is { IsTakingOver: true, Failures.Repeated: not null })?.Failures.Repeated;
 
     /// <summary>Starts all partitions.</summary>
     public void Start()

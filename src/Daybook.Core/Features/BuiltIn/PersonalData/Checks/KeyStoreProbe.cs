@@ -1,6 +1,5 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Partition;
 
 namespace Daybook.Core.Features;
 

@@ -1,6 +1,6 @@
 using Daybook.Coordination;
 
-namespace Daybook.Core.Partition;
+namespace Daybook;
 
 /// <summary>
 /// A store of a feature that all owners share. A node checks it before it takes partitions, and whenever work fails. Without this, a node
