@@ -19,6 +19,7 @@ public sealed class HotFeedTests
         await book.Insist(new Change("home", Transfers));
         for (var i = 0; i < Transfers; i++)
             await book.Insist(new Move("home", "away", 1));
+        await book.ReadAsync<Wallet>("away"); // the participant records its commit after the reply
 
         var before = store.Read;
         var credits = await book.Streams.ReadAllAsync().CountAsync(e => e.Recorded.Stream.Value == "wallet/away");

@@ -58,8 +58,9 @@ public sealed class GateRecoveryTests
     {
         await OfferAsync(Fault.SlowStore, perSecond);
 
-        Assert.InRange(_failures.Where(failure => failure.At > FaultEnds).Max(failure => failure.Waited), 0.9, 1.2);
-        Assert.InRange(_failures[^1].At, LoadEnds - 2, LoadEnds + 1);
+        var longestWait = _failures.Where(failure => failure.At > FaultEnds).Max(failure => failure.Waited);
+        Assert.InRange(longestWait / s_timeout.TotalSeconds, 0.09, 0.12);
+        Assert.InRange(_failures[^1].At, LoadEnds - 2, LoadEnds + longestWait);
     });
 
     private Task DelayAsync(double seconds) => _scheduler.DelayAsync(TimeSpan.FromSeconds(seconds), _scheduler.Time);

@@ -39,11 +39,11 @@ internal sealed class Subscriber(SimulatedCluster cluster)
         }
     }
 
-    /// <returns>False when nothing came.</returns>
+    /// <returns>False when the read has ended by itself without an event.</returns>
     private async Task<bool> ReadOnAsync(Func<IEventStore, BookPosition?, CancellationToken, IAsyncEnumerable<BookEvent>> read)
     {
         var (from, most) = (_position is null ? null : BookPosition.Parse(_position), cluster.Random.Next(1, 30));
-        var found = await cluster.InsistAsync(async book =>
+        var (found, wasCut) = await cluster.InsistAsync(async book =>
         {
             using var until = new CancellationTokenSource(s_turn, cluster.Time);
             var events = new List<BookEvent>();
@@ -59,10 +59,10 @@ internal sealed class Subscriber(SimulatedCluster cluster)
             catch (OperationCanceledException) when (until.IsCancellationRequested)
             {
             }
-            return events;
+            return (events, until.IsCancellationRequested);
         }).ConfigureAwait(false);
         found.ForEach(Take);
-        return found.Count > 0;
+        return found.Count > 0 || wasCut;
     }
 
     private void Take(BookEvent next)

@@ -6,11 +6,17 @@ namespace Daybook.Testing.Tests.Ordering;
 
 public sealed class SimulatedOrderTests
 {
-    [Theory, InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
-    public void Every_consumer_sees_one_order_through_faults(bool isSpread, bool clocksStop)
+    /// <summary>Standbys get an ordered store. On another one they assume that an append takes under a second.</summary>
+    [Theory]
+    [InlineData("standbys", true), InlineData("replicas", false), InlineData("replicas", true)]
+    [InlineData("silos", false), InlineData("silos", true)]
+    public void Every_consumer_sees_one_order_through_faults(string nodes, bool clocksStop)
     {
-        var failure = Failures(Tier.Size(6, 200), new() { IsSpread = isSpread, Clock = clocksStop ? new StoppedClock() : null })
-            .FirstOrDefault();
+        var failure = Failures(Tier.Size(6, 200), new()
+        {
+            IsSpread = nodes == "silos", Forwards = nodes == "replicas", IsOrdered = nodes == "standbys" ? true : null,
+            Clock = clocksStop ? new StoppedClock() : null,
+        }).FirstOrDefault();
 
         Assert.True(failure is null, failure);
     }
@@ -36,7 +42,7 @@ public sealed class SimulatedOrderTests
             var clock = new StoppedClock();
             SimulatedCluster.Run(seed, book,
                 on => new OrderCheck(on, isSpread) { Disturbance = () => clock.Hours = on.Random.Next(-9, 10) }.RunAsync(),
-                new() { IsSpread = isSpread, Clock = clock });
+                new() { IsSpread = isSpread, Forwards = !isSpread, Clock = clock });
         }
     }
 
