@@ -17,7 +17,7 @@ internal readonly record struct SimulatedAddress(int Node, int Run);
 internal sealed class SimulatedNetwork(SimulatedAddress self, SimulatedProcess process, SimulatedWorld world)
     : ClusterNetwork(process, process.Time, NullLoggerFactory.Instance)
 {
-    public override bool HasOneOwner => world.Settings.Forwards;
+    public override bool HasOneOwner { get; } = world.Settings is { Forwards: true, IsSpread: false };
 
     public override bool ReachesOwner => HasOneOwner && OwnerOf(default) is not null;
 

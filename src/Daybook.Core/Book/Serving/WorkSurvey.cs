@@ -23,7 +23,7 @@ internal sealed class WorkSurvey(FailedWork failed, JobSupervisor jobs, Partitio
         (var before, _firstFaults) = (isExplained || hasBrokenPeer ? [] : _firstFaults, []);
         foreach (var job in jobs.All)
         {
-            if (job.Progress.Fault is not { } fault || !FailedWork.MayBeLocal(fault))
+            if (job.Progress.Fault is not { } fault || !FailedWork.MayBeLocal(fault) || LacksOtherPartition(fault))
                 continue;
             var first = _firstFaults[job] = before.GetValueOrDefault(job, (fault, isExplained || hasBrokenPeer));
             // After a single failure, a job that is not parked may only be waiting for its retry.
@@ -33,6 +33,8 @@ internal sealed class WorkSurvey(FailedWork failed, JobSupervisor jobs, Partitio
         }
         return failed.Current();
     }
+
+    private static bool LacksOtherPartition(Exception fault) => fault.InnerException is DaybookException { Code: ErrorCode.NotOwner };
 
     private bool WouldMove(JobOptions job) => router.Owners.Any(owner => job.FollowsPartitions || owner.Id == job.Partition);
 }
