@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Diagnostics;
 using Daybook.Files;
 using Daybook.Jobs;

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Projections;
 

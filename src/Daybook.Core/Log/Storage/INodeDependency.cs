@@ -1,6 +1,6 @@
 using Daybook.Coordination;
 
-namespace Daybook;
+namespace Daybook.Core.Log;
 
 /// <summary>
 /// A store of a feature that all owners share. A node checks it before it takes partitions, and whenever work fails. Without this, a node
