@@ -9,7 +9,8 @@ internal static class ToolCases
     /// <summary>Commands that are not run, with the reason.</summary>
     public static IReadOnlyList<(string Reason, string[] Commands)> NotMeasured { get; } =
     [
-        ("They open no book.", ["schema", "completion", "complete", "plugins sign", "keys copy", "backups list", "backups drop", "servers"]),
+        ("They open no book.",
+            ["schema", "completion", "complete", "plugins sign", "keys copy", "backups list", "backups drop", "servers"]),
         ("It opens no ledgers.", ["copy separate"]),
         ("They need bookies.", ["ledgers show", "ledgers replicate"]),
         ("They change only rows of PostgreSQL.",
