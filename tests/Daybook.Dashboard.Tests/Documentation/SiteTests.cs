@@ -19,7 +19,7 @@ public sealed class SiteTests
     private static readonly (string Page, string Part)[] s_parts =
     [
         ("reference/options.html", "#toc a[href$='glossary.html']"),
-        ("api/types/Daybook.IDaybook.html", "article .summary:has-text('send commands')"),
+        ("api/types/Daybook.IDaybook.html", "article .summary:has-text('sends commands')"),
         ("internals/architecture.html", ".mermaid > svg .node"),
         ("analyzers.html", "#daybook001"),
     ];
