@@ -39,6 +39,7 @@ public sealed class PermanentIdTests : IAsyncLifetime
         _busy.Model = builder => builder.AddHandlers(typeof(LaterHandlers)).AddTimers();
         await _busy.OpenAsync();
         await _busy.Book.Send(new Later("b"));
+        await Wait.UntilAsync(async () => await _busy.Book.AmountOf("a") != 0, "the timer has fired");
         await _busy.Book.IdleAsync();
         Assert.Equal(9, await _busy.Book.AmountOf("a"));
         var fired = (await _busy.Book.Streams.ReadAsync(new StreamId("wallet/a")).LastAsync()).Metadata;
