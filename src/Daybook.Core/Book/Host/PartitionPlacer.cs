@@ -72,7 +72,7 @@ internal abstract class PartitionPlacer<TNode>
             return;
         }
         self.Heard(Own);
-        _sinks.Step(members.Where(each => each.SilentFor < ServingTimes.Stall).Select(each => each.Status).OfType<NodeStatus>(), Own);
+        _sinks.Step(members, Own);
         _book.Serving.FailedWork.HasPeers = members.Length > 1;
         var own = Own;
         self.Heard(own);

@@ -9,6 +9,9 @@ namespace Daybook;
 internal sealed class KnownNode<TNode>(TNode node, string address, bool isOlder)
     where TNode : notnull
 {
+    /// <summary>How many times longer a member may lack the coordinator while this node's stores are slow.</summary>
+    private const int PatienceWhenSlow = 8;
+
     private volatile NodeStatus? _status;
     private bool _hasResponded;
 
@@ -44,6 +47,6 @@ internal sealed class KnownNode<TNode>(TNode node, string address, bool isOlder)
         var isSilent = !Interlocked.Exchange(ref _hasResponded, false);
         SilentFor = isSilent ? SilentFor + elapsed : TimeSpan.Zero;
         var isDoubted = mayJudge && (isSilent || _status?.Impairment == Impairment.Coordinator);
-        DoubtedFor = isDoubted ? DoubtedFor + (isSlow && !isSilent ? elapsed / 8 : elapsed) : TimeSpan.Zero;
+        DoubtedFor = isDoubted ? DoubtedFor + (isSlow && !isSilent ? elapsed / PatienceWhenSlow : elapsed) : TimeSpan.Zero;
     }
 }

@@ -25,17 +25,20 @@ internal sealed class SinkComparison
     public SinkMatch Result { get; private set; } = SinkMatch.Unchecked;
 
     /// <summary>Ends a round.</summary>
-    /// <param name="members">The members that respond, including this one, oldest first.</param>
+    /// <param name="members">The members, including this one, oldest first.</param>
     /// <param name="own">This node.</param>
-    public void Step(IEnumerable<NodeStatus> members, NodeStatus own)
+    public void Step<TNode>(IEnumerable<KnownNode<TNode>> members, NodeStatus own) where TNode : notnull
     {
-        var rivals = members.Where(each => each is { IsAdmitted: true, SinkMark: not null, SinkMatch: not SinkMatch.Other }).ToList();
-        var reference = rivals.Where(each => each.Impairment == Impairment.None).MinBy(each => each.SinkMatch);
+        // A silent member may still be writing to its sink, so it counts for as long as it is in the cluster.
+        var rivals = members.Where(each => each.Status is { IsAdmitted: true, SinkMark: not null, SinkMatch: not SinkMatch.Other })
+            .Select(each => (Status: each.Status!, IsSilent: each.SilentFor >= ServingTimes.Stall)).ToList();
+        var (reference, isSilent) = rivals.Where(each => each.Status.Impairment == Impairment.None)
+            .OrderBy(each => (each.Status.SinkMatch, each.IsSilent)).FirstOrDefault();
         if (own.SinkMark is null)
             return;
         if (rivals is [] || reference?.SinkMark == own.SinkMark)
             (Result, _differingRounds) = (SinkMatch.Same, 0);
-        else if (reference is null || own.Impairment != Impairment.None) // a mark may be outdated
+        else if (reference is null || isSilent || own.Impairment != Impairment.None) // a mark may be outdated
             _differingRounds = 0;
         else if (++_differingRounds >= LastingRounds)
             Result = SinkMatch.Other;

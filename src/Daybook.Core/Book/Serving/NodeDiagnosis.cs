@@ -28,7 +28,7 @@ internal sealed class NodeDiagnosis(BookEngine engine, NodeProbe probe, TimeProv
     /// <param name="stopping">Ends the probe.</param>
     public async Task UpdateAsync(StoredBook book, bool isNeeded, bool hasFailures, CancellationToken stopping)
     {
-        if (await NeedsProbeAsync(book, hasFailures, stopping).ConfigureAwait(false) || isNeeded)
+        if (await NeedsProbeAsync(book, isNeeded, hasFailures, stopping).ConfigureAwait(false))
         {
             Problem = await probe.RunAsync(book, stopping).ConfigureAwait(false);
             IsProven |= Problem is null;
@@ -41,13 +41,14 @@ internal sealed class NodeDiagnosis(BookEngine engine, NodeProbe probe, TimeProv
 
     /// <summary>A probe writes a ledger. So while only the other stores are in doubt, they are tried alone until that result
     /// changes.</summary>
-    private async Task<bool> NeedsProbeAsync(StoredBook book, bool hasFailures, CancellationToken stopping)
+    private async Task<bool> NeedsProbeAsync(StoredBook book, bool isNeeded, bool hasFailures, CancellationToken stopping)
     {
         _isSuspect |= _symptoms.InPartitions();
         var isDue = _symptoms.InReadModels() || hasFailures
             ? HasPassed(ServingTimes.Repeat, _triedAt)
             : !engine.Services.Ownership.IsWhole && HasPassed(ServingTimes.Recheck, _triedAt);
-        if (OwesProof || Problem is { Impairment: > Impairment.ReadModels } || (_isSuspect && HasPassed(ServingTimes.Repeat, _probedAt)))
+        if (isNeeded || OwesProof || Problem is { Impairment: > Impairment.ReadModels }
+            || (_isSuspect && HasPassed(ServingTimes.Repeat, _probedAt)))
             return true;
         if (Problem is null && !isDue)
             return false;
