@@ -54,7 +54,11 @@ internal static class DaybookTool
         var words = Create(variable, time).Parse(args.Count == 0 ? ["--help"] : args,
             new ParserConfiguration { ResponseFileTokenReplacer = new ResponseFile(CommandLineParser.SplitCommandLine).TryRead });
         foreach (var mistake in words.Errors)
-            await error.WriteLineAsync($"daybook: {Passwords.HideIn(mistake.Message, words)}").ConfigureAwait(false);
+        {
+            // The parser lists the allowed values of an option on indented lines.
+            var message = Passwords.HideIn(mistake.Message, words).Replace("\n\t", " ", StringComparison.Ordinal);
+            await error.WriteLineAsync($"daybook: {message}").ConfigureAwait(false);
+        }
         if (words.Errors.Count > 0)
         {
             await error.WriteLineAsync($"daybook: Usage: {UsageOf(words.CommandResult.Command)}. Add --help to see the options.")

@@ -49,6 +49,7 @@ public sealed class RecordedQuorumTests(ThreeBookies bookies) : IDisposable
 
         await FailsAsync("three numbers", [.. promote, "--quorums", "3/2"]);
         await FailsAsync("larger than the write quorum", [.. promote, "--quorums", "3/2/3"]);
+        await FailsAsync("one of: 'none' 'spread'", [.. promote, "--rack-policy", "zones"]);
         await FailsAsync("3 bookies are writable", [.. promote, "--quorums", "5/5/4"]);
         await FailsAsync("without a rack policy", [.. promote, .. Racks(RackOf)]);
         await FailsAsync("a bookie and its rack", [.. acks, "--rack", "east"]);
