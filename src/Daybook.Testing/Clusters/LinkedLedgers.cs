@@ -73,19 +73,23 @@ internal sealed class LinkedLedgers(ILedgerStore store, SimulatedLink link, Sche
 
         public async ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default)
         {
-            await link.PassAsync(LinkFault.Both, process, cancellationToken).ConfigureAwait(false);
+            await PassAsync(cancellationToken).ConfigureAwait(false);
             return await reader.ReadAsync(entry, cancellationToken).ConfigureAwait(false);
         }
 
         public async IAsyncEnumerable<LedgerEntry> ReadAsync(
             EntryId first, EntryId last, [EnumeratorCancellation] CancellationToken cancellationToken = default)
         {
-            await link.PassAsync(LinkFault.Both, process, cancellationToken).ConfigureAwait(false);
+            await PassAsync(cancellationToken).ConfigureAwait(false);
             await foreach (var entry in reader.ReadAsync(first, last, cancellationToken).ConfigureAwait(false))
                 yield return entry;
         }
 
         public ValueTask<bool> WaitAsync(EntryId entry, CancellationToken cancellationToken = default) =>
             reader.WaitAsync(entry, cancellationToken);
+
+        private ValueTask PassAsync(CancellationToken cancellationToken) => link.ReadError is { } code && !Metadata.IsEmpty
+            ? throw new DaybookException(code, "The entries cannot be read.")
+            : link.PassAsync(LinkFault.Both, process, cancellationToken);
     }
 }

@@ -62,6 +62,9 @@ internal sealed class SimulatedLink
     /// <summary>Delays each request of a process; null if the server responds at once.</summary>
     public Func<Scheduler, CancellationToken, Task>? Delay { get; set; }
 
+    /// <summary>The error of each read of the book's entries; null if none fails. Trial ledgers stay readable.</summary>
+    public ErrorCode? ReadError { get; set; }
+
     public bool RefusesWrites => Defect is ServerDefect.Denied or ServerDefect.ReadOnly;
 
     /// <summary>This link, for a call that writes.</summary>

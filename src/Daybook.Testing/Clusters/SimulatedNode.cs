@@ -118,7 +118,8 @@ internal sealed class SimulatedNode(SimulatedWorld world, int number)
     public void Heal()
     {
         Cut(TimeSpan.Zero);
-        Array.ForEach(_links, link => (link.Fault, link.Defect, link.Delay) = (LinkFault.None, ServerDefect.None, null));
+        Array.ForEach(_links,
+            link => (link.Fault, link.Defect, link.Delay, link.ReadError) = (LinkFault.None, ServerDefect.None, null, null));
         _process?.Thaw();
         Start();
     }

@@ -29,9 +29,9 @@ public sealed class HandoverRequestTests
     [Fact]
     public async Task Slowness_and_failing_work_have_their_golden_bytes()
     {
-        await Requests.ReplaceAsync(null, s_request with { IsSlow = true, Failing = ["takeovers"] }, default);
+        await Requests.ReplaceAsync(null, s_request with { IsSlow = true, Failing = ["takeovers"], Lacking = ["a", "b"] }, default);
 
-        Assert.EndsWith(""","offeredBy":null,"isSlow":true,"failing":["takeovers"]}]""",
+        Assert.EndsWith(""","offeredBy":null,"isSlow":true,"failing":["takeovers"],"lacking":["a","b"]}]""",
             Encoding.UTF8.GetString((await _coordinator.ReadAsync("handovers"))!.Value.Span), StringComparison.Ordinal);
     }
 
@@ -55,8 +55,8 @@ public sealed class HandoverRequestTests
         HandoverRequest[] stored = [s_request, s_request with { Id = Guid.NewGuid(), Impairment = Impairment.ReadModels }];
         var (machine, complete) = (new HandoverMachine(Guid.NewGuid), new NodeReach("b", [], 0));
 
-        Assert.Equal(2, machine.Answerable(stored, Impairment.None, complete, default).Length);
-        Assert.Equal([s_request.Id], machine.Answerable(stored, Impairment.None, complete with { Mismatch = "It lacks x." }, default));
+        Assert.Equal(2, machine.Answerable(stored, null, complete, default).Length);
+        Assert.Equal([s_request.Id], machine.Answerable(stored, null, complete with { Mismatch = "It lacks x." }, default));
     }
 
     [Theory]

@@ -55,7 +55,8 @@ internal sealed class HandoverMachine(Func<Guid> newId)
                 return;
         }
         string[] named = [.. reach.Unreachable.Take(HandoverRequests.MostUnreachable)];
-        var own = Array.Find(stored, each => each.Id == Request?.Id
+        var lacking = problem is { Lacking.Count: > 1 } ? problem.Lacking : null;
+        var own = Array.Find(stored, each => each.Id == Request?.Id && (each.Lacking ?? []).SequenceEqual(lacking ?? [])
             && each.Impairment == impairment && each.Silent == reach.Silent && each.Unreachable.SequenceEqual(named));
         if (own?.OfferedBy is { } other)
             (ReplacedBy, _offeredAt) = (other, now);
@@ -63,18 +64,22 @@ internal sealed class HandoverMachine(Func<Guid> newId)
             ReplacedBy = null;
         if (own?.IsSlow == isSlow && !((own.OfferedBy is not null || failing is not []) && now - _askedAt >= ServingTimes.Repeat))
             return;
-        Request = new(newId(), reach.Node, impairment, named, reach.Silent) { IsSlow = isSlow, Failing = failing is [] ? null : failing };
+        Request = new(newId(), reach.Node, impairment, named, reach.Silent)
+        {
+            IsSlow = isSlow, Failing = failing is [] ? null : failing, Lacking = lacking,
+        };
         _ownIds.Add(Request.Id);
         _askedAt = now;
     }
 
     /// <summary>The requests to which this node should make an offer.</summary>
-    public Guid[] Answerable(HandoverRequest[] stored, Impairment impairment, NodeReach reach, TimeSpan now) =>
+    public Guid[] Answerable(HandoverRequest[] stored, NodeProblem? problem, NodeReach reach, TimeSpan now) =>
     [
         .. from request in stored
+           let impairment = problem?.Impairment ?? Impairment.None
            where request.OfferedBy is null && request.Id != Request?.Id && impairment < Impairment.Ledgers
            where !(reach.Mismatch is not null && request.Impairment == Impairment.ReadModels)
-           where request.Impairment > impairment
+           where request.Impairment > impairment || LacksMore(request, problem)
                ? ReplacedBy is null || now - _seenAt.GetValueOrDefault(request.Id, now) > ServingTimes.Repeat // healthy nodes come first
                : request.Impairment == impairment && ReplacedBy is null && IsBetterConnected(reach, request)
            select request.Id,
@@ -86,6 +91,10 @@ internal sealed class HandoverMachine(Func<Guid> newId)
         if (ReplacedBy is not null)
             (Request, ReplacedBy) = (null, null);
     }
+
+    /// <summary>Whether the other node lacks every dependency that this one does, and another one.</summary>
+    private static bool LacksMore(HandoverRequest request, NodeProblem? own) =>
+        own is { Lacking.Count: > 0 } && own.Lacking.ToHashSet().IsProperSubsetOf(request.Lacking ?? []);
 
     /// <summary>Of two nodes that cannot reach each other, exactly one gives way.</summary>
     private static bool IsBetterConnected(NodeReach reach, HandoverRequest request) =>

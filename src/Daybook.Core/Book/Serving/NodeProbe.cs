@@ -10,6 +10,9 @@ internal sealed record NodeProblem(Impairment Impairment, string Reason)
 {
     /// <inheritdoc cref="HandoverRequest.IsSlow"/>
     public bool IsSlow { get; init; }
+
+    /// <summary>The names of the dependencies that failed the probe; empty for other problems.</summary>
+    public IReadOnlyList<string> Lacking { get; init; } = [];
 }
 
 /// <summary>Tries the stores that this process needs to serve a partition.</summary>
@@ -51,19 +54,29 @@ internal sealed class NodeProbe(PartitionServices services, CurrentLevel level, 
     /// <summary>The last steps alone, which write no ledger.</summary>
     public async Task<NodeProblem?> TryDependenciesAsync(StoredBook book, CancellationToken stopping)
     {
+        List<NodeProblem> found = [];
         foreach (var dependency in DependenciesOf(book))
         {
             var failure = await calls.TryAsync(token => dependency.CheckAsync(book.Coordinator, token), stopping).ConfigureAwait(false);
             if (services.Readiness.Refusal is { } refusal)
                 return Unfit(refusal);
             if (failure is not null)
-                return Problem(Impairment.ReadModels, $"It cannot reach its {dependency.Name}", failure);
+                found.Add(Lacks(dependency, failure));
+            if (failure is not null && level.Value < BookLevels.V05) // older nodes would drop the list from the record
+                break;
         }
-        return null;
+        return found is [] ? null : found[0] with
+        {
+            Reason = string.Join(' ', found.Select(each => each.Reason)), Lacking = [.. found.SelectMany(each => each.Lacking)],
+            IsSlow = found.Exists(each => each.IsSlow),
+        };
     }
 
     /// <summary>Gives an interrupted probe a moment to delete its ledger.</summary>
     public Task CleanUpAsync() => calls.EndsWithinAsync(_writing, ServingTimes.Round, CancellationToken.None);
+
+    private static NodeProblem Lacks(INodeDependency dependency, Exception why) =>
+        Problem(Impairment.ReadModels, $"It cannot reach its {dependency.Name}", why) with { Lacking = [dependency.Name] };
 
     private static NodeProblem Unfit(Exception why) => Problem(Impairment.Program, "Its program cannot run the book", why);
 

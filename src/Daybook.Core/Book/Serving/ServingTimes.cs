@@ -27,6 +27,9 @@ internal static class ServingTimes
     /// <summary>How long work that has failed on two nodes moves no partition.</summary>
     public static readonly TimeSpan SharedFailure = TimeSpan.FromHours(1);
 
+    /// <summary>A failed takeover is retried. So if none has failed on any node for this long, the cause is gone.</summary>
+    public static readonly TimeSpan Repaired = TimeSpan.FromMinutes(1);
+
     /// <summary>How often a node without a problem reads the handover requests.</summary>
     public static readonly TimeSpan Poll = TimeSpan.FromSeconds(3);
 

@@ -149,7 +149,7 @@ internal sealed partial class ServingWatch : IAsyncDisposable
     {
         var failed = _failures.Select(each => each.Work).Concat(_trial.Shared);
         var solvable = Array.FindAll(stored, each => !(each.IsSlow && IsSlow) && each.Failing?.Except(failed).Any() != false);
-        return _machine.Answerable(solvable, Impairment, Reach, _readAt);
+        return _machine.Answerable(solvable, Problem, Reach, _readAt);
     }
 
     private void JudgeWork()

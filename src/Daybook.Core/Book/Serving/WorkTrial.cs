@@ -15,6 +15,7 @@ internal sealed class WorkTrial
     private WorkFailure[] _failing = [];
     private TimeSpan? _replacedAt;
     private TimeSpan _returnedAt;
+    private TimeSpan _takeoverFailedAt;
     private int _absences;
 
     /// <summary>The work that the other nodes are told about.</summary>
@@ -44,6 +45,7 @@ internal sealed class WorkTrial
         }
         foreach (var work in elsewhere.Intersect([.. Failing, .. Shared]))
             _sharedAt[work] = now;
+        ForgetRepairedTakeovers(here, now);
         foreach (var work in Shared.Where(each => now - _sharedAt[each] > ServingTimes.SharedFailure))
             _sharedAt.Remove(work);
 
@@ -56,6 +58,14 @@ internal sealed class WorkTrial
 
     private static Impairment ImpairmentOf(WorkFailure failure) =>
         failure.Work is FailedWork.Takeovers or FailedWork.Loads ? Impairment.Ledgers : Impairment.ReadModels;
+
+    private void ForgetRepairedTakeovers(WorkFailure[] here, TimeSpan now)
+    {
+        if (Array.Exists(here, each => each.Work == FailedWork.Takeovers) || _sharedAt.GetValueOrDefault(FailedWork.Takeovers) == now)
+            _takeoverFailedAt = now;
+        else if (now - _takeoverFailedAt > ServingTimes.Repaired)
+            _sharedAt.Remove(FailedWork.Takeovers);
+    }
 
     private bool StaysOut(bool isReplaced, TimeSpan now)
     {

@@ -37,6 +37,10 @@ internal sealed record HandoverRequest(
     /// <summary>The work that keeps failing there; null if none does. It is written from level 0.5.0 on.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Failing { get; init; }
+
+    /// <summary>The dependencies that failed its probe; null unless several did. It is written from level 0.5.0 on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Lacking { get; init; }
 }
 
 /// <summary>The record of the requests. They are repeated while they matter, so a damaged record counts as empty.</summary>

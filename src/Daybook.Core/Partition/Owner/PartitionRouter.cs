@@ -50,6 +50,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <inheritdoc cref="PartitionServices.Stop"/>
     public DaybookException? Stop => _services.Stop();
 
+    public FailedWork FailedWork => _services.FailedWork;
+
     /// <summary>Completes when every partition has had an owner here.</summary>
     public Task Owned => Task.WhenAll(_hosts.Select(host => host.FirstOwned));
 

@@ -121,7 +121,7 @@ internal sealed class LocalPartitionClient(
             : owner.Reads.Streams.BackwardsAsync(stream.Value, view, from?.Value ?? view.Version, ending.Token);
         var reading = new EndingReads<RecordedEvent>(events.GetAsyncEnumerator(CancellationToken.None), ending.Token, cancellationToken);
         await using var disposing = reading.ConfigureAwait(false);
-        while (await reading.MoveNextAsync().ConfigureAwait(false))
+        while (await WatchAsync(reading.MoveNextAsync()).ConfigureAwait(false))
             yield return reading.Current;
     }
 
@@ -131,16 +131,33 @@ internal sealed class LocalPartitionClient(
         if (view.Version < to)
             throw new DaybookException(ErrorCode.NotOwner, $"This owner of partition {owner.Id} does not have version {to} of '{stream}'.");
         var (page, bytes) = (new List<RecordedEvent>(), 0L);
-        var events = owner.Reads.Streams.ForwardsAsync(stream.Value, view, from, to, cancellationToken);
-        await foreach (var recorded in events.ConfigureAwait(false))
+        var events = owner.Reads.Streams.ForwardsAsync(stream.Value, view, from, to, cancellationToken)
+            .GetAsyncEnumerator(CancellationToken.None);
+        await using var disposing = events.ConfigureAwait(false);
+        while (await WatchAsync(events.MoveNextAsync()).ConfigureAwait(false))
         {
-            page.Add(recorded);
-            bytes += recorded.Data.Length;
+            page.Add(events.Current);
+            bytes += events.Current.Data.Length;
             if (page.Count >= HistoryPageEvents || bytes >= HistoryPageBytes)
                 break;
         }
 
         return page;
+    }
+
+    /// <summary>Once the owner has accepted a read, its errors come from the stores and count against this node.</summary>
+    private ValueTask<bool> WatchAsync(ValueTask<bool> read) => read.IsCompletedSuccessfully ? read : ReportFailureAsync(read);
+
+    private async ValueTask<bool> ReportFailureAsync(ValueTask<bool> read)
+    {
+        try
+        {
+            return await read.ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (FailedWork.MayBeLocal(e))
+        {
+            throw router.FailedWork.Report(FailedWork.Reads, e);
+        }
     }
 
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>

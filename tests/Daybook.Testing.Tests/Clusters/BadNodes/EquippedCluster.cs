@@ -15,6 +15,8 @@ public sealed record Enrolled([PersonalData] string? Name);
 public sealed record Pupil(string? Name)
 {
     public static Pupil Create(Enrolled e) => new(e.Name);
+
+    public Pupil Apply(Enrolled e) => this with { Name = e.Name };
 }
 
 public static class PupilHandlers
