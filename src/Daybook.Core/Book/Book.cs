@@ -79,6 +79,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         async token => (await Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, Scheduler, Time)
     {
         Findings = Findings, Logger = _engine.Plan.Logger, HandlerTimeout = _engine.Plan.Limits.HandlerTimeout, Node = _engine.Services,
+        IsServedByOthers = () => !_engine.Services.Ownership.IsWhole && !_engine.Node.OwnsAny,
     };
 
     /// <summary>How far its start is.</summary>

@@ -43,7 +43,7 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
         if (own.Sink is { } sink && Serving.Select(each => each.Status!.Sink ?? sink).FirstOrDefault(each => each != sink) is { } shared)
             return $"Its read models are in {sink} instead of {shared}. Give all silos the same database and schema.";
         if (own.SinkMatch == SinkMatch.Other)
-            return $"Its {own.Sink} has the same name as the other silos', but other data. Give all silos the same database server.";
+            return $"It does not share its read models in {own.Sink} with the other silos. Give all silos the same database server.";
         return Serving.SelectMany(each => own.Lacks(each.Status!)).Distinct().ToList() is [_, ..] lacking
             ? $"It lacks the aggregates {string.Join(", ", lacking)}. Register their handlers, or call RetireCategory."
             : null;

@@ -38,6 +38,8 @@ internal sealed class EquippedCluster
 
     public Action<DaybookBuilder>? Configure { get; init; }
 
+    public bool SendsPersonalData { get; init; } = true;
+
     /// <summary>Runs a test once the cluster is at rest, and has offloaded some ledgers.</summary>
     public void Run(int seed, Func<SimulatedCluster, Traffic, Task> test)
     {
@@ -47,7 +49,7 @@ internal sealed class EquippedCluster
         };
         SimulatedCluster.Run(seed, new DaybookBuilder().WithTiers(tiers => tiers.Offload(_objects)), async cluster =>
         {
-            var traffic = new Traffic(cluster) { Extra = () => new Enroll($"{cluster.NewId()}", "a name") };
+            var traffic = new Traffic(cluster) { Extra = SendsPersonalData ? () => new Enroll($"{cluster.NewId()}", "a name") : null };
             await traffic.RunAsync(seconds: 5).ConfigureAwait(false);
             cluster.CrashAll();
             await traffic.RunAsync(seconds: 10, ticksPerRound: 200).ConfigureAwait(false);

@@ -5,7 +5,7 @@ namespace Daybook.Projections;
 internal static partial class StandInLog
 {
     [LoggerMessage(1354, LogLevel.Information,
-        "{Projection} runs in this process on partition {Partition}, because the owner does not have this version")]
+        "{Projection} runs in this process on partition {Partition}, because the owner has another version or another sink")]
     internal static partial void StandsIn(this ILogger logger, string projection, PartitionId partition);
 
     [LoggerMessage(1355, LogLevel.Warning, "This process cannot run the projections that the book's owner lacks: {Reason}")]

@@ -28,6 +28,9 @@ internal sealed record CheckedBook(
     /// <summary>The partitions of this process; null in a tool.</summary>
     public PartitionServices? Node { get; init; }
 
+    /// <summary>Whether this process belongs to a spread book, and other processes have all partitions at the moment.</summary>
+    public Func<bool> IsServedByOthers { get; init; } = static () => false;
+
     /// <summary>Receives the progress of long checks.</summary>
     public required ILogger Logger { get; init; }
 

@@ -28,10 +28,12 @@ internal sealed partial class KeyStoreCheck(
 
     private readonly Lock _lock = new();
     private readonly KeyWitnessWriter _witnesses = new(book);
+    private readonly KeyStoreProbe _probe = new(book, keys);
     private readonly ConcurrentDictionary<string, SubjectKey> _erasures = new(StringComparer.Ordinal);
     private volatile HashSet<string> _lost = [];
     private volatile DaybookException? _refusal;
     private volatile MissingKeys? _missing;
+    private volatile bool _isPostponed;
     private Task<bool>? _loading;
     private Task? _creating;
 
@@ -46,7 +48,7 @@ internal sealed partial class KeyStoreCheck(
             return null;
         var check = new KeyStoreCheck(book, keys, mayLackKeys, logger, closing);
         keys.Attach(check, book.Scheduler);
-        book.Node?.Features.Add(new KeyStoreProbe(book, keys));
+        book.Node?.Features.Add(check._probe);
         return check;
     }
 
@@ -72,6 +74,25 @@ internal sealed partial class KeyStoreCheck(
 
     /// <summary>Waits until <see cref="IsLost"/> knows every key that the store lacks.</summary>
     public ValueTask BeforeCreatingAsync(CancellationToken cancellationToken) => WaitAsync(JoinAsync(), cancellationToken);
+
+    /// <summary>Fails if the store is not the one that the other processes use. An erasure there would erase nothing.</summary>
+    public async ValueTask BeforeWritingAsync(bool erases, CancellationToken cancellationToken)
+    {
+        if (!erases && (_probe.IsProven || book.Node is not { Ownership.IsWhole: false }))
+            return;
+        var records = await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false);
+        if (await _probe.MatchesAsync(records, cancellationToken).ConfigureAwait(false) != false)
+            return;
+        await BeforeCreatingAsync(cancellationToken).ConfigureAwait(false); // the opening check may still accept an older copy
+        try
+        {
+            await _probe.CheckAsync(records, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (!erases && e.Code == ErrorCode.OtherBook)
+        {
+            throw new DaybookException(ErrorCode.Unavailable, e.Message, e); // the next owner can run the command
+        }
+    }
 
     /// <summary>An erasure that the book has recorded and the store does not know; null for other subjects.</summary>
     public SubjectKey? ErasureOf(string subject) => _erasures.GetValueOrDefault(subject);
@@ -114,7 +135,11 @@ internal sealed partial class KeyStoreCheck(
     private Task JoinAsync()
     {
         lock (_lock)
+        {
+            if (_isPostponed && !book.IsServedByOthers())
+                (_isPostponed, _loading, _creating) = (false, null, null);
             return !IsNeeded ? Task.CompletedTask : _creating is { IsFaulted: false } running ? running : _creating = CheckAsync();
+        }
     }
 
     private async ValueTask WaitAsync(Task step, CancellationToken cancellationToken)
@@ -177,9 +202,15 @@ internal sealed partial class KeyStoreCheck(
             LogLost(logger, audit.Lost.Count, MissingKeys.Describe(audit.Lost));
         if (audit.IsForeign && !mayLackKeys)
             _refusal = Foreign(audit.Lost);
+        else if (await OwnersHaveOtherStoreAsync().ConfigureAwait(false))
+            _isPostponed = true;
         else
             await AcceptAsync(audit).ConfigureAwait(false);
     }
+
+    /// <summary>Accepting a store replaces the witnesses. A silo that joins with the wrong one must not outvote the owners.</summary>
+    private async Task<bool> OwnersHaveOtherStoreAsync() => book.IsServedByOthers()
+        && await _probe.MatchesAsync(await book.CoordinatorAsync(closing).ConfigureAwait(false), closing).ConfigureAwait(false) == false;
 
     private async Task AcceptAsync(KeyAudit audit)
     {

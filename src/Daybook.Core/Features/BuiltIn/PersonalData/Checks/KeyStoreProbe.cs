@@ -8,17 +8,31 @@ internal sealed class KeyStoreProbe(CheckedBook book, SubjectKeyRing keys) : INo
 {
     public string Name => "key store";
 
+    /// <summary>Whether the store has ever shown a key that the book had recorded.</summary>
+    public bool IsProven { get; private set; }
+
     public async Task CheckAsync(ICoordinator records, CancellationToken cancellationToken)
     {
-        if (!book.Models.Now.Codec.Transforms)
-            return;
-        var record = await CheckRecords.Keys.ReadAsync(records, cancellationToken).ConfigureAwait(false);
-        if (CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses) is not { } witnesses || witnesses.IsEmpty())
-            await keys.Store.FindAsync([SubjectKeyRing.OwnPrefix + "probe"], cancellationToken).ConfigureAwait(false);
-        else if (!await witnesses.AreInAsync(keys.Store, cancellationToken).ConfigureAwait(false))
+        var matches = await MatchesAsync(records, cancellationToken).ConfigureAwait(false);
+        if (matches == false)
         {
             throw new DaybookException(ErrorCode.OtherBook,
-                "The configured store lacks the book's latest keys, so it is another one or an older copy. Give all nodes the same store.");
+                "The key store lacks the book's latest keys, so it is another one or an older copy. Give all nodes the same store.");
         }
+        if (matches is null && book.Models.Now.Codec.Transforms)
+            await keys.Store.FindAsync([SubjectKeyRing.OwnPrefix + "probe"], cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <returns>Null if the book has recorded no key to compare.</returns>
+    public async Task<bool?> MatchesAsync(ICoordinator records, CancellationToken cancellationToken)
+    {
+        if (!book.Models.Now.Codec.Transforms)
+            return null;
+        var record = await CheckRecords.Keys.ReadAsync(records, cancellationToken).ConfigureAwait(false);
+        if (CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses) is not { } witnesses || witnesses.IsEmpty())
+            return null;
+        var matches = await witnesses.AreInAsync(keys.Store, cancellationToken).ConfigureAwait(false);
+        IsProven |= matches;
+        return matches;
     }
 }

@@ -128,17 +128,12 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
     {
         if (IsOwn(subject))
             throw new DaybookException(ErrorCode.InvalidArgument, $"'{subject}' is not a data subject; this key is reserved for the book.");
-        var forgotten = await Store.EraseAsync(subject, at, cancellationToken).ConfigureAwait(false);
-        await (_guard?.NoteAsync([forgotten]) ?? Task.CompletedTask).ConfigureAwait(false);
-        return forgotten;
+        return await EraseInStoreAsync(subject, at, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Marks a tenant as deleted in the store (<see cref="TenantSubjects"/>).</summary>
-    public async ValueTask NoteDeletedAsync(TenantScope scope, DateTimeOffset at, CancellationToken cancellationToken)
-    {
-        var mark = await Store.EraseAsync(TenantSubjects.MarkOf(scope), at, cancellationToken).ConfigureAwait(false);
-        await (_guard?.NoteAsync([mark]) ?? Task.CompletedTask).ConfigureAwait(false);
-    }
+    public async ValueTask NoteDeletedAsync(TenantScope scope, DateTimeOffset at, CancellationToken cancellationToken) =>
+        await EraseInStoreAsync(TenantSubjects.MarkOf(scope), at, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Notes subjects whose keys were erased from the store. Nothing that was read there before comes back after this.</summary>
     public void Forget(IEnumerable<SubjectKey> forgotten)
@@ -167,6 +162,16 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
         }
     }
 
+    private async ValueTask<SubjectKey> EraseInStoreAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken)
+    {
+        var guard = Volatile.Read(ref _guard);
+        if (guard is not null)
+            await guard.BeforeWritingAsync(erases: true, cancellationToken).ConfigureAwait(false);
+        var erased = await Store.EraseAsync(subject, at, cancellationToken).ConfigureAwait(false);
+        await (guard?.NoteAsync([erased]) ?? Task.CompletedTask).ConfigureAwait(false);
+        return erased;
+    }
+
     private async ValueTask ReadAsync(IReadOnlyCollection<string> subjects, KeyStoreCheck? guard, CancellationToken cancellationToken)
     {
         while (true)
@@ -181,6 +186,8 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
 
     private async ValueTask CreateAsync(IReadOnlyCollection<string> subjects, KeyStoreCheck? guard, CancellationToken cancellationToken)
     {
+        if (guard is not null)
+            await guard.BeforeWritingAsync(erases: false, cancellationToken).ConfigureAwait(false);
         var changes = Volatile.Read(ref _changes);
         var kept = await Store.AddAsync([.. subjects.Select(NewKey)], cancellationToken).ConfigureAwait(false);
         if (subjects.Except(kept.Select(key => key.Subject)).FirstOrDefault() is { } lost)
