@@ -44,8 +44,8 @@ public sealed class PostgresServer : IAsyncDisposable
 
     /// <summary>Makes a new cluster, starts the server on it and waits until it takes connections.</summary>
     /// <exception cref="Debian.MissingToolException">PostgreSQL is not on this machine and cannot be installed.</exception>
-    public static Task<PostgresServer> StartAsync(PostgresServerOptions? options = null) => StartAsync(options ?? new(), "initdb",
-        ["-U", "postgres", "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8", "--no-sync"]);
+    public static Task<PostgresServer> StartAsync(PostgresServerOptions? options = null) =>
+        StartAsync(options ?? new(), EmptyCluster.CreateAsync);
 
     /// <summary>Runs a statement as the superuser, in the database <c>postgres</c>.</summary>
     /// <returns>The rows, one a line, with <c>|</c> between columns.</returns>
@@ -112,20 +112,19 @@ public sealed class PostgresServer : IAsyncDisposable
     }
 
     /// <summary>Starts a standby of this server.</summary>
-    internal Task<PostgresServer> StartCopyAsync() =>
-        StartAsync(_options, "pg_basebackup", [.. ClientArguments, "--write-recovery-conf", "--checkpoint=fast", "--no-sync"]);
+    internal Task<PostgresServer> StartCopyAsync() => StartAsync(_options, async (version, data) =>
+        await Unprivileged.RunAsync(await PostgresBinaries.RequireAsync("pg_basebackup", version),
+            ["-D", data, .. ClientArguments, "--write-recovery-conf", "--checkpoint=fast", "--no-sync"]));
 
-    /// <summary>Has a program fill the data folder, and starts a server on it.</summary>
-    private static async Task<PostgresServer> StartAsync(PostgresServerOptions options, string creator, string[] arguments)
+    /// <summary>Creates the data folder, and starts a server on it.</summary>
+    private static async Task<PostgresServer> StartAsync(PostgresServerOptions options, Func<int, string, Task> create)
     {
         var server = new PostgresServer(options);
         try
         {
             server._postgres = await PostgresBinaries.RequireAsync("postgres", options.Version);
             await Unprivileged.GiveAsync(server._folder.Path);
-            var (program, args) = Unprivileged.Command(
-                await PostgresBinaries.RequireAsync(creator, options.Version), ["-D", server._folder["data"], .. arguments]);
-            await RunAsync(program, args);
+            await create(options.Version, server._folder["data"]);
             await server.RestartAsync();
             return server;
         }

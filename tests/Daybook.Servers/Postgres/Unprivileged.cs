@@ -17,6 +17,14 @@ internal static class Unprivileged
             (await Tool.RunAsync("chown", ["-R", $"{Id}:{Id}", folder])).Succeeded();
     }
 
+    /// <summary>Runs a program as that user, and fails unless it succeeds.</summary>
+    internal static async Task RunAsync(string program, IReadOnlyList<string> args)
+    {
+        var command = Command(program, args);
+        using var limit = new CancellationTokenSource(Wait.Limit);
+        (await Tool.RunAsync(command.Program, command.Args, limit.Token)).Succeeded();
+    }
+
     /// <summary>The program and arguments that run a program as that user. It still ends with this process:
     /// changing the user forgets that.</summary>
     internal static (string Program, IReadOnlyList<string> Args) Command(string program, IReadOnlyList<string> args)
