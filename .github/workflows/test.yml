@@ -33,8 +33,6 @@ jobs:
         with:
           global-json-file: global.json
       - run: dotnet test Framework.sln --configuration Release
-        env:
-          DAYBOOK_TIER: quick
 
   default:
     runs-on: ubuntu-latest
