@@ -102,7 +102,9 @@ public partial interface IDaybook
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Runs a query, which sees the aggregates that it names and looks up at one moment. Records nothing.</summary>
+    /// <summary>
+    /// Runs a read-only query against a consistent snapshot of the aggregates that it names or looks up. Nothing is recorded.
+    /// </summary>
     /// <param name="query">The first argument of a registered static <c>Read</c> method that has an <see cref="IAggregates{TState}"/>
     /// parameter.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -111,10 +113,11 @@ public partial interface IDaybook
     ValueTask<TResult> QueryAsync<TResult>(object query, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>
-    /// Reads aggregates as they were at a time. Each has its events up to the first whose <see cref="EventMetadata.Time"/> is later, and a
-    /// transaction counts in all of them or in none. A time in the future gives the current states.
-    /// </summary>
+    /// <summary>Reads the states that several aggregates had at a given time.</summary>
+    /// <remarks>
+    /// Each state includes its events up to, but not including, the first whose <see cref="EventMetadata.Time"/> is later. A transaction is
+    /// included in all of the states or in none. A time in the future gives the current states.
+    /// </remarks>
     /// <param name="aggregates">The state type and key of each. <c>AsOfExtensions</c> has typed overloads, also for one aggregate.</param>
     /// <param name="time">The time. Events at exactly that time are included.</param>
     /// <param name="cancellationToken">Stops waiting.</param>

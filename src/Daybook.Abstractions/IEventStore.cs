@@ -22,8 +22,11 @@ public interface IEventStore
         CommandOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Reads a stream as of now, durable events only. Setting or cancelling a timer takes a version but is not returned, so the
-    /// stream's version may be higher than that of its last event.</summary>
+    /// <summary>Reads the events that are durably stored in one stream at the time of the call.</summary>
+    /// <remarks>
+    /// Setting or cancelling a timer takes a version but is not returned, so the stream's version may be higher than that of its last
+    /// event.
+    /// </remarks>
     /// <param name="stream">The stream; one without events yields nothing.</param>
     /// <param name="from">The first version to yield: forwards from it up, backwards from it down. Null: from the first,
     /// or from the last.</param>
@@ -37,11 +40,11 @@ public interface IEventStore
         ReadDirection direction = ReadDirection.Forwards,
         CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Reads the durable events of all streams up to the current end, and possibly a few that arrive during the read. Each partition's
-    /// events are in order, without gaps or duplicates, and partitions are interleaved. It works in any process of the book, whichever owns
-    /// the partitions.
-    /// </summary>
+    /// <summary>Reads the durable events of all streams up to the current end, and possibly a few that arrive during the read.</summary>
+    /// <remarks>
+    /// Each partition's events are in order, without gaps or duplicates, and partitions are interleaved. It works in any process of the
+    /// book, whichever owns the partitions.
+    /// </remarks>
     /// <param name="from">
     /// Where to resume: the <see cref="BookEvent.Checkpoint"/> of the last event read. Null starts at the oldest retained event.
     /// </param>
@@ -54,22 +57,22 @@ public interface IEventStore
         CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>
-    /// Reads the events of all streams, then waits for new ones as they become durable. It reads only as fast as it is enumerated, survives
-    /// changes of owner, and retries while a store is unreachable. It ends when the token is cancelled or the book closes
-    /// (<see cref="ErrorCode.Closed"/>).
-    /// </summary>
+    /// <summary>Reads the events of all streams, then waits for new ones as they become durable.</summary>
+    /// <remarks>
+    /// It reads only as fast as it is enumerated, survives changes of owner, and retries while a store is unreachable. It ends when the
+    /// token is cancelled or the book closes (<see cref="ErrorCode.Closed"/>).
+    /// </remarks>
     /// <inheritdoc cref="ReadAllAsync"/>
     IAsyncEnumerable<BookEvent> SubscribeAsync(BookPosition? from = null, EventFilter? filter = null,
         CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
     /// <summary>
-    /// Joins a named subscription, whose progress the book stores. Subscribers with the same name share the partitions, across all
-    /// processes, and each event goes to one of them in partition order. Requesting the next event acknowledges the previous one. Call
-    /// <see cref="DeliveredEvent.Nack"/> for an event that you cannot handle.
+    /// Joins a named subscription and receives its events, as in a consumer group. The book stores the subscription's progress.
     /// </summary>
     /// <remarks>
+    /// Subscribers with the same name share the partitions, across all processes, and each event goes to one of them in partition order.
+    /// Requesting the next event acknowledges the previous one. Call <see cref="DeliveredEvent.Nack"/> for an event that you cannot handle.
     /// Delivery is at least once. Progress is saved every second and at the end, so events from the last second before a crash are
     /// redelivered. Other subscribers take over from a dead process after 10 s, and from a subscriber that is busy with one event after 5
     /// minutes. That event is redelivered too.
@@ -93,7 +96,7 @@ public interface IEventStore
         string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Lists the failed events that a named subscription has parked, oldest first.</summary>
+    /// <summary>Lists the events that a named subscription has parked (set aside after a failure), oldest first.</summary>
     ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
@@ -128,7 +131,9 @@ public interface IEventStore
 /// <param name="Data">The body. Daybook copies it before the append call returns its task.</param>
 public readonly record struct EventData(string Type, ReadOnlyMemory<byte> Data)
 {
-    /// <summary>The media type of the body, such as <c>application/x-protobuf</c>, for those that read it; null for what the book's
-    /// serializer writes, and always null in the stream of an aggregate. 1 to 200 characters.</summary>
+    /// <summary>
+    /// The body's media type, such as <c>application/x-protobuf</c>; 1 to 200 characters. Null means the format of the book's serializer.
+    /// </summary>
+    /// <remarks>It is information for readers. It is always null in an aggregate's stream.</remarks>
     public string? ContentType { get; init; }
 }

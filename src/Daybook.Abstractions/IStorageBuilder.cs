@@ -8,11 +8,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
-/// <summary>
-/// The part of a book's builder that storage providers extend with their <c>Use…</c> methods, without depending on the engine. It selects
-/// the stores for ledgers, coordination records and read models. Each choice replaces the previous one, and nothing is opened until the
-/// book is.
-/// </summary>
+/// <summary>The builder interface on which storage providers define their <c>Use…</c> extension methods.</summary>
+/// <remarks>
+/// It lets providers extend a book's builder without depending on the engine. It selects the stores for ledgers, coordination records and
+/// read models. Each choice replaces the previous one, and nothing is opened until the book is.
+/// </remarks>
 public partial interface IStorageBuilder
 {
     /// <summary>The book's scheduler. Providers should read it when they open, because it may be set after they are registered.</summary>
@@ -23,7 +23,10 @@ public partial interface IStorageBuilder
     /// </summary>
     ILoggerFactory? Logging => null;
 
-    /// <summary>Defers a lookup in the container of the book's host, which is not built yet while the book is configured.</summary>
+    /// <summary>
+    /// Returns a function that resolves a service from the host's dependency injection container later, when the book opens.
+    /// </summary>
+    /// <remarks>The container is not built yet while the book is being configured.</remarks>
     /// <param name="find">Gets the service from the container.</param>
     /// <returns>Returns the service, always the same one. Call it while the book opens. It throws a <see cref="DaybookException"/> with
     /// <see cref="ErrorCode.InvalidArgument"/> if there is no container or the lookup fails.</returns>
@@ -31,16 +34,21 @@ public partial interface IStorageBuilder
     Func<TService> FromServices<TService>(Func<IServiceProvider, TService> find)
         where TService : class => throw OlderImplementation.Lacks(this);
 
-    /// <summary>Chooses where ledgers are kept. The store is disposed with the book if it can be.</summary>
+    /// <summary>Sets the store for the book's ledgers, the append-only logs that hold its events.</summary>
+    /// <remarks>A disposable store is disposed with the book.</remarks>
     void ChooseLedgers(Func<CancellationToken, ValueTask<ILedgerStore>> open);
 
-    /// <summary>Chooses the coordinator. It is disposed with the book if it can be.</summary>
+    /// <summary>Sets the coordination store, which holds the book's leases and shared metadata.</summary>
+    /// <remarks>A disposable coordinator is disposed with the book.</remarks>
     void ChooseCoordinator(Func<CancellationToken, ValueTask<ICoordinator>> open);
 
-    /// <summary>Chooses where read models are kept. The sink is disposed with the book if it can be.</summary>
+    /// <summary>Sets the sink: the store that holds the book's read models.</summary>
+    /// <remarks>A disposable sink is disposed with the book.</remarks>
     void ChooseProjectionSink(Func<CancellationToken, ValueTask<IProjectionSink>> open);
 
-    /// <summary>Adds a projection that requires a specific kind of sink. It runs like the book's other projections.</summary>
+    /// <summary>
+    /// Adds a projection that works only with a specific kind of read model store (sink). It runs like the book's other projections.
+    /// </summary>
     /// <typeparam name="TProjection">
     /// The projection's class. The book creates it, with constructor arguments from the container if there is one.
     /// </typeparam>

@@ -1,7 +1,7 @@
 namespace Daybook;
 
 /// <summary>The result of reading an aggregate: its state after <paramref name="Version"/> events.</summary>
-/// <param name="Stream">Its stream.</param>
+/// <param name="Stream">The aggregate's stream.</param>
 /// <param name="Version">The number of events applied to the state.</param>
 /// <param name="State">The state, or null if the stream has no events.</param>
 /// <typeparam name="TState">The state type.</typeparam>

@@ -9,8 +9,11 @@ public sealed class AggregateAttribute(string category) : Attribute
     public string Category { get; } = category;
 
     /// <summary>
-    /// The version of the state's logic. Raise it to rebuild the states from their events after a change that Daybook cannot detect: one in
-    /// configuration, in code that is called through reflection, or in a trimmed or native program. At least 1. Default 1.
+    /// The version of the code that builds the state; at least 1. Default 1. Raise it to rebuild all states from their events.
     /// </summary>
+    /// <remarks>
+    /// Raise it after a change that Daybook cannot detect: in configuration, in code that is called through reflection, or in a trimmed or
+    /// native program.
+    /// </remarks>
     public int Version { get; set; } = 1;
 }

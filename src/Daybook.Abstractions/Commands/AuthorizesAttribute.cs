@@ -1,17 +1,17 @@
 namespace Daybook;
 
 /// <summary>
-/// Declares whether an <see cref="ICommandBehavior"/> or a MediatR behavior performs authorization. Failures of an authorizing behavior
-/// always reach the sender. If any other behavior fails on a retry of a recorded command, the sender gets the recorded outcome.
+/// Declares whether a command middleware (an <see cref="ICommandBehavior"/> or a MediatR behavior) checks the sender's permissions.
 /// </summary>
 /// <remarks>
-/// Without this attribute, Daybook looks for words such as <c>Auth</c> or <c>Role</c> in the class name, the rejection reason and the
-/// exception name.
+/// This matters when a command that already has a recorded outcome is retried. If an authorizing behavior fails, the sender always gets the
+/// failure. If any other behavior fails, the sender gets the recorded outcome. Without this attribute, Daybook looks for words such as
+/// <c>Auth</c> or <c>Role</c> in the class name, the rejection reason and the exception name.
 /// </remarks>
 /// <param name="value">False for a behavior that only validates, limits or observes.</param>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class AuthorizesAttribute(bool value = true) : Attribute
 {
-    /// <summary>Whether the behavior authorizes.</summary>
+    /// <summary>Whether the behavior checks the sender's permissions.</summary>
     public bool Value => value;
 }

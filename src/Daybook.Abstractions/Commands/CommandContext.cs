@@ -5,6 +5,7 @@ namespace Daybook;
 /// instead of the system clock.
 /// </summary>
 /// <param name="CommandId">The command's id.</param>
-/// <param name="Time">The time of the decision in UTC, by the owner's clock. The events get this time.</param>
+/// <param name="Time">The UTC time at which the command is handled, by the clock of the process that handles it. The events get this
+/// time.</param>
 /// <param name="Tenant">The command's tenant, or null if it has none.</param>
 public readonly record struct CommandContext(CommandId CommandId, DateTimeOffset Time, string? Tenant);

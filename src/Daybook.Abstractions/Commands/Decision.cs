@@ -129,10 +129,11 @@ public partial class Decision
     /// </summary>
     public Decision Cancel(string name) => And(new CancelledCommand(name));
 
-    /// <summary>
-    /// Adds a result for the sender, and makes the handler's return type <see cref="Decision{TResult}"/>. The result is recorded so that a
-    /// retry gets the same value, so the book's serializer must be able to write and read it.
-    /// </summary>
+    /// <summary>Adds a result value to return to the command's sender.</summary>
+    /// <remarks>
+    /// The handler's return type becomes <see cref="Decision{TResult}"/>. The result is recorded so that a retry gets the same value. The
+    /// book's serializer must be able to write and read it.
+    /// </remarks>
     /// <exception cref="InvalidOperationException">This decision is a rejection.</exception>
     public Decision<TResult> Return<TResult>(TResult result)
         where TResult : notnull

@@ -1,17 +1,23 @@
 namespace Daybook;
 
 /// <summary>
-/// Declares that a change to a state's <c>Create</c> or <c>Apply</c> code (its fold) gives the same states for all stored events, so
-/// existing snapshots stay valid. Daybook logs both fold ids when it detects the change. Later changes are still detected.
+/// Declares that a change to a state's <c>Create</c> or <c>Apply</c> methods does not change their results, so existing snapshots stay
+/// valid.
 /// </summary>
+/// <remarks>
+/// The new code must give the same states for all stored events. When Daybook detects a change to this code (the fold), it logs the old and
+/// the new fold id. Later changes are still detected.
+/// </remarks>
 /// <param name="from">The id of the fold that wrote the snapshots.</param>
 /// <param name="to">The id of the changed fold.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct, AllowMultiple = true, Inherited = false)]
 public sealed class HarmlessChangeAttribute(string from, string to) : Attribute
 {
-    /// <summary>The id of the fold that wrote the snapshots: eight hexadecimal digits.</summary>
+    /// <summary>
+    /// The id of the <c>Create</c> and <c>Apply</c> code before the change, as Daybook logs it: eight hexadecimal digits.
+    /// </summary>
     public string From { get; } = from;
 
-    /// <summary>The id of the changed fold: eight hexadecimal digits.</summary>
+    /// <summary>The id of the <c>Create</c> and <c>Apply</c> code after the change, as Daybook logs it: eight hexadecimal digits.</summary>
     public string To { get; } = to;
 }

@@ -1,10 +1,12 @@
 namespace Daybook;
 
 /// <summary>
-/// Looks up aggregates whose keys follow from other states. Declare it as a parameter of a handler or query. The aggregates join its
-/// transaction, and <see cref="Decision.On{TState}"/> can then emit events for any aggregate of this type.
+/// Lets a handler or query load more aggregates by key, such as one that another state refers to. Declare it as a parameter.
 /// </summary>
-/// <remarks>A call of the handler that asks for an aggregate that is not locked yet is discarded, and repeated once it is.</remarks>
+/// <remarks>
+/// The loaded aggregates join the transaction, and <see cref="Decision.On{TState}"/> can then emit events for any aggregate of this type. A
+/// call of the handler that asks for an aggregate that is not locked yet is discarded, and repeated once it is.
+/// </remarks>
 /// <typeparam name="TState">The state type.</typeparam>
 public interface IAggregates<out TState> where TState : class
 {
@@ -17,11 +19,13 @@ public interface IAggregates<out TState> where TState : class
     /// <param name="key">The aggregate's key.</param>
     TState? Find(object key);
 
-    /// <summary>Like <see cref="Get"/> for several keys, in one step.</summary>
+    /// <summary>
+    /// Gets the states of several aggregates in one step. If one does not exist, the command is rejected with <c>not-found</c>.
+    /// </summary>
     /// <returns>One state for each key, in the same order.</returns>
     IReadOnlyList<TState> GetMany<TKey>(IEnumerable<TKey> keys) where TKey : notnull;
 
-    /// <summary>Like <see cref="Find"/> for several keys, in one step.</summary>
+    /// <summary>Gets the states of several aggregates in one step, with null for each aggregate that does not exist.</summary>
     /// <returns>One state or null for each key, in the same order.</returns>
     IReadOnlyList<TState?> FindMany<TKey>(IEnumerable<TKey> keys) where TKey : notnull;
 }

@@ -1,14 +1,14 @@
 namespace Daybook;
 
 /// <summary>
-/// Middleware that runs around every command, for validation, authorization, auditing or limits. Unlike a handler, it can use services. It
-/// runs in the sending process, once per <see cref="IDaybook.SendAsync{TCommand}"/>, and again if plugins change during the call. Behaviors
-/// run in registration order: the first is outermost, and the last wraps the preparation (<see cref="IPrepare{TCommand, TResult}"/>) and
-/// the handler.
+/// Middleware that runs around every command, for validation, authorization, auditing or limits. Unlike a handler, it can use services.
 /// </summary>
 /// <remarks>
-/// One instance serves all of a book's commands, from multiple threads. Its constructor's arguments come from the container; use
-/// <c>IServiceScopeFactory</c> for scoped services. Direct appends to streams bypass behaviors.
+/// It runs in the sending process, once per <see cref="IDaybook.SendAsync{TCommand}"/>, and again if plugins change during the call.
+/// Behaviors run in registration order: the first is outermost, and the last wraps the preparation
+/// (<see cref="IPrepare{TCommand, TResult}"/>) and the handler. One instance serves all of a book's commands, from multiple threads. Its
+/// constructor's arguments come from the container; use <c>IServiceScopeFactory</c> for scoped services. Direct appends to streams bypass
+/// behaviors.
 /// </remarks>
 public interface ICommandBehavior
 {

@@ -2,8 +2,9 @@ namespace Daybook;
 
 /// <summary>
 /// Names the command property that holds the key of a handler's state parameter. By default, it is the property with the parameter's name,
-/// ignoring case. Name several properties for an aggregate with a composite tag (<see cref="TagAttribute"/>).
+/// ignoring case.
 /// </summary>
+/// <remarks>Name several properties for an aggregate with a composite tag (<see cref="TagAttribute"/>).</remarks>
 /// <param name="properties">The names of properties of the command.</param>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed partial class KeyedByAttribute(params string[] properties) : Attribute

@@ -42,10 +42,11 @@ public abstract record Outcome
         public Accepted(CommandId commandId, Position position, StreamVersion version)
             : base(commandId) => (Position, Version) = (position, version);
 
-        /// <summary>
-        /// The position of the journal record that committed the command. A transaction across partitions has additional positions, so to
-        /// read your own write, wait for the whole outcome or use <see cref="CommandOptions.WaitFor"/>.
-        /// </summary>
+        /// <summary>The position of the journal record that committed the command.</summary>
+        /// <remarks>
+        /// A transaction across partitions has additional positions, so to read your own write, wait for the whole outcome or use
+        /// <see cref="CommandOptions.WaitFor"/>.
+        /// </remarks>
         [JsonConverter(typeof(IdentifierConverter))]
         public Position Position { get; }
 
@@ -64,10 +65,10 @@ public abstract record Outcome
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public object? Result { get; init; }
 
-        /// <summary>
-        /// The projections that the call waited for, but that may not have applied the command's events because they are lagging or parked
-        /// (stopped at a failed event). Null if there are none. It is not recorded, and equality ignores it.
-        /// </summary>
+        /// <summary>The projections that the call waited for, but that may not show this command yet; null if there are none.</summary>
+        /// <remarks>
+        /// Such a projection is lagging, or parked (stopped at a failed event). This property is not recorded, and equality ignores it.
+        /// </remarks>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public IReadOnlyList<string>? Behind { get; init; }
 

@@ -11,7 +11,7 @@ namespace Daybook;
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Parameter)]
 public sealed class UniqueAttribute(string reason = "not-unique") : Attribute
 {
-    /// <summary>The reason of the rejection.</summary>
+    /// <summary>The rejection code for a command that would create a duplicate value.</summary>
     public string Reason { get; } = reason;
 
     /// <summary>

@@ -23,14 +23,15 @@ public interface ICoordinator
     ValueTask<CoordinationRecord> UpdateAsync(
         string key, ReadOnlyMemory<byte> value, long expectedVersion, CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes a record if its version is still the one that was read. One that is gone is a no-op.</summary>
+    /// <summary>Deletes a record if it still has the expected version. Does nothing if the record does not exist.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/> when it has changed.</exception>
     ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default);
 
     /// <summary>The keys one level below <paramref name="prefix"/>, in ordinal order.</summary>
     ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default);
 
-    /// <summary>Waits to acquire a lease. Its epoch is higher than any earlier holder's, even across restarts (invariant F3).</summary>
+    /// <summary>Waits until the named lease is free, and acquires it.</summary>
+    /// <remarks>The lease's epoch (fencing token) is higher than any earlier holder's, even across restarts (invariant F3).</remarks>
     /// <param name="name">The lease's name, in the same format as a key.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default);
@@ -41,7 +42,7 @@ public interface ICoordinator
 }
 
 /// <summary>A versioned record in the coordination store.</summary>
-/// <param name="Key">Its key.</param>
-/// <param name="Value">Its bytes; at most 64 KiB.</param>
+/// <param name="Key">The record's key.</param>
+/// <param name="Value">The record's content; at most 64 KiB.</param>
 /// <param name="Version">An opaque value that changes with every write. Compare it only for equality.</param>
 public sealed record CoordinationRecord(string Key, ReadOnlyMemory<byte> Value, long Version);

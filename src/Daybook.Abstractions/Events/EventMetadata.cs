@@ -9,10 +9,11 @@ public sealed record EventMetadata
     [JsonConverter(typeof(IdentifierConverter))]
     public required CommandId CommandId { get; init; }
 
-    /// <summary>
-    /// The time at which the command was decided, by the owner's clock, in UTC with a resolution of 100 ns. An imported event keeps its
-    /// original time. Times are not ordered; order comes from positions.
-    /// </summary>
+    /// <summary>The UTC time at which the command was handled.</summary>
+    /// <remarks>
+    /// It comes from the clock of the partition's owner, with a resolution of 100 ns. An imported event keeps its original time. Times are
+    /// not ordered; order comes from positions.
+    /// </remarks>
     public required DateTimeOffset Time { get; init; }
 
     /// <summary>The message or command that caused this command; null when it has no known cause.</summary>
@@ -27,10 +28,10 @@ public sealed record EventMetadata
     /// <summary>The W3C <c>traceparent</c> of the sender; null when it was not traced.</summary>
     public string? TraceParent { get; init; }
 
-    /// <summary>
-    /// Application-defined headers, such as the user, or null if there are none. The result of an <see cref="IPrepare{TCommand, TResult}"/>
-    /// is stored under <see cref="PreparedAttribute.Header"/>.
-    /// </summary>
+    /// <summary>Application-defined headers, such as the user, or null if there are none.</summary>
+    /// <remarks>
+    /// The result of an <see cref="IPrepare{TCommand, TResult}"/> is stored under <see cref="PreparedAttribute.Header"/>.
+    /// </remarks>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     internal BranchSize Size { get; init; }

@@ -15,9 +15,11 @@ public sealed class EventTypeAttribute(string name) : Attribute
     public string Name { get; } = name;
 
     /// <summary>
-    /// Whether a state is expected to apply this event. Set it to false for events that are only recorded. Default true: the book logs a
-    /// warning if no state handles the event. A command then also fails if it emits the event for an existing aggregate that has only a
-    /// <c>Create</c> for it, or for a new one that has only an <c>Apply</c>.
+    /// Whether an aggregate's state is expected to apply this event. Default true. Set it to false for events that are only recorded.
     /// </summary>
+    /// <remarks>
+    /// If true, the book logs a warning when no state handles the event. A command then also fails if it emits the event for an existing
+    /// aggregate that has only a <c>Create</c> for it, or for a new one that has only an <c>Apply</c>.
+    /// </remarks>
     public bool ChangesState { get; init; } = true;
 }

@@ -33,6 +33,9 @@ public sealed class PersonalDataAttribute : Attribute
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Parameter)]
 public sealed class DataSubjectAttribute(string? category = null) : Attribute
 {
-    /// <summary>The first part of the subject's name; null for the name of the property in kebab case.</summary>
+    /// <summary>
+    /// The first part of the data subject's name, such as <c>customer</c> in <c>customer/17</c>. Null uses the property's name in kebab
+    /// case.
+    /// </summary>
     public string? Category { get; } = category;
 }

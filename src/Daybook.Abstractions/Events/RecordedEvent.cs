@@ -4,8 +4,8 @@ namespace Daybook;
 
 /// <summary>A committed, durable event, as stored in its journal.</summary>
 /// <param name="Stream">The stream it belongs to.</param>
-/// <param name="Version">Its ordinal in the stream, from 1.</param>
-/// <param name="Position">The journal record that made it visible.</param>
+/// <param name="Version">The event's number in its stream, from 1.</param>
+/// <param name="Position">The event's position in the book: the partition and offset of the journal record that made it visible.</param>
 /// <param name="Type">The stored type name.</param>
 /// <param name="Data">The body as stored; stays valid as long as it is referenced.</param>
 /// <param name="Metadata">The metadata of the command that produced it.</param>
@@ -18,13 +18,14 @@ public sealed record RecordedEvent(
     EventMetadata Metadata)
 {
     /// <summary>
-    /// The streams of all aggregates that the event belongs to (<see cref="TagAttribute"/>), its own first; null if it belongs only to its
-    /// own stream.
+    /// The streams of all aggregates that the event is tagged with (<see cref="TagAttribute"/>), starting with its own stream. Null if the
+    /// event belongs only to its own stream.
     /// </summary>
     public IReadOnlyList<string>? Tags { get; init; }
 
-    /// <summary>The media type of the body, as it was appended (<see cref="EventData.ContentType"/>);
-    /// null for what the book's serializer writes.</summary>
+    /// <summary>
+    /// The body's media type, as given in <see cref="EventData.ContentType"/>. Null if the book's serializer wrote the body.
+    /// </summary>
     public string? ContentType { get; init; }
 
     /// <summary>Whether this is the event as it stands in another stream than its own.</summary>

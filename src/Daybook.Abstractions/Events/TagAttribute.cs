@@ -1,12 +1,13 @@
 namespace Daybook;
 
 /// <summary>
-/// Makes an event belong to an aggregate, possibly one of several: <c>record Subscribed([Tag] string Course, [Tag] string Student)</c>
-/// belongs to both a course and a student. A decision that emits it need not name either, and updates both atomically.
+/// Marks an event property as the key of an aggregate that the event belongs to. One event can belong to several aggregates.
 /// </summary>
 /// <remarks>
-/// The marked property holds the key. A null key of a nullable property adds no tag, and a list of keys adds one for each. Several
-/// properties together make one key if the attribute is on the event: <c>[Tag("subscription", "Course", "Student")]</c>.
+/// For example, <c>record Subscribed([Tag] string Course, [Tag] string Student)</c> belongs to both a course and a student. A decision that
+/// emits it need not name either, and updates both atomically. The marked property holds the key. A null key of a nullable property adds no
+/// tag, and a list of keys adds one for each. Several properties together make one key if the attribute is on the event:
+/// <c>[Tag("subscription", "Course", "Student")]</c>.
 /// </remarks>
 /// <param name="category">The category of the aggregate's streams (<see cref="AggregateAttribute"/>), such as <c>course</c>; null for the
 /// name of the property in kebab case.</param>

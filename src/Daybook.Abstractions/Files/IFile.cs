@@ -10,8 +10,8 @@ public interface IFile : IDisposable
     /// <returns>The number of bytes read.</returns>
     int Read(long offset, Span<byte> destination);
 
-    /// <summary>Writes buffers one after the other at an offset, growing the file if need be. Not durable before <see cref="Sync"/>;
-    /// after a crash any part of it may be there.</summary>
+    /// <summary>Writes buffers consecutively, starting at a byte offset, and grows the file if needed.</summary>
+    /// <remarks>The data is not durable until <see cref="Sync"/> is called. After a crash, the file may contain any part of it.</remarks>
     void Write(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers);
 
     /// <summary>Reserves space up to a length; the new bytes read as zeros.</summary>
@@ -20,7 +20,7 @@ public interface IFile : IDisposable
     /// <summary>Truncates or extends the file to a length in bytes.</summary>
     void SetLength(long length);
 
-    /// <summary>Makes everything written durable (fdatasync). After a failure what is on the device is unknown and a retry proves
-    /// nothing.</summary>
+    /// <summary>Flushes all written data to disk (fdatasync).</summary>
+    /// <remarks>After a failure, the content on disk is unknown, even if a retry succeeds.</remarks>
     void Sync();
 }

@@ -8,18 +8,21 @@ namespace Daybook.Files;
 /// Stores close a file before they replace or delete it, and retry for two seconds while another program has it open.</remarks>
 public interface IFileSystem
 {
-    /// <summary>Opens a file for reading and writing. With <paramref name="create"/> it must not exist; else it must.</summary>
+    /// <summary>Opens an existing file for reading and writing, or creates a new one if <paramref name="create"/> is true.</summary>
+    /// <remarks>A file to create must not exist yet. Any other file must exist.</remarks>
     IFile Open(string path, bool create);
 
     /// <summary>Opens a file for reading only; it must exist.</summary>
     IFile OpenRead(string path);
 
-    /// <summary>Takes an exclusive lock on a folder by a file in it, creating the file; held until disposed or the process ends.</summary>
+    /// <summary>
+    /// Locks a folder exclusively by creating and locking a file in it. The lock is held until it is disposed or the process ends.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/> when another holder has it;
     /// the message names its process.</exception>
     IFolderLock Lock(string path);
 
-    /// <summary>Creates a folder and those above it; one that exists is left as it is.</summary>
+    /// <summary>Creates a folder and any missing parent folders. Does nothing if the folder exists.</summary>
     void CreateDirectory(string path);
 
     /// <summary>The names (not paths) of the files in a folder, in ordinal order.</summary>
@@ -31,23 +34,27 @@ public interface IFileSystem
     /// <summary>Deletes a file; durable after the folder is synced.</summary>
     void Delete(string path);
 
-    /// <summary>Renames a file, replacing what has the new name, atomically; durable after the folder is synced.</summary>
+    /// <summary>
+    /// Renames a file atomically, replacing any file that has the new name. The change is durable after the folder is synced.
+    /// </summary>
     void Rename(string from, string to);
 
     /// <summary>Makes creations, deletions and renames in a folder durable.</summary>
     void SyncDirectory(string path);
 
-    /// <summary>How many bytes can still be written to the disk of a folder that exists. Null, the default,
-    /// where that is not known.</summary>
+    /// <summary>
+    /// Returns the free space on an existing folder's disk, in bytes, or null if it is unknown. The default implementation returns null.
+    /// </summary>
     long? FreeBytes(string path) => null;
 }
 
 /// <summary>An exclusive lock on a folder.</summary>
 public interface IFolderLock : IDisposable
 {
-    /// <summary>
-    /// Whether the lock is still held. It becomes false when another process writes itself into the lock file, which is possible only if
-    /// the file system does not enforce locks. The former owner must then stop acknowledging writes. A check takes about a microsecond.
-    /// </summary>
+    /// <summary>Whether the lock is still held.</summary>
+    /// <remarks>
+    /// It becomes false when another process writes itself into the lock file, which is possible only if the file system does not enforce
+    /// locks. The former owner must then stop acknowledging writes. A check takes about a microsecond.
+    /// </remarks>
     bool IsHeld { get; }
 }

@@ -1,9 +1,9 @@
 namespace Daybook;
 
 /// <summary>
-/// An owner's fencing token. Each new owner gets a higher one. Every journal entry and checkpoint stores it, so late writes from a former
-/// owner are rejected (invariants F1 to F3).
+/// A fencing token: a number that increases with each new owner, so that late writes from a former owner can be rejected.
 /// </summary>
+/// <remarks>Every journal entry and checkpoint stores it (invariants F1 to F3).</remarks>
 /// <param name="Value">The number, from 1. Zero means that there has been no owner yet.</param>
 public readonly record struct Epoch(long Value) : IComparable<Epoch>
 {

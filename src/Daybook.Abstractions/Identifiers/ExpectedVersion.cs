@@ -34,7 +34,7 @@ public readonly record struct ExpectedVersion
     /// <summary>The version that it names; null for any.</summary>
     internal StreamVersion? Named => IsAny ? null : new StreamVersion(_value);
 
-    /// <summary>Whether a stream at <paramref name="actual"/> is as expected.</summary>
+    /// <summary>Returns whether a stream's <paramref name="actual"/> version satisfies this expectation.</summary>
     public bool Allows(StreamVersion actual) => IsAny || _value == actual.Value || (Set is not null && IsInSet(actual));
 
     /// <inheritdoc/>

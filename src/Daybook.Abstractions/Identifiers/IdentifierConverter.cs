@@ -5,11 +5,11 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Daybook;
 
-/// <summary>
-/// Converts identifiers to simple JSON values, such as <c>3</c> for a version and <c>"1@17"</c> for a position. Outcomes and projection
-/// statuses already use it. Add it to an API's JSON options to show other identifiers this way. Do not add it to the book's options,
-/// because events and states store identifiers in a different format.
-/// </summary>
+/// <summary>Converts identifiers to simple JSON values, such as <c>3</c> for a version and <c>"1@17"</c> for a position.</summary>
+/// <remarks>
+/// Outcomes and projection statuses already use it. Add it to an API's JSON options to show other identifiers this way. Do not add it to
+/// the book's options, because events and states store identifiers in a different format.
+/// </remarks>
 public sealed class IdentifierConverter : JsonConverterFactory
 {
     private static readonly Dictionary<Type, JsonConverter> s_converters = new JsonConverter[]

@@ -1,10 +1,10 @@
 namespace Daybook;
 
 /// <summary>Identifies one of a book's partitions, numbered from 0. Streams are assigned to a fixed number of partitions by hash.</summary>
-/// <param name="Value">The ordinal of the partition.</param>
+/// <param name="Value">The partition's number, from 0.</param>
 public readonly record struct PartitionId(int Value) : IComparable<PartitionId>
 {
-    /// <summary>Orders by ordinal; transactions lock partitions in this order.</summary>
+    /// <summary>Compares two partitions by number. Transactions lock partitions in this order.</summary>
     public int CompareTo(PartitionId other) => Value.CompareTo(other.Value);
 
     /// <inheritdoc/>

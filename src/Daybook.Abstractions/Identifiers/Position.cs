@@ -3,8 +3,11 @@ using System.Globalization;
 namespace Daybook;
 
 /// <summary>The location of a committed event: its partition, and the offset of the journal record that made it visible.</summary>
+/// <remarks>
+/// In a partition that is a participant of a transaction, the offset is that of the record that resolved the transaction.
+/// </remarks>
 /// <param name="Partition">The partition.</param>
-/// <param name="Offset">The record's offset. In a participant of a transaction, this is the record that resolved the transaction.</param>
+/// <param name="Offset">The record's offset in the partition's journal.</param>
 public readonly record struct Position(PartitionId Partition, JournalOffset Offset)
 {
     /// <inheritdoc/>

@@ -1,7 +1,7 @@
 namespace Daybook;
 
 /// <summary>
-/// How many events a stream holds, and the ordinal of an event in it: the first event has version 1, a stream without events version 0.
+/// The version of a stream, which is its number of events. An empty stream has version 0, and the first event has version 1.
 /// </summary>
 /// <param name="Value">The count of events; never negative.</param>
 public readonly record struct StreamVersion(long Value) : IComparable<StreamVersion>

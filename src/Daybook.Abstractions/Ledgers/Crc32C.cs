@@ -16,7 +16,7 @@ public static class Crc32C
     /// moved over that many zeros.</summary>
     private const ulong OverOneLane = 0xB9E02B86, OverTwoLanes = 0xDD7E3B0C;
 
-    /// <summary>The checksum of some bytes; 0 for none.</summary>
+    /// <summary>Computes the CRC-32C checksum of the given bytes. Empty input gives 0.</summary>
     public static uint Compute(ReadOnlySpan<byte> data) => Append(0, data);
 
     /// <summary>Extends the checksum <paramref name="crc"/> of earlier bytes with <paramref name="data"/>.</summary>

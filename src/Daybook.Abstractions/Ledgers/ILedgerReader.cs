@@ -32,6 +32,6 @@ public interface ILedgerReader
 }
 
 /// <summary>A ledger entry that has been read and verified.</summary>
-/// <param name="Id">Its ordinal.</param>
-/// <param name="Data">Its bytes; they stay valid as long as they are referenced.</param>
+/// <param name="Id">The entry's number in its ledger.</param>
+/// <param name="Data">The entry's bytes. They stay valid as long as they are referenced.</param>
 public readonly record struct LedgerEntry(EntryId Id, ReadOnlyMemory<byte> Data);

@@ -2,40 +2,42 @@ namespace Daybook.Ledgers;
 
 /// <summary>
 /// Stores a book's ledgers, which are append-only logs. A ledger is written once, by one writer, as entries 0, 1, 2 …, and is closed by its
-/// writer or by recovery. The semantics are those of Apache BookKeeper; every provider passes the same compliance suite
-/// (<c>Daybook.Testing</c>).
+/// writer or by recovery.
 /// </summary>
 /// <remarks>
-/// An append that fails with <see cref="InDoubtException"/> or <see cref="ErrorCode.StoreFailed"/> may have been written. Only recovering
-/// the ledger settles that, permanently. The same holds for an append in flight that fails with <see cref="ErrorCode.LedgerFenced"/>,
-/// immediately or later. After any failed append, all of the writer's pending and later appends fail too (invariant L14).
+/// The semantics are those of Apache BookKeeper; every provider passes the same compliance suite (<c>Daybook.Testing</c>). An append that
+/// fails with <see cref="InDoubtException"/> or <see cref="ErrorCode.StoreFailed"/> may have been written. Only recovering the ledger
+/// settles that, permanently. The same holds for an append in flight that fails with <see cref="ErrorCode.LedgerFenced"/>, immediately or
+/// later. After any failed append, all of the writer's pending and later appends fail too (invariant L14).
 /// </remarks>
 public partial interface ILedgerStore
 {
     /// <summary>The largest entry an append takes, in bytes.</summary>
     int MaxEntryBytes { get; }
 
-    /// <summary>
-    /// Whether the store orders appends across ledgers: an entry is durable only if every entry whose append call returned earlier without
-    /// failing, in any ledger of the store, is durable too.
-    /// </summary>
+    /// <summary>Whether appends become durable in the order in which they were made, even across different ledgers.</summary>
     /// <remarks>
-    /// Such a store synchronously fails an append to a ledger that was fenced, closed or deleted through this instance. Once an accepted
-    /// append is lost, to a failure or a fence from another process, no existing writer can append or close. Before it creates new writers,
-    /// the store must wait until those that lost appends are disposed. The engine relies on this order for transaction votes (see
-    /// <c>docs/internals/transactions.md</c>). It never weakens an acknowledgement.
+    /// If true, an entry is durable only if every entry whose append call returned earlier without failing, in any ledger of the store, is
+    /// durable too. Such a store synchronously fails an append to a ledger that was fenced, closed or deleted through this instance. Once
+    /// an accepted append is lost, to a failure or a fence from another process, no existing writer can append or close. Before it creates
+    /// new writers, the store must wait until those that lost appends are disposed. The engine relies on this order for transaction votes
+    /// (see <c>docs/internals/transactions.md</c>). It never weakens an acknowledgement.
     /// </remarks>
     bool OrdersAcrossLedgers { get; }
 
-    /// <summary>Creates an open ledger and returns its writer. A failed call leaves no ledger whose id is known to any caller.</summary>
+    /// <summary>Creates an open ledger and returns its writer.</summary>
+    /// <remarks>A failed call leaves no ledger whose id is known to any caller.</remarks>
     /// <param name="metadata">Immutable metadata to store with the ledger, at most 1,024 bytes. The store copies it.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.TooLarge"/> for metadata beyond the limit.</exception>
     ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
         OlderImplementation.Forward(this, () => CreateAsync(cancellationToken));
 
-    /// <summary>Creates an open ledger under the id that it had in another store, as a restore and a promotion do. The ids must ascend from
-    /// call to call, and no ledger that is created afterwards gets an id up to this one.</summary>
+    /// <summary>Creates an open ledger with a given id. Used when a book is restored, or promoted (moved to another store).</summary>
+    /// <remarks>
+    /// The ledger keeps the id that it had in the other store. The ids must ascend from call to call, and all ledgers that are created
+    /// later get higher ids.
+    /// </remarks>
     /// <param name="ledger">The id.</param>
     /// <param name="metadata">As for <see cref="CreateAsync(ReadOnlyMemory{byte}, CancellationToken)"/>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -51,24 +53,25 @@ public partial interface ILedgerStore
     ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Recovers a ledger: fences its writer durably, finds its last entry, and closes it there. Afterwards no append of the old writer is
-    /// ever acknowledged (invariant F1), every acknowledged entry is in it (L1), and the last entry never changes. Recovering a closed
-    /// ledger changes nothing. Concurrent recoveries agree.
+    /// Takes a ledger away from its writer: durably blocks (fences) further appends, and closes the ledger at its last entry.
     /// </summary>
+    /// <remarks>
+    /// Afterwards no append of the old writer is ever acknowledged (invariant F1), every acknowledged entry is in it (L1), and the last
+    /// entry never changes. Recovering a closed ledger changes nothing. Concurrent recoveries agree.
+    /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/>; or too few replicas answered, the ledger is then not closed
     /// and recovery may be tried again.</exception>
     ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Deletes a ledger; its space is reclaimed some time after. Deleting one that does not exist is a no-op. A writer that still has it
-    /// gets an error on its next append, even after a restart (L22).
-    /// </summary>
+    /// <summary>Deletes a ledger; its space is reclaimed some time after.</summary>
+    /// <remarks>
+    /// Deleting one that does not exist is a no-op. A writer that still has it gets an error on its next append, even after a restart
+    /// (L22).
+    /// </remarks>
     ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Whether ledgers can be listed and opened without network access. If true, a book checks them against its manifests each time it
-    /// opens; otherwise only when it finds no manifest.
-    /// </summary>
+    /// <summary>Whether ledgers can be listed and opened without network access.</summary>
+    /// <remarks>If true, a book checks them against its manifests each time it opens; otherwise only when it finds no manifest.</remarks>
     bool ListsLocally => false;
 
     /// <summary>The free space on the store's local disk, in bytes. Null, the default, if it does not write to a local disk.</summary>

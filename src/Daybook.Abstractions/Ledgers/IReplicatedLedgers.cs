@@ -14,8 +14,8 @@ public interface IReplicatedLedgers
 }
 
 /// <summary>A range of ledger entries whose copies are on the same machines.</summary>
-/// <param name="First">Its first entry. The next fragment begins where it ends.</param>
+/// <remarks>The fragment has too few copies until those machines are back, or others have copied it.</remarks>
+/// <param name="First">The id of the fragment's first entry. The fragment ends where the next one begins.</param>
 /// <param name="Ensemble">The machines that hold the copies, by address.</param>
-/// <param name="Gone">Those of them that are not running. The fragment has too few copies until they are back,
-/// or others have copied it.</param>
+/// <param name="Gone">The machines that hold copies of this fragment but are not running.</param>
 public sealed record ReplicatedFragment(EntryId First, IReadOnlyList<string> Ensemble, IReadOnlyList<string> Gone);

@@ -11,7 +11,7 @@ public static class LedgerErrors
     public static DaybookException NoSuchEntry(LedgerId ledger, EntryId entry, EntryId last) =>
         new(ErrorCode.NoSuchEntry, $"Ledger {ledger} has no readable entry {entry}; its last entry is {last}.");
 
-    /// <summary>Creates the exception for a ledger that a later owner has fenced.</summary>
+    /// <summary>Creates the exception for a write to a ledger that a newer owner has taken over (fenced).</summary>
     public static DaybookException Fenced(LedgerId ledger) =>
         new(ErrorCode.LedgerFenced, $"Ledger {ledger} was fenced by a later owner; this writer must stop.");
 

@@ -17,11 +17,12 @@ public interface IPlugin
 public interface IPluginBuilder
 {
     /// <summary>
-    /// The plugin's own services, for the constructors of its behaviours, preparations, projections and reactions. From the host they get
-    /// <see cref="IDaybook"/>,
-    /// <c>ILogger&lt;T&gt;</c> and <see cref="TimeProvider"/>, the read models of this plugin, and what the host shares with plugins. They
-    /// are disposed when the plugin is replaced.
+    /// The plugin's dependency injection services, for the constructors of its behaviors, preparations, projections and reactions.
     /// </summary>
+    /// <remarks>
+    /// From the host they get <see cref="IDaybook"/>, <c>ILogger&lt;T&gt;</c> and <see cref="TimeProvider"/>, the read models of this
+    /// plugin, and what the host shares with plugins. They are disposed when the plugin is replaced.
+    /// </remarks>
     IServiceCollection Services { get; }
 
     /// <summary>Adds all event types, handlers and preparations of the assembly that <typeparamref name="T"/> is in.</summary>
@@ -36,15 +37,16 @@ public interface IPluginBuilder
     IPluginBuilder AddBehavior<TBehavior>()
         where TBehavior : class, ICommandBehavior;
 
-    /// <summary>
-    /// Adds a read model. It is stored in the book's sink, and continues from where the plugin's previous version stopped. It sees the
-    /// events that the program or this plugin has registered; the body of any other is its <see cref="RecordedEvent"/>.
-    /// </summary>
+    /// <summary>Adds a projection, which builds a read model from events.</summary>
+    /// <remarks>
+    /// The read model is stored in the book's sink, and continues from where the plugin's previous version stopped. The projection sees the
+    /// events that the program or this plugin has registered. For any other event, the body is its <see cref="RecordedEvent"/>.
+    /// </remarks>
     IPluginBuilder AddProjection<TProjection, TDocument>()
         where TProjection : class, IDocumentProjection<TDocument>
         where TDocument : class;
 
-    /// <summary>Adds a reaction. It sees the same events as the plugin's projections.</summary>
+    /// <summary>Adds a reaction, which runs a side effect for events. It sees the same events as the plugin's projections.</summary>
     IPluginBuilder AddReaction<TReaction>()
         where TReaction : class, IReaction;
 
@@ -56,14 +58,15 @@ public interface IPluginBuilder
     IPluginBuilder AddEvent<TEvent>()
         where TEvent : notnull;
 
-    /// <summary>Reads events of an old type as a new one. Chains of upcasts are followed.</summary>
+    /// <summary>
+    /// Registers a conversion (upcast) from an old event type to a new one, applied when stored events are read. Upcasts can be chained.
+    /// </summary>
     IPluginBuilder AddUpcast<TOld, TNew>(Func<TOld, TNew> upcast)
         where TOld : class
         where TNew : class;
 
-    /// <summary>
-    /// Makes states, projections and reactions skip the stored events of a type that the plugin no longer has. Streams still return it.
-    /// </summary>
+    /// <summary>Makes states, projections and reactions skip stored events of a type that was removed from the plugin.</summary>
+    /// <remarks>Reading a stream still returns these events.</remarks>
     /// <param name="eventType">The stored name: what <see cref="EventTypeAttribute"/> had.
     /// The plugin is refused if a registered type has it.</param>
     IPluginBuilder Ignore(string eventType);

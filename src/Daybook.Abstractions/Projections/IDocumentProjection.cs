@@ -1,11 +1,14 @@
 namespace Daybook.Projections;
 
 /// <summary>
-/// A projection that folds events into keyed documents with pure functions. Mark the class with <see cref="ProjectionAttribute"/>. It runs
-/// on any sink: memory, SQLite or PostgreSQL. Documents and checkpoint are written in one transaction, so each event is applied exactly
-/// once (invariant F8). If several partitions update one document, only the order within each partition is guaranteed.
+/// A projection that builds a read model of keyed documents from events, using pure functions. Mark the class with
+/// <see cref="ProjectionAttribute"/>.
 /// </summary>
-/// <remarks>A projection that throws, or returns a bad key, is parked at the event, see <see cref="PoisonEventException"/>.</remarks>
+/// <remarks>
+/// It runs on any sink: memory, SQLite or PostgreSQL. Documents and checkpoint are written in one transaction, so each event is applied
+/// exactly once (invariant F8). If several partitions update one document, only the order within each partition is guaranteed. A projection
+/// that throws, or returns a bad key, is parked at the event, see <see cref="PoisonEventException"/>.
+/// </remarks>
 /// <typeparam name="TDocument">A plain record that System.Text.Json can write.</typeparam>
 /// <example>
 /// <code>
@@ -22,11 +25,11 @@ namespace Daybook.Projections;
 public interface IDocumentProjection<TDocument>
     where TDocument : class
 {
-    /// <summary>
-    /// Returns the keys of the documents that an event changes, or no keys to ignore it. It must be pure. A key has 1 to
-    /// <see cref="ProjectionId.MaxKeyLength"/> characters, none of them U+0000 or half a surrogate pair; one that is named twice counts
-    /// once. An event has at most 100,000 keys.
-    /// </summary>
+    /// <summary>Returns the keys of the documents that an event changes, or no keys to ignore it. It must be pure.</summary>
+    /// <remarks>
+    /// A key has 1 to <see cref="ProjectionId.MaxKeyLength"/> characters, none of them U+0000 or half a surrogate pair; one that is named
+    /// twice counts once. An event has at most 100,000 keys.
+    /// </remarks>
     IEnumerable<string> KeysOf(ProjectedEvent projected);
 
     /// <summary>

@@ -1,21 +1,19 @@
 namespace Daybook.Projections;
 
-/// <summary>The committed events of one partition, in order, as they become durable. What projections read.</summary>
+/// <summary>Supplies projections with one partition's committed events, in order, as they become durable.</summary>
 public interface IEventFeed
 {
     /// <summary>The partition.</summary>
     PartitionId Partition { get; }
 
-    /// <summary>The epoch of the owner that serves this feed.</summary>
+    /// <summary>The epoch (fencing token) of the partition owner that serves this feed.</summary>
     Epoch Epoch { get; }
 
-    /// <summary>The offset after the last durable record: where a reader that has seen everything waits.</summary>
+    /// <summary>The current end of the feed: the offset after the last durable record.</summary>
     JournalOffset Head { get; }
 
-    /// <summary>
-    /// The offset after the last record that was there when this owner took the partition over; what it has recorded itself comes after.
-    /// Default: the head.
-    /// </summary>
+    /// <summary>The journal's end offset at the time the current owner took over the partition. Default: <see cref="Head"/>.</summary>
+    /// <remarks>The records that this owner has written start at this offset.</remarks>
     JournalOffset TakenOverAt => Head;
 
     /// <summary>Reads the next batch of events, waiting if there are no new records.</summary>
@@ -28,7 +26,7 @@ public interface IEventFeed
 }
 
 /// <summary>A batch of consecutive records from an event feed.</summary>
-/// <param name="First">The offset asked for.</param>
+/// <param name="First">The offset at which the batch starts, as requested by the reader.</param>
 /// <param name="Next">The offset to ask for next.</param>
 /// <param name="Events">The events made visible by the records from <paramref name="First"/> to before <paramref name="Next"/>.</param>
 public sealed record FeedBatch(JournalOffset First, JournalOffset Next, IReadOnlyList<RecordedEvent> Events)

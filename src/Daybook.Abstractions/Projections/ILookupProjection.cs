@@ -1,10 +1,12 @@
 namespace Daybook.Projections;
 
 /// <summary>
-/// A document projection that can look up its other documents, to choose keys and to compute values. It is always
-/// <see cref="ProjectionAttribute.Atomic"/>, so it gets the events in the book's order, and a rebuild gives the same documents.
+/// A document projection that can read its other documents while it handles an event, to choose keys and to compute values.
 /// </summary>
-/// <remarks>Both methods must be pure. They are also called to find out which documents to load, and those results are discarded.</remarks>
+/// <remarks>
+/// It is always <see cref="ProjectionAttribute.Atomic"/>, so it gets the events in the book's order, and a rebuild gives the same
+/// documents. Both methods must be pure. They are also called to find out which documents to load, and those results are discarded.
+/// </remarks>
 /// <typeparam name="TDocument">A plain record that System.Text.Json can write.</typeparam>
 public interface ILookupProjection<TDocument> : IDocumentProjection<TDocument> where TDocument : class
 {

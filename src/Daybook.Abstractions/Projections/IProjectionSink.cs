@@ -3,11 +3,11 @@ namespace Daybook.Projections;
 /// <summary>A store for read models. Creating a writer or reader does no I/O; its first call opens the store.</summary>
 public interface IProjectionSink
 {
-    /// <summary>
-    /// Tells the sink which book its events come from, before anything is written. A durable sink stores this id with each checkpoint, and
-    /// adds it to checkpoints that have none. Starting a projection from another book's checkpoint must fail with
-    /// <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.
-    /// </summary>
+    /// <summary>Gives the read model store the id of the book whose events it will receive. Called before anything is written.</summary>
+    /// <remarks>
+    /// A durable sink stores this id with each checkpoint, and adds it to checkpoints that have none. Starting a projection from another
+    /// book's checkpoint must fail with <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.
+    /// </remarks>
     /// <param name="book">The id of the book, made once when the book is first opened.</param>
     void Bind(Guid book)
     {

@@ -9,33 +9,37 @@ public interface IProjectionWriter
     /// <summary>The projection's name and version.</summary>
     ProjectionId Projection { get; }
 
-    /// <summary>The build number, from 1. A sink may keep several builds of one projection version.</summary>
+    /// <summary>
+    /// The build number, from 1. A build is one copy of the read model, and a sink may keep several for one projection version.
+    /// </summary>
     int Build => 1;
 
-    /// <summary>Claims a partition for <paramref name="epoch"/> and reads its checkpoint.</summary>
+    /// <summary>
+    /// Claims a partition for the owner with the given <paramref name="epoch"/> (fencing token), and returns the checkpoint to resume from.
+    /// </summary>
     /// <returns>The offset of the first record not yet applied.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/> when a later owner has claimed it.
     /// <see cref="ErrorCode.OtherBook"/> when its checkpoint belongs to another book.</exception>
     ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Records that the read model holds events of <paramref name="partition"/> from offset <paramref name="head"/> on that the journal
-    /// lacks, because the journal was restored or lost its end. From then on <see cref="StartAsync"/> refuses it as
-    /// <see cref="ErrorCode.OtherBook"/>, even once the journal has grown past the checkpoint. Called after <see cref="StartAsync"/>.
-    /// Default: does nothing, for a sink that does not outlive its process.
-    /// </summary>
+    /// <summary>Marks the read model as invalid because it contains events that the journal no longer has, as after a restore.</summary>
+    /// <remarks>
+    /// The journal of <paramref name="partition"/> was restored or lost its end, and lacks the events from offset <paramref name="head"/>
+    /// on. From then on <see cref="StartAsync"/> refuses it as <see cref="ErrorCode.OtherBook"/>, even once the journal has grown past the
+    /// checkpoint. Called after <see cref="StartAsync"/>. Default: does nothing, for a sink that does not outlive its process.
+    /// </remarks>
     ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
         ValueTask.CompletedTask;
 
-    /// <summary>How many events its read model lacks on a partition because an operator skipped them. Called after
-    /// <see cref="StartAsync"/>. Default: 0.</summary>
+    /// <summary>Returns how many of a partition's events are missing from the read model because an operator skipped them.</summary>
+    /// <remarks>Called after <see cref="StartAsync"/>. Default: 0.</remarks>
     ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) => ValueTask.FromResult(0);
 
-    /// <summary>
-    /// Applies a batch: rows, checkpoint and epoch in one transaction. Events before the checkpoint are ignored, so a batch may be
-    /// delivered again. When it fails with anything but the errors below, it may have been applied: start again from
-    /// <see cref="StartAsync"/>.
-    /// </summary>
+    /// <summary>Applies a batch of events to the read model, and stores the new checkpoint in the same transaction.</summary>
+    /// <remarks>
+    /// That transaction also stores the epoch. Events before the checkpoint are ignored, so a batch may be delivered again. After any error
+    /// other than the documented ones, the batch may have been applied: start again from <see cref="StartAsync"/>.
+    /// </remarks>
     /// <param name="batch">The batch.</param>
     /// <param name="cancellationToken">Cancels the call until the batch starts being written, and has no effect after that.</param>
     /// <exception cref="DaybookException">
@@ -45,16 +49,18 @@ public interface IProjectionWriter
     /// <exception cref="PoisonEventException">The projection failed on an event: nothing was written, park there.</exception>
     ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Reports that the projection has caught up on a partition. A sink keeps an older version for rollback, and may drop it once every
-    /// partition that contributed to it has caught up. This may be called repeatedly.
-    /// </summary>
+    /// <summary>Reports that the projection has caught up on a partition.</summary>
+    /// <remarks>
+    /// A sink keeps an older version for rollback, and may drop it once every partition that contributed to it has caught up. This may be
+    /// called repeatedly.
+    /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/>: a later owner has claimed the partition; stop.</exception>
     ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Makes all applied batches survive a power failure, if the sink is persistent. It is called before journal records are truncated,
-    /// because they cannot be applied again afterwards. If it fails, their durability is unknown.
-    /// </summary>
+    /// <summary>Makes all applied batches survive a power failure, if the sink is persistent.</summary>
+    /// <remarks>
+    /// It is called before journal records are truncated, because they cannot be applied again afterwards. If it fails, their durability is
+    /// unknown.
+    /// </remarks>
     ValueTask FlushAsync(CancellationToken cancellationToken = default);
 }

@@ -2,15 +2,20 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.Projections;
 
-/// <summary>Reports the status of this process's projections, waits for them, and resumes parked ones.</summary>
+/// <summary>
+/// Reports the status of this process's projections, waits for them, and resumes those that are parked (stopped by a failure).
+/// </summary>
 public interface IProjections
 {
-    /// <summary>The projections and reactions of the book, whether or not they run here at the moment. Default:
-    /// those that <see cref="Status"/> shows.</summary>
+    /// <summary>All of the book's projections and reactions, even those that are not running in this process.</summary>
+    /// <remarks>The default implementation returns those in <see cref="Status"/>.</remarks>
     IReadOnlyList<ProjectionId> Registered => [.. Status.Select(s => s.Projection).Distinct()];
 
-    /// <summary>Every projection on every partition owned here, ordered by name, partition and build, as of now. During a deploy, it also
-    /// has those that run here because the owner lacks their version.</summary>
+    /// <summary>The current status of each projection on each partition that this process owns.</summary>
+    /// <remarks>
+    /// The list is ordered by name, partition and build. During a deploy, it also includes projections that run in this process because the
+    /// partition's owner lacks their version.
+    /// </remarks>
     IReadOnlyList<ProjectionStatus> Status { get; }
 
     /// <summary>Waits until a projection has applied the record at a position: afterwards its read model shows it.</summary>
@@ -22,7 +27,9 @@ public interface IProjections
     /// <see cref="ErrorCode.InvalidArgument"/>: the position is not one of this book.</exception>
     ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default);
 
-    /// <summary>Waits for several positions, such as those of a transaction (<see cref="IDaybook.PositionsOfAsync"/>).</summary>
+    /// <summary>
+    /// Waits until a projection has applied the events at all given positions, such as those from <see cref="IDaybook.PositionsOfAsync"/>.
+    /// </summary>
     /// <exception cref="DaybookException">As for one position.</exception>
     async ValueTask WaitForAsync(string projection, IEnumerable<Position> positions, CancellationToken cancellationToken = default)
     {
@@ -30,37 +37,47 @@ public interface IProjections
             await WaitForAsync(projection, position, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Waits until a projection shows an accepted command, on every partition of its transaction. It returns at once for a
-    /// rejection or a conflict. Bound the wait with the token.</summary>
+    /// <summary>Waits until a projection has applied all events of an accepted command, in every partition.</summary>
+    /// <remarks>It returns at once for a rejection or a conflict. Bound the wait with the token.</remarks>
     /// <exception cref="DaybookException">As for one position. <see cref="ErrorCode.InvalidArgument"/>: the outcome is in doubt.
     /// </exception>
     [OverloadResolutionPriority(-1)]
     ValueTask WaitForAsync(string projection, Outcome outcome, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Makes the check that <see cref="IReadModel{TDocument}"/> makes before each read: the read model has been built, and shows
-    /// no less than another version has shown. Call it before you query a projection's tables yourself. It waits for a few seconds at
-    /// most, and usually costs no query.</summary>
+    /// <summary>
+    /// Throws if a projection's read model is not ready to be queried after a short wait. Call it before you query a projection's tables
+    /// yourself.
+    /// </summary>
+    /// <remarks>
+    /// <see cref="IReadModel{TDocument}"/> makes the same check before each read: the read model has been built, and is not behind what
+    /// another version has already shown. It waits for a few seconds at most, and usually costs no query.
+    /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up yet.
     /// <see cref="ErrorCode.UnknownType"/>: this process has no projection of that name.</exception>
     ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Resumes every parked build of a projection by retrying the failed event. It parks again if the event still fails.</summary>
+    /// <summary>Resumes a parked (stopped) projection by retrying the event that failed.</summary>
+    /// <remarks>This applies to every parked build of the projection. It parks again if the event still fails.</remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not parked.</exception>
     void Retry(string projection, PartitionId partition);
 
-    /// <summary>
-    /// Skips the event at which a projection is parked, and resumes every build that is parked there. That event is then missing from its
-    /// read model. Also skips the event that a reaction is retrying, unless an attempt in flight succeeds.
-    /// </summary>
+    /// <summary>Resumes a parked (stopped) projection by skipping the event that failed. The read model will lack that event.</summary>
+    /// <remarks>
+    /// Every build that is parked at the event resumes. For a reaction, this also skips the event that is being retried, unless an attempt
+    /// in flight succeeds.
+    /// </remarks>
     /// <param name="projection">The name of the projection.</param>
     /// <param name="position">Where it is parked or retrying, so that nobody skips an event that they have not looked at.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not parked or retrying there.</exception>
     void Skip(string projection, Position position);
 
-    /// <summary>Records in the book that this version of a projection can do without the deleted events of a partition. It ends
-    /// <see cref="ProjectionStatus.IsIncomplete"/>, also for later rebuilds. A projection parked at truncated records continues.</summary>
+    /// <summary>Accepts that a projection's read model lacks the events that were deleted from a partition.</summary>
+    /// <remarks>
+    /// The book records this for the current version of the projection. It clears <see cref="ProjectionStatus.IsIncomplete"/>, even for
+    /// later rebuilds. A projection parked at truncated records continues.
+    /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is a reaction, or belongs to the engine.</exception>
     ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);

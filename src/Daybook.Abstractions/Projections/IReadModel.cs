@@ -1,10 +1,10 @@
 namespace Daybook.Projections;
 
-/// <summary>
-/// Reads the documents of one version of a projection. They reflect each partition's events up to some position. Each query sees a
-/// consistent snapshot, but separate calls may see different ones. In a book, a read fails with <see cref="ErrorCode.Unavailable"/> until
-/// the version has caught up.
-/// </summary>
+/// <summary>Reads the documents that one version of a projection has built.</summary>
+/// <remarks>
+/// The documents reflect each partition's events up to some position. Each query sees a consistent snapshot, but separate calls may see
+/// different ones. In a book, a read fails with <see cref="ErrorCode.Unavailable"/> until the version has caught up.
+/// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 /// <example>
 /// <code>
@@ -14,7 +14,7 @@ namespace Daybook.Projections;
 public interface IReadModel<TDocument>
     where TDocument : class
 {
-    /// <summary>The sink's underlying read model, for features specific to that sink. Default: this instance.</summary>
+    /// <summary>The storage provider's underlying read model, for provider-specific features. Default: this instance.</summary>
     IReadModel<TDocument> OfSink => this;
 
     /// <summary>Returns the document with the given key, or null if there is none.</summary>

@@ -13,30 +13,44 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// <summary>The version, from 1. Default 1.</summary>
     public int Version { get; init; } = 1;
 
-    /// <summary>Whether every commit of the read model holds whole transactions only. Changing it needs a new version.</summary>
+    /// <summary>Whether the projection applies all events of a transaction together, so that readers never see part of one.</summary>
+    /// <remarks>Changing it needs a new version.</remarks>
     public bool Atomic { get; init; }
 
-    /// <summary>The order in which it gets the events of different streams. A change applies from the next build on. An
-    /// <see cref="Atomic"/> projection always gets whole commands. Default <see cref="ProjectionOrder.Automatic"/>.</summary>
+    /// <summary>
+    /// The order in which the projection receives events from different streams. Default <see cref="ProjectionOrder.Automatic"/>.
+    /// </summary>
+    /// <remarks>A change applies from the next build on. An <see cref="Atomic"/> projection always gets whole commands.</remarks>
     public ProjectionOrder Order { get; init; }
 
-    /// <summary>Limits the projection to events whose stream, or one of whose tags, has one of these categories. A build then skips the
-    /// parts of the journal that have none. Changing it needs a new version. Default: all categories.</summary>
+    /// <summary>Limits the projection to events from these stream categories, such as <c>order</c>. Default: all categories.</summary>
+    /// <remarks>
+    /// An event matches if its stream, or one of its tags, has one of the categories. A build skips the parts of the journal without
+    /// matching events. Changing it needs a new version.
+    /// </remarks>
     public string[]? Categories { get; init; }
 
-    /// <summary>Limits the projection to these stored type names (<see cref="EventTypeAttribute.Name"/>), with the versions that upcasts
-    /// connect them with. A build then skips the parts of the journal that have none. Changing it needs a new version. Default: all types.
+    /// <summary>
+    /// Limits the projection to events with these stored type names (<see cref="EventTypeAttribute.Name"/>). Default: all types.
     /// </summary>
+    /// <remarks>
+    /// A name also selects the versions of the event that upcasts connect it with. A build skips the parts of the journal without matching
+    /// events. Changing it needs a new version.
+    /// </remarks>
     public string[]? Types { get; init; }
 
-    /// <summary>Whether queries return the documents of the previous version until this one replaces it, instead of failing as transient.
-    /// Set it only if the document type can read those. It applies to documents in PostgreSQL, and is read when the version is first
-    /// started. Default false.</summary>
+    /// <summary>Whether queries return the previous version's documents while this version is being built. Default false.</summary>
+    /// <remarks>
+    /// If false, such queries fail with a transient error. Set it only if the document type can read the previous version's documents. It
+    /// applies to documents in PostgreSQL, and is read when the version is first started.
+    /// </remarks>
     public bool ServePreviousVersion { get; init; }
 
-    /// <summary>Whether an accepted command returns only when this read model shows it, in every process that adds the projection. The
-    /// wait is bounded (<see cref="Outcome.Accepted.Behind"/>), and <see cref="CommandOptions.WaitFor"/> overrides it. Changing it needs no
-    /// new version. Default false.</summary>
+    /// <summary>Whether sending a command waits until this projection has applied the command's events. Default false.</summary>
+    /// <remarks>
+    /// It applies to accepted commands, in every process that adds the projection. The wait is bounded
+    /// (<see cref="Outcome.Accepted.Behind"/>), and <see cref="CommandOptions.WaitFor"/> overrides it. Changing it needs no new version.
+    /// </remarks>
     public bool RepliesWait { get; init; }
 
     internal static bool HoldsReplies(Type projection) =>

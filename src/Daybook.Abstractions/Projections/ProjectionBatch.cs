@@ -1,8 +1,9 @@
 namespace Daybook.Projections;
 
 /// <summary>A range of consecutive records from one partition's journal, for one projection.</summary>
+/// <remarks>A sink rejects a batch whose epoch is lower than one that it has seen (invariant F2).</remarks>
 /// <param name="Partition">The partition.</param>
-/// <param name="Epoch">The epoch of the partition's owner; a sink refuses one that is lower than what it has seen (invariant F2).</param>
+/// <param name="Epoch">The fencing token of the partition's owner.</param>
 /// <param name="First">The offset the batch starts at: the sink's checkpoint.</param>
 /// <param name="Next">The offset after the batch: the checkpoint to store with the rows.</param>
 /// <param name="Events">The committed events in order; may be empty, since not every record holds events.</param>
@@ -13,9 +14,8 @@ public sealed record ProjectionBatch(
     JournalOffset Next,
     IReadOnlyList<ProjectedEvent> Events)
 {
-    /// <summary>
-    /// Events in this range that an operator skipped: not in <see cref="Events"/>, and recorded with the checkpoint. Default: none.
-    /// </summary>
+    /// <summary>The events in this batch's range that an operator skipped. Default: none.</summary>
+    /// <remarks>They are not in <see cref="Events"/>, and are recorded with the checkpoint.</remarks>
     public IReadOnlyList<RecordedEvent> Skipped { get; init; } = [];
 
     /// <summary>Whether it has events of all partitions, for code that expects those of one.</summary>
@@ -40,7 +40,7 @@ public sealed record ProjectionBatch(
 }
 
 /// <summary>An event as a projection receives it, in both deserialized and stored form.</summary>
-/// <param name="Body">The deserialized, upcast event.</param>
+/// <param name="Body">The deserialized event, converted (upcast) to its current type.</param>
 /// <param name="Recorded">The event as stored, with stream, version, position and metadata.</param>
 public readonly record struct ProjectedEvent(object Body, RecordedEvent Recorded)
 {

@@ -4,8 +4,8 @@ using Daybook.Reactions;
 namespace Daybook.Projections;
 
 /// <summary>A version of a projection. Each version has documents and checkpoints of its own.</summary>
-/// <param name="Name">See <see cref="ProjectionAttribute.Name"/>.</param>
-/// <param name="Version">See <see cref="ProjectionAttribute.Version"/>.</param>
+/// <param name="Name">The projection's name, as set in <see cref="ProjectionAttribute.Name"/>.</param>
+/// <param name="Version">The projection's version, as set in <see cref="ProjectionAttribute.Version"/>.</param>
 public readonly record struct ProjectionId(string Name, int Version)
 {
     /// <summary>The greatest length of a projection's name.</summary>
@@ -14,7 +14,7 @@ public readonly record struct ProjectionId(string Name, int Version)
     /// <summary>The greatest length of the key of a projection's document, in UTF-16 characters.</summary>
     public const int MaxKeyLength = 400;
 
-    /// <summary>Reads the attribute of a projection class.</summary>
+    /// <summary>Returns the name and version that a projection class declares in its attribute.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it has none,
     /// or the name or version is not allowed.</exception>
     public static ProjectionId Of(Type projection)
@@ -30,10 +30,11 @@ public readonly record struct ProjectionId(string Name, int Version)
     /// <summary>The prefix that distinguishes reaction names from projection names in statuses, logs, health checks and tables.</summary>
     public const string ReactionPrefix = "reaction:";
 
-    /// <summary>
-    /// Reads the attribute of a reaction class; the name begins with <see cref="ReactionPrefix"/>. A reaction has one version: it is never
-    /// run again for what it has reacted to.
-    /// </summary>
+    /// <summary>Returns the id of a reaction class, from the name in its attribute.</summary>
+    /// <remarks>
+    /// The name begins with <see cref="ReactionPrefix"/>. A reaction has only one version, because it is never rerun for events that it has
+    /// handled.
+    /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it has none, or the name is not allowed.</exception>
     public static ProjectionId OfReaction(Type reaction)
     {

@@ -3,16 +3,21 @@ namespace Daybook.Projections;
 /// <summary>The order in which a projection gets the events of different streams. Each stream's events are always in order.</summary>
 public enum ProjectionOrder
 {
-    /// <summary><see cref="ByRecord"/> if the projection's code reads positions or cannot be inspected; otherwise
-    /// <see cref="ByCommand"/>.</summary>
+    /// <summary>
+    /// Daybook chooses the order: <see cref="ByRecord"/> if the projection's code reads positions or cannot be inspected; otherwise
+    /// <see cref="ByCommand"/>.
+    /// </summary>
     Automatic,
 
-    /// <summary>The book's order, with the events of each command together. Offsets within a partition may fall.</summary>
+    /// <summary>Events from all partitions arrive in one book-wide order, with each command's events together.</summary>
+    /// <remarks>Offsets within a partition may decrease from one event to the next.</remarks>
     ByCommand,
 
-    /// <summary>The book's order, with rising offsets in each partition. A transaction's events may come at different moments.</summary>
+    /// <summary>Events from all partitions arrive in one book-wide order that keeps each partition's offsets ascending.</summary>
+    /// <remarks>A transaction's events may not arrive together.</remarks>
     ByRecord,
 
-    /// <summary>No order between partitions. The projection runs on all nodes at once, and a rebuild may see another order.</summary>
+    /// <summary>Events are ordered only within each partition.</summary>
+    /// <remarks>The projection runs on all nodes at once, and a rebuild may see another order.</remarks>
     ByPartition,
 }

@@ -8,17 +8,19 @@ public sealed record ProjectionStatus
     /// <summary>The projection.</summary>
     public required ProjectionId Projection { get; init; }
 
-    /// <summary>The build number; see <see cref="IProjectionWriter.Build"/>. Default 1.</summary>
+    /// <summary>
+    /// The number of the build (one copy of the projection's read model); see <see cref="IProjectionWriter.Build"/>. Default 1.
+    /// </summary>
     public int Build { get; init; } = 1;
 
-    /// <summary>Whether it is the build that readers of the version see. Default true.</summary>
+    /// <summary>Whether queries of this projection version read this build (copy) of the read model. Default true.</summary>
     public bool IsCurrent { get; init; } = true;
 
     /// <summary>The partition.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public required PartitionId Partition { get; init; }
 
-    /// <summary>The epoch of the owner whose journal it reads; 0 when that is not known. Default 0.</summary>
+    /// <summary>The epoch (fencing token) of the partition's owner. Default 0, which means unknown.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public Epoch Epoch { get; init; }
 
@@ -26,7 +28,7 @@ public sealed record ProjectionStatus
     [JsonConverter(typeof(JsonStringEnumConverter<ProjectionState>))]
     public required ProjectionState State { get; init; }
 
-    /// <summary>The offset of the first record not yet applied; 0 until it was read from the sink.</summary>
+    /// <summary>The offset of the next journal record to apply. It is 0 until the stored checkpoint has been loaded.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public required JournalOffset Checkpoint { get; init; }
 
@@ -44,7 +46,9 @@ public sealed record ProjectionStatus
     [JsonConverter(typeof(JsonStringEnumConverter<ErrorCode>))]
     public ErrorCode? Code { get; init; }
 
-    /// <summary>The event at which the projection is parked. Null if it is not parked, or no single event is the cause.</summary>
+    /// <summary>
+    /// The failed event at which the projection is parked (stopped). Null if it is not parked, or no single event is the cause.
+    /// </summary>
     public RecordedEvent? ParkedAt { get; init; }
 
     /// <summary>The event that a reaction is retrying, which can be skipped; null when there is none.</summary>
@@ -53,24 +57,27 @@ public sealed record ProjectionStatus
     /// <summary>How many attempts in a row have failed; 0 when the last one went well.</summary>
     public int FailedAttempts { get; init; }
 
-    /// <summary>How many events its read model lacks because operators skipped them; stored with the checkpoint,
-    /// and gone only with the read model.</summary>
+    /// <summary>The number of events that are missing from the read model because an operator skipped them.</summary>
+    /// <remarks>The count is stored with the checkpoint, and lasts as long as the read model.</remarks>
     public int Skipped { get; init; }
 
     /// <summary>How many dead letters of a reaction wait in this partition to be replayed or dropped.</summary>
     public int DeadLetters { get; init; }
 
-    /// <summary>Whether its read model lacks events that were truncated or have expired, and no operator has accepted that.</summary>
+    /// <summary>
+    /// Whether the read model lacks events that were deleted (truncated or expired). False once an operator has accepted the loss.
+    /// </summary>
     public bool IsIncomplete => Code == ErrorCode.Truncated && !Projection.IsReaction;
 
-    /// <summary>Whether it has been starting, retrying or without progress for too long: a reason for an alarm. Default false.</summary>
+    /// <summary>Whether the projection has been starting, retrying or stalled for too long. Use it for alerts. Default false.</summary>
     public bool IsOverdue { get; init; }
 
     /// <summary>The order in which this build gets its events. Default <see cref="ProjectionOrder.ByPartition"/>.</summary>
     [JsonConverter(typeof(JsonStringEnumConverter<ProjectionOrder>))]
     public ProjectionOrder Order { get; init; } = ProjectionOrder.ByPartition;
 
-    /// <summary>Whether other partitions continued while one was parked, so that a rebuild may give another result.</summary>
+    /// <summary>Whether events were applied out of the book's order, so that a rebuild may give a different result.</summary>
+    /// <remarks>This happens when other partitions continue while one is parked.</remarks>
     public bool HasLeftOrder { get; init; }
 
     /// <summary>Whether it waits for an operator to turn the book's side effects on. It is then behind, but not stuck.</summary>
@@ -100,6 +107,8 @@ public enum ProjectionState
     /// </summary>
     Parked,
 
-    /// <summary>It ended: a later owner took over, the partition lost its owner, or the host was stopped.</summary>
+    /// <summary>
+    /// The projection has stopped because another process took over the partition, the partition lost its owner, or the host was stopped.
+    /// </summary>
     Stopped,
 }

@@ -17,19 +17,20 @@ public sealed class ReactionAttribute(string name) : Attribute
     public ReactionStart Start { get; init; } = ReactionStart.Now;
 
     /// <summary>
-    /// Whether the reaction gets one event at a time from all partitions, in the book's order. An event that is retried or parked then
-    /// holds back all later ones. Default false: partitions run in parallel.
+    /// Whether the reaction handles the events of all partitions one at a time, in the book's order. Default false: partitions run in
+    /// parallel.
     /// </summary>
+    /// <remarks>If true, an event that is retried or parked holds back all later ones.</remarks>
     public bool InOrder { get; init; }
 }
 
 /// <summary>Where a new reaction starts.</summary>
 public enum ReactionStart
 {
-    /// <summary>
-    /// Starts after the events that existed when the current owner took over the partition. The reaction sees all events of a new book, and
-    /// skips an existing book's history.
-    /// </summary>
+    /// <summary>The reaction handles only new events, and skips an existing book's history.</summary>
+    /// <remarks>
+    /// It starts after the events that existed when the current owner took over the partition. In a new book, it sees all events.
+    /// </remarks>
     Now,
 
     /// <summary>

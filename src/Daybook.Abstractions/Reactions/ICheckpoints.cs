@@ -1,6 +1,6 @@
 namespace Daybook.Reactions;
 
-/// <summary>A sink of read models that can also keep the progress of reactions, beside the checkpoints of its projections.</summary>
+/// <summary>A read model store that can also save how far each reaction has got, next to its projections' checkpoints.</summary>
 public interface ICheckpointSink
 {
     /// <summary>Returns the checkpoints of the reaction with the given name. It does no I/O.</summary>
@@ -15,17 +15,19 @@ public interface ICheckpointSink
     ValueTask<IReadOnlyList<ReactionProgress>> ReadProgressAsync(CancellationToken cancellationToken = default) => new([]);
 }
 
-/// <summary>How far a reaction is on a partition.</summary>
-/// <param name="Name">Its name, with <see cref="Projections.ProjectionId.ReactionPrefix"/>.</param>
-/// <param name="Next">The offset of the first record that it has not handled.</param>
+/// <summary>A reaction's progress through the events of one partition.</summary>
+/// <param name="Name">The reaction's name, including <see cref="Projections.ProjectionId.ReactionPrefix"/>.</param>
+/// <param name="Next">The offset of the first journal record that the reaction has not handled.</param>
 public readonly record struct ReactionProgress(string Name, Position Next);
 
-/// <summary>Stores a reaction's checkpoint for each partition: an offset, and the epoch of the owner that may advance it.</summary>
+/// <summary>Stores how far a reaction has read in each partition.</summary>
+/// <remarks>Each checkpoint has an offset, and the epoch of the owner that may advance it.</remarks>
 public interface ICheckpoints
 {
     /// <summary>
-    /// Claims a partition for <paramref name="epoch"/> and reads its checkpoint. In a persistent sink, both survive a power failure.
+    /// Claims a partition for the owner with the given <paramref name="epoch"/> (fencing token), and returns the checkpoint to resume from.
     /// </summary>
+    /// <remarks>In a persistent sink, the claim and the checkpoint survive a power failure.</remarks>
     /// <param name="partition">The partition.</param>
     /// <param name="epoch">The epoch of its owner.</param>
     /// <param name="first">The checkpoint of a partition that has none yet.</param>
@@ -37,15 +39,18 @@ public interface ICheckpoints
 
     /// <summary>
     /// Marks a checkpoint as invalid because it is past <paramref name="head"/>, the journal's end, after a restore or data loss.
-    /// <see cref="StartAsync"/> then fails with <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.
     /// </summary>
+    /// <remarks>
+    /// <see cref="StartAsync"/> then fails with <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.
+    /// </remarks>
     ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
         ValueTask.CompletedTask;
 
-    /// <summary>
-    /// Advances a checkpoint from its last known offset, checking the epoch in the same statement. After any error other than a stale
-    /// epoch, it may have advanced, so claim the partition again. A power failure may undo the latest advances.
-    /// </summary>
+    /// <summary>Moves a reaction's checkpoint forward from its last known offset, unless a newer owner has claimed the partition.</summary>
+    /// <remarks>
+    /// The epoch is checked in the same statement. After any error other than a stale epoch, it may have advanced, so claim the partition
+    /// again. A power failure may undo the latest advances.
+    /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/>: a later owner has claimed the partition;
     /// nothing was moved.</exception>
     ValueTask AdvanceAsync(PartitionId partition, Epoch epoch, JournalOffset from, JournalOffset next,

@@ -9,10 +9,11 @@ namespace Daybook;
 /// <param name="Value">The id.</param>
 public readonly record struct IdempotencyId(Guid Value)
 {
-    /// <summary>
-    /// The id for a reaction to an event. It follows from the reaction's name, the event's place in the book (stream and version) and the
-    /// id of the command behind it, so that two books never share one.
-    /// </summary>
+    /// <summary>Computes the idempotency key for a reaction and an event.</summary>
+    /// <remarks>
+    /// It is derived from the reaction's name, the event's stream and version, and the id of the event's command, so two books never share
+    /// a key.
+    /// </remarks>
     /// <param name="reaction">The reaction's name; another name gives other ids.</param>
     /// <param name="recorded">The event.</param>
     public static IdempotencyId Of(string reaction, RecordedEvent recorded)

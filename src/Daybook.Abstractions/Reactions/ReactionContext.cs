@@ -10,7 +10,7 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
 {
     private readonly HashSet<string> _steps = new(StringComparer.Ordinal);
 
-    /// <summary>The deserialized, upcast event.</summary>
+    /// <summary>The deserialized event, converted (upcast) to its current type.</summary>
     public object Event => projected.Body;
 
     /// <summary>The event as stored, with stream, version, position and metadata.</summary>
@@ -19,18 +19,21 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     /// <summary>The idempotency key for this reaction and event. It is the same for every delivery.</summary>
     public IdempotencyId Id => id;
 
-    /// <summary>The number of this attempt, from 1. It starts again after an operator's retry. It continues after a restart or takeover
-    /// only if the retry policy has a limit.</summary>
+    /// <summary>The number of this attempt, from 1.</summary>
+    /// <remarks>
+    /// It starts again after an operator's retry. It continues after a restart or takeover only if the retry policy has a limit.
+    /// </remarks>
     public int Attempt { get; init; } = 1;
 
     /// <summary>The book, to read aggregates.</summary>
     public IDaybook Book => book;
 
-    /// <summary>
-    /// Sends a command whose id is derived from <see cref="Id"/> and the step, so that a second delivery of the event has no second effect
-    /// at any age (invariant J5). The command inherits the event's correlation id and tenant, and has the event's command as its cause. If
-    /// it is rejected as <c>not-found</c> and the attempt fails next, the retry sends it as a new command.
-    /// </summary>
+    /// <summary>Sends a command from a reaction. The command takes effect only once, even if the event is delivered again.</summary>
+    /// <remarks>
+    /// The command's id is derived from <see cref="Id"/> and the step, and is remembered forever (invariant J5). The command inherits the
+    /// event's correlation id and tenant, and has the event's command as its cause. If it is rejected as <c>not-found</c> and the attempt
+    /// fails next, the retry sends it as a new command.
+    /// </remarks>
     /// <param name="command">A command that a registered handler takes.</param>
     /// <param name="step">Distinguishes several commands of one reaction; a step is sent once in a delivery.</param>
     /// <param name="options">Its options; null for those that the event carries.</param>

@@ -8,13 +8,16 @@ namespace Daybook.Reactions;
 /// </example>
 public sealed record RetryPolicy
 {
-    /// <summary>Retries without a limit, and parks after a permanent failure.</summary>
+    /// <summary>
+    /// The default policy: retries transient failures without a limit, and parks (stops) the reaction after a permanent failure.
+    /// </summary>
     public static RetryPolicy Default { get; } = new();
 
     /// <summary>The maximum number of attempts for one event, including the first. It must be at least 1. Default: no limit.</summary>
     public int? MaxAttempts { get; init; }
 
-    /// <summary>The reaction gives up when an attempt fails this long after the first one began. Default: no limit.</summary>
+    /// <summary>How long to keep retrying one event, counted from the start of the first attempt. Default: no limit.</summary>
+    /// <remarks>The reaction gives up when an attempt fails after this time.</remarks>
     public TimeSpan? MaxDuration { get; init; }
 
     /// <summary>The delay after the first failure; it doubles, with jitter. Default: <c>ProjectionOptions.FirstRetryDelay</c>.</summary>

@@ -16,10 +16,11 @@ public sealed class DeliveredEvent
     /// <inheritdoc cref="BookEvent.Recorded"/>
     public RecordedEvent Recorded => _event.Recorded;
 
-    /// <summary>
-    /// The number of this delivery attempt, from 1. It increases after each <see cref="Nack"/>, and when a subscriber's loop ends without
-    /// acknowledging the event, as after an exception. Repeated crashes count from the third on.
-    /// </summary>
+    /// <summary>The number of this delivery attempt, from 1.</summary>
+    /// <remarks>
+    /// It increases after each <see cref="Nack"/>, and when a subscriber's loop ends without acknowledging the event, as after an
+    /// exception. Repeated crashes count from the third on.
+    /// </remarks>
     public int Attempt { get; }
 
     internal ReadPlace After => _event.After;
@@ -40,7 +41,8 @@ public sealed class DeliveredEvent
     public void Nack(string reason) => Refuse(reason, parks: false);
 
     /// <summary>
-    /// Parks the event without further attempts, and continues with later events. See <see cref="IEventStore.ParkedAsync"/>.
+    /// Sets the event aside as failed, without further attempts, and continues with later events. See
+    /// <see cref="IEventStore.ParkedAsync"/>.
     /// </summary>
     /// <inheritdoc cref="Nack"/>
     public void Park(string reason) => Refuse(reason, parks: true);
@@ -71,8 +73,8 @@ public sealed class DeliveredEvent
 
 /// <summary>An event that a subscription has set aside.</summary>
 /// <param name="Subscription">The name of the subscription.</param>
-/// <param name="Position">Where the event is.</param>
-/// <param name="Stream">Its stream; <see cref="IEventStore.ReadAsync"/> reads it from there.</param>
+/// <param name="Position">The event's position in the book.</param>
+/// <param name="Stream">The event's stream. Use <see cref="IEventStore.ReadAsync"/> to read the event from it.</param>
 /// <param name="Version">Its version in the stream.</param>
 /// <param name="Reason">The reason for its last failure.</param>
 /// <param name="ParkedAt">When it was parked.</param>

@@ -2,12 +2,10 @@
 
 namespace Daybook.Scheduling;
 
-/// <summary>
-/// Controls which threads run Daybook's work, as <see cref="TimeProvider"/> controls its time. Every wait inside Daybook is completed by
-/// work queued here, so a single-threaded scheduler runs a whole book on one thread.
-/// </summary>
+/// <summary>Controls which threads run Daybook's work, as <see cref="TimeProvider"/> controls its time.</summary>
 /// <remarks>
-/// An <c>await</c> with <c>ConfigureAwait(false)</c> continues on the thread that completes what it waits for. So wait for a
+/// Every wait inside Daybook is completed by work queued here, so a single-threaded scheduler runs a whole book on one thread. An
+/// <c>await</c> with <c>ConfigureAwait(false)</c> continues on the thread that completes what it waits for. So wait for a
 /// <see cref="Promise{T}"/>, a <see cref="Signal"/>, an <see cref="AsyncLock"/> or a timer of the injected <see cref="TimeProvider"/>:
 /// these complete on a thread of the scheduler. Avoid anything that continues on the thread pool: <c>Task.Run</c>, <c>Task.Yield</c>,
 /// <see cref="SemaphoreSlim"/>, <see cref="TaskCreationOptions.RunContinuationsAsynchronously"/>, and a <see cref="Task"/> that several
@@ -31,10 +29,8 @@ public abstract class Scheduler
     /// scheduler, also advances that clock.</summary>
     internal TimeProvider RunningClock(TimeProvider time) => ReferenceEquals(this, ThreadPool) ? TimeProvider.System : time;
 
-    /// <summary>
-    /// Creates a random number generator. The scheduler supplies it because a repeatable run needs both the same order and the same
-    /// numbers.
-    /// </summary>
+    /// <summary>Creates a random number generator.</summary>
+    /// <remarks>The scheduler supplies it because a repeatable run needs both the same order of work and the same random numbers.</remarks>
     public virtual Random NewRandom() => new();
 
     /// <summary>The same for options that have their own <see cref="Random"/>, which then provides the seed.</summary>
@@ -62,7 +58,8 @@ public abstract class Scheduler
     /// <summary>The same, by <see cref="QueueWhenIdle"/>.</summary>
     internal ValueTask YieldUntilIdleAsync() => new(new YieldSource(this, whenIdle: true), 0);
 
-    /// <summary>Waits for a time. <c>Task.Delay</c> continues on the thread pool when it is cancelled; this does not.</summary>
+    /// <summary>Waits for the given time, and continues on this scheduler.</summary>
+    /// <remarks>Unlike <c>Task.Delay</c>, it does not switch to the thread pool when it is cancelled.</remarks>
     /// <exception cref="OperationCanceledException">The token was cancelled before.</exception>
     public async Task DelayAsync(TimeSpan delay, TimeProvider time, CancellationToken cancellationToken = default)
     {
@@ -85,10 +82,11 @@ public abstract class Scheduler
         return work();
     }
 
-    /// <summary>
-    /// Cancels a token source. The token is cancelled when this returns. Its callbacks run on a scheduler thread, and do not block the
-    /// caller if the scheduler has other threads.
-    /// </summary>
+    /// <summary>Cancels a token source.</summary>
+    /// <remarks>
+    /// The token is cancelled when this returns. Its callbacks run on a scheduler thread, and do not block the caller if the scheduler has
+    /// other threads.
+    /// </remarks>
     /// <returns>Completes when the callbacks have run; fails with what they threw.</returns>
     public virtual Task CancelAsync(CancellationTokenSource source)
     {

@@ -1,7 +1,7 @@
 namespace Daybook;
 
-/// <summary>A timer: a command that the book sends at a time. <see cref="Decision.Schedule"/> emits it;
-/// tests compare it as an event.</summary>
+/// <summary>A timer: a command that the book will send at a given time.</summary>
+/// <remarks><see cref="Decision.Schedule"/> emits it, and tests compare it like an event.</remarks>
 public sealed record ScheduledCommand(object Command, DateTimeOffset At, string Name);
 
 /// <summary>The cancellation of a pending timer. <see cref="Decision.Cancel"/> emits it.</summary>

@@ -12,9 +12,11 @@ using Daybook.Scheduling;
 namespace Daybook;
 
 /// <summary>
-/// A book running in this process. Open it, use it as an <see cref="IDaybook"/>, and dispose it when done. The process owns all partitions,
-/// or stands by while another process does. In a cluster of silos, it owns some of them.
+/// An application's event store (a book), running in this process. Open it, use it as an <see cref="IDaybook"/>, and dispose it when done.
 /// </summary>
+/// <remarks>
+/// The process owns all partitions, or stands by while another process does. In a cluster of silos, it owns some of them.
+/// </remarks>
 public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsyncDisposable
 {
     private static readonly TimeSpan s_drain = TimeSpan.FromSeconds(1);
@@ -141,11 +143,11 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
             new[] { Model.Codec.Encode(@event) }, id, tenant is null ? null : new CommandOptions { Tenant = tenant }, cancellationToken);
     }
 
-    /// <summary>
-    /// Opens a feed of a partition's committed events, in order. It works in any process of the book, including a standby, and continues
-    /// when the owner changes. Its <see cref="IEventFeed.Head"/> is the latest end position that the feed knows of. The feed needs no
-    /// disposal.
-    /// </summary>
+    /// <summary>Opens a feed of a partition's committed events, in order.</summary>
+    /// <remarks>
+    /// It works in any process of the book, including a standby, and continues when the owner changes. Its <see cref="IEventFeed.Head"/> is
+    /// the latest end position that the feed knows of. The feed needs no disposal.
+    /// </remarks>
     /// <param name="partition">The partition.</param>
     /// <param name="cancellationToken">Stops waiting for the store, or for the first owner.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such partition, or the caller is in a
@@ -205,11 +207,11 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>The end of a journal that is written here, up to which it is durable; null for one that is not.</summary>
     internal JournalOffset? HeadOf(PartitionId partition) => _engine.Router.HeadOf(partition);
 
-    /// <summary>
-    /// Stops all partitions, then the projections; requests in flight complete or fail, and decided transactions are completed. A handler,
-    /// projection or reaction that does not return within a few seconds is abandoned with its thread. A concurrent call returns only when
-    /// the book is closed.
-    /// </summary>
+    /// <summary>Closes the book: stops all partitions, then the projections.</summary>
+    /// <remarks>
+    /// Requests in flight complete or fail, and decided transactions are completed. A handler, projection or reaction that does not return
+    /// within a few seconds is abandoned with its thread. A concurrent call returns only when the book is closed.
+    /// </remarks>
     public async ValueTask DisposeAsync()
     {
         using var turn = await _disposing.EnterAsync().ConfigureAwait(false);

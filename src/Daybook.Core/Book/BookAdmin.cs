@@ -24,9 +24,11 @@ public sealed class BookAdmin
     }
 
     /// <summary>
-    /// Raises the book's compatibility level to this release. This cannot be undone: older releases can no longer open the book. Commands
-    /// continue meanwhile, and remaining upgrade steps run in the background. Does nothing if the book is already finalized.
+    /// Raises the book's compatibility level to this release. This cannot be undone: older releases can no longer open the book.
     /// </summary>
+    /// <remarks>
+    /// Commands continue meanwhile, and remaining upgrade steps run in the background. Does nothing if the book is already finalized.
+    /// </remarks>
     /// <param name="cancellationToken">Stops waiting. The book may be finalized anyway.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an older process is running, this process is a client of
     /// silos, or the book is limited to a tenant.</exception>
@@ -37,10 +39,8 @@ public sealed class BookAdmin
         await hosted.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Checks whether reactions, outlets and timers are disabled. They start disabled in a separated copy of a book, such as a copy for
-    /// staging.
-    /// </summary>
+    /// <summary>Checks whether the book's side effects (reactions, publishing to brokers, and timers) are disabled.</summary>
+    /// <remarks>They start disabled in a separated copy of a book, such as a copy for staging.</remarks>
     /// <inheritdoc cref="GetUpgradeStatusAsync"/>
     public async ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken = default)
     {
@@ -64,11 +64,11 @@ public sealed class BookAdmin
         PartitionId partition, JournalOffset before, CancellationToken cancellationToken = default) =>
         Book.TruncateAsync(partition, before, cancellationToken);
 
-    /// <summary>
-    /// Discards the progress of a reaction or outlet that was removed from the application. Until then, truncation and retention keep the
-    /// events that it has not handled. If the name is registered again later, it starts as a new reaction, but not before a checkpoint
-    /// that the read models still have.
-    /// </summary>
+    /// <summary>Deletes the stored progress of a reaction or outlet (broker publisher) that was removed from the application.</summary>
+    /// <remarks>
+    /// Until then, truncation and retention keep the events that it has not handled. If the name is registered again later, it starts as a
+    /// new reaction, but not before a checkpoint that the read models still have.
+    /// </remarks>
     /// <param name="name">The name of the reaction, with or without the prefix <c>reaction:</c>.</param>
     /// <param name="cancellationToken">Cancels the call. It is safe to call again.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: this process runs the reaction, or is a client of
@@ -80,10 +80,10 @@ public sealed class BookAdmin
         await hosted.Consumers.RetireReactionAsync(name, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Deletes a named subscription that is no longer used, with its position and its parked events. If the name is used again later, it
-    /// starts as a new subscription. After a subscriber has crashed, the call takes ten seconds.
-    /// </summary>
+    /// <summary>Deletes a named subscription that is no longer used, with its position and its parked events.</summary>
+    /// <remarks>
+    /// If the name is used again later, it starts as a new subscription. After a subscriber has crashed, the call takes ten seconds.
+    /// </remarks>
     /// <param name="name">The name, as <c>daybook subscriptions list</c> shows it; in a tenant's scope, as its subscribers pass
     /// it.</param>
     /// <param name="cancellationToken">Cancels the call. It is safe to call again.</param>
@@ -100,11 +100,13 @@ public sealed class BookAdmin
     }
 
     /// <summary>
-    /// Reads every aggregate that has a <see cref="UniqueAttribute"/> property, protects the values that are not protected yet, and reports
-    /// duplicates and invalid values. The book stays in use, and it is safe to call again.
+    /// Enforces <see cref="UniqueAttribute"/> on the values of existing aggregates, and reports duplicates and invalid values.
     /// </summary>
-    /// <remarks>A book does this automatically when a unique property has changed, and logs the conflicts. Call it to get the full list,
-    /// and after a rolling release of such a change, during which the old release may have stored values.</remarks>
+    /// <remarks>
+    /// It reads every aggregate that has such a property, and protects the values that are not protected yet. The book stays in use, and it
+    /// is safe to call again. A book does this automatically when a unique property has changed, and logs the conflicts. Call it to get the
+    /// full list, and after a rolling release of such a change, during which the old release may have stored values.
+    /// </remarks>
     /// <param name="cancellationToken">Cancels the backfill. Values that are already protected stay protected.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos. After a transient
     /// error, call it again.</exception>
@@ -113,9 +115,12 @@ public sealed class BookAdmin
             .ConfigureAwait(false);
 
     /// <summary>
-    /// Reads all events of the book, and lists the data subjects that are not forgotten and whose key is missing or wrong in the key store.
-    /// It writes nothing. If their keys are lost for good, pass each to <see cref="IPersonalData.ForgetAsync"/>.
+    /// Lists the people (data subjects) whose personal data cannot be decrypted because their key is missing or wrong in the key store.
     /// </summary>
+    /// <remarks>
+    /// It reads all events of the book, and leaves out forgotten subjects. It writes nothing. If their keys are lost for good, pass each to
+    /// <see cref="IPersonalData.ForgetAsync"/>.
+    /// </remarks>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>The subjects, ordered by name.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos, or the book has no
@@ -124,9 +129,9 @@ public sealed class BookAdmin
         await KeyAudit.FindLostAsync(Opened("A client cannot check the keys."), cancellationToken).ConfigureAwait(false);
 
     /// <summary>
-    /// Reads all events of the book, and returns those that have personal data in plain text, because they were stored before its mark took
-    /// effect. It writes nothing. To remove the data, pass the fields of each to a redaction.
+    /// Finds the events whose personal data is unencrypted because they were stored before the property was marked as personal data.
     /// </summary>
+    /// <remarks>It reads all events of the book, and writes nothing. To remove the data, pass the fields of each to a redaction.</remarks>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos. After a transient
     /// error, call it again.</exception>

@@ -11,10 +11,8 @@ public interface IBookStatus
     /// <summary>The error that currently prevents this process from reading its read models; null if they are available.</summary>
     string? ReadModelsError { get; }
 
-    /// <summary>
-    /// Waits until every partition has been owned here and the read models are open. It does not track later changes; use
-    /// <see cref="Partitions"/> for those.
-    /// </summary>
+    /// <summary>Waits until this process has taken ownership of every partition and opened the read models.</summary>
+    /// <remarks>It does not track later changes; use <see cref="Partitions"/> for those.</remarks>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException">
     /// The book cannot become ready: an option is wrong, a store is damaged or newer (the message names it), or the book was closed

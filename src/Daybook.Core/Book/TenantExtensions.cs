@@ -26,12 +26,13 @@ public static class TenantExtensions
         return new TenantBook(book, host, host.Reserved.Checked(TenantScope.Named(tenant)));
     }
 
-    /// <summary>
-    /// Runs the calling method, and everything that it calls or starts, in a tenant's scope until the result is disposed. The book and all
-    /// its services then work as those of <see cref="ForTenant"/> do. Use it in jobs and subscription loops; requests to a group that
-    /// separates tenants, commands and reactions enter their scope themselves.
-    /// </summary>
-    /// <remarks>The scope does not reach the caller of an async method. Work that outlives it fails when it uses the book.</remarks>
+    /// <summary>Makes the calling code use the book as the given tenant, until the result is disposed.</summary>
+    /// <remarks>
+    /// The scope covers the calling method and everything that it calls or starts. The book and all its services then work as those of
+    /// <see cref="ForTenant"/> do. Use it in jobs and subscription loops; requests to a group that separates tenants, commands and
+    /// reactions enter their scope themselves. The scope does not reach the caller of an async method. Work that outlives it fails when it
+    /// uses the book.
+    /// </remarks>
     /// <inheritdoc cref="ForTenant"/>
     /// <example>
     /// <code>
@@ -45,8 +46,10 @@ public static class TenantExtensions
         return own.Host.Ambient.Enter(own.Scope);
     }
 
-    /// <summary>Runs the calling method, and everything that it calls or starts, outside any tenant's scope until the result is disposed.
-    /// Commands then reach the aggregates that belong to no tenant, and readers see all tenants.</summary>
+    /// <summary>
+    /// Runs the calling method, and everything that it calls or starts, outside any tenant's scope until the result is disposed.
+    /// </summary>
+    /// <remarks>Commands then reach the aggregates that belong to no tenant, and readers see all tenants.</remarks>
     /// <param name="book">The opened or injected book.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book is a <see cref="TenantBook"/>.</exception>
     public static IDisposable LeaveTenant(this IDaybook book)
@@ -56,8 +59,8 @@ public static class TenantExtensions
         return host.Ambient.Enter(default(TenantScope));
     }
 
-    /// <summary>Returns the tenant in whose scope the calling code uses the book; null for none. Put it into the keys of your own caches
-    /// and the queries of your own tables.</summary>
+    /// <summary>Returns the tenant that the calling code is running as, or null if there is none.</summary>
+    /// <remarks>Put it into the keys of your own caches and the queries of your own tables.</remarks>
     /// <param name="book">The opened or injected book.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the caller has outlived its scope, or is in a scope and
     /// the book is not one of Daybook's.</exception>
@@ -70,10 +73,13 @@ public static class TenantExtensions
     }
 
     /// <summary>
-    /// Lets ordinary keys, tags, unique values, data subjects and document keys start with a prefix that is otherwise reserved for tenants.
-    /// Use it for data that 0.1.0 stored under such keys. A tenant whose stored keys could have the prefix can then not be used; other
-    /// tenants stay separate. Nothing is stored, so call it in every process of the book, once for each prefix.
+    /// Allows ordinary keys to start with a prefix that is normally reserved for tenants. Use it for data that Daybook 0.1.0 stored under
+    /// such keys.
     /// </summary>
+    /// <remarks>
+    /// It also applies to tags, unique values, data subjects and document keys. A tenant whose stored keys could have the prefix can then
+    /// not be used; other tenants stay separate. Nothing is stored, so call it in every process of the book, once for each prefix.
+    /// </remarks>
     /// <param name="builder">The book.</param>
     /// <param name="prefix">Starts with <c>@tenant:</c>, and is case-sensitive. <c>@tenant:acme/</c> rules out the tenant <c>acme</c>, and
     /// <c>@tenant:</c> all tenants. Do not cover a tenant that has data: ordinary keys would reach it.</param>

@@ -2,7 +2,8 @@ using Daybook.Core.Common;
 
 namespace Daybook;
 
-/// <summary>Converts dates and text to the time for an as-of read, in the same way as the gateway, the tool and the dashboard.</summary>
+/// <summary>Converts dates and text to a point in time, for reading aggregates as they were then.</summary>
+/// <remarks>The gateway, the tool and the dashboard convert them in the same way.</remarks>
 public static class AsOfTime
 {
     /// <summary>The last instant of a day, so that a read includes all of that day.</summary>

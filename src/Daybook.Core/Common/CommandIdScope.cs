@@ -1,23 +1,25 @@
 namespace Daybook;
 
-/// <summary>Specifies where a book looks for an earlier use of a command's id before it decides the command.</summary>
+/// <summary>Specifies which partitions a book searches to detect that a command id was already used.</summary>
 public enum CommandIdScope
 {
     /// <summary>
+    /// Daybook chooses which partitions to search for a duplicate command id, depending on the deployment and the command.
+    /// </summary>
+    /// <remarks>
     /// Searches the whole book if one process owns all partitions. With several owners (silos or spread replicas), it does so for commands
     /// that can create an aggregate or that a <c>MapCommand</c> route or a reaction builds. For other commands, it searches the first
     /// aggregate's partition.
-    /// </summary>
+    /// </remarks>
     Automatic,
 
-    /// <summary>
-    /// Searches the whole book for every command. On silos and spread replicas, each command then takes one more round trip, and waits
-    /// while any partition has no owner.
-    /// </summary>
+    /// <summary>Searches all partitions for a duplicate of every command's id.</summary>
+    /// <remarks>
+    /// On silos and spread replicas, each command then takes one more round trip, and waits while any partition has no owner.
+    /// </remarks>
     Book,
 
-    /// <summary>
-    /// Searches only the partition of the command's first aggregate. A retry for another aggregate can take effect again.
-    /// </summary>
+    /// <summary>Searches for a duplicate command id only in the partition of the command's first aggregate.</summary>
+    /// <remarks>A retry for another aggregate can take effect again.</remarks>
     Partition,
 }

@@ -30,8 +30,9 @@ public sealed partial class DaybookOptions
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// Where the book looks for an earlier use of a command's id. Default <see cref="CommandIdScope.Automatic"/>: in all partitions, except
-    /// for some commands on silos and spread replicas. Give all processes that own partitions the same value.
+    /// Which partitions the book searches to detect that a command id was already used. Default <see cref="CommandIdScope.Automatic"/>: all
+    /// of them, except for some commands when several processes own partitions (silos and spread replicas). Give all processes that own
+    /// partitions the same value.
     /// </summary>
     public CommandIdScope CommandIdScope { get; set; }
 
@@ -69,9 +70,9 @@ public sealed partial class DaybookOptions
     public int SnapshotEvery { get; set; } = 200;
 
     /// <summary>
-    /// The number of journal records between a partition's recovery points, which limits the replay after a restart or failover; at least
-    /// 1,000. Default 500,000. At the default, a book at level 0.3.0 or later takes one after about 180,000 records, or more with a larger
-    /// <see cref="CommandWindow"/>. Closing a book also takes one if that shortens the next start.
+    /// How many journal records a partition writes between recovery points, the saved states from which it replays after a restart or
+    /// failover; at least 1,000. Default 500,000. At the default, a book at compatibility level 0.3.0 or later saves one after about
+    /// 180,000 records, or more with a larger <see cref="CommandWindow"/>. Closing a book also saves one if that shortens the next start.
     /// </summary>
     public int RecoveryPointEvery { get; set; } = 500_000;
 

@@ -23,7 +23,7 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
         _categories = parts.Categories.ToFrozenSet(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
     }
 
-    /// <summary>No groups: each stream is placed by its whole name. This is the default.</summary>
+    /// <summary>Distributes streams over the partitions by their full names, without grouping them. This is the default.</summary>
     public static PlacementRule Spread { get; } = new(new PlacementText(null, null, []));
 
     internal bool IsSpread => _parts is { SpreadTenants: null, Separator: null };
@@ -37,7 +37,9 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
     /// <summary>The tenants that the rule names.</summary>
     internal IReadOnlyList<string> SpreadTenants => _parts.SpreadTenants ?? [];
 
-    /// <summary>Makes each tenant a group, with its tags and unique values. Streams without a tenant stay spread.</summary>
+    /// <summary>
+    /// Stores all of a tenant's streams, tags and unique values in one partition. Streams without a tenant are spread over all partitions.
+    /// </summary>
     /// <param name="except">Tenants that are too large for one partition. They stay spread, or follow a key prefix.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a name is invalid, or there are too many.</exception>
     public static PlacementRule ByTenant(params string[] except) => new(new PlacementText(PlacementText.Names(except), null, []));
@@ -54,7 +56,8 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text is not a rule.</exception>
     public static PlacementRule Parse(string text) => new(PlacementText.Parse(text));
 
-    /// <summary>Combines a rule for tenants with one for key prefixes. The prefix applies where the tenant is not a group.</summary>
+    /// <summary>Combines a rule that groups streams by tenant with one that groups them by key prefix.</summary>
+    /// <remarks>The prefix rule applies to the streams that the tenant rule does not group.</remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: both rules are of the same kind.</exception>
     public PlacementRule And(PlacementRule other)
     {

@@ -12,7 +12,7 @@ public sealed class UpgradeStatus
         (Level, NewestLevel, IsFinalizing, OlderProcesses, PendingSteps) = (level, newestLevel, isFinalizing, olderProcesses, pendingSteps);
 
     /// <summary>
-    /// The book's compatibility level. The Daybook release with this version can open the book, so you can roll back to it.
+    /// The book's compatibility level: the oldest Daybook release that can open it, and so the oldest that you can roll back to.
     /// </summary>
     public Version Level { get; }
 

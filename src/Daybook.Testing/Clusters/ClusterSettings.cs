@@ -15,7 +15,10 @@ public sealed record ClusterSettings
     /// </summary>
     public bool IsSpread { get; init; }
 
-    /// <summary>Whether the store orders appends across ledgers, as a single-machine store does. Default null: the seed decides.</summary>
+    /// <summary>
+    /// Whether the simulated store makes appends durable in call order across all ledgers, as a single-machine store does. Default null:
+    /// the seed decides.
+    /// </summary>
     public bool? IsOrdered { get; init; }
 
     /// <summary>
@@ -24,14 +27,11 @@ public sealed record ClusterSettings
     /// </summary>
     public TimeSpan FaultEvery { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>
-    /// The numbers of the faults to inject, counted from 1. Default null: all. A shrunk failure lists the faults that reproduce it.
-    /// </summary>
+    /// <summary>Selects which of the run's random faults are injected, by sequence number from 1. Default null: all.</summary>
+    /// <remarks>After a failure is minimized, its report lists the faults that reproduce it.</remarks>
     public IReadOnlyCollection<int>? Faults { get; init; }
 
-    /// <summary>
-    /// The numbers of the clients that <see cref="SimulatedCluster.RunClientsAsync"/> runs, counted from 1. Default null: all.
-    /// </summary>
+    /// <summary>Selects which clients <see cref="SimulatedCluster.RunClientsAsync"/> runs, by number from 1. Default null: all.</summary>
     public IReadOnlyCollection<int>? Clients { get; init; }
 
     /// <summary>Whether messages between partitions and processes are lost, duplicated and reordered. Default true.</summary>

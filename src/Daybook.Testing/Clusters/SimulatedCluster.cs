@@ -52,7 +52,7 @@ public sealed class SimulatedCluster
     /// <summary>The seeded bug, for those that a workload commits itself.</summary>
     internal ClusterBug Bug => _world.Settings.Bug;
 
-    /// <summary>Runs a test under one seed.</summary>
+    /// <summary>Runs a test once on a simulated cluster, with the given random seed.</summary>
     /// <param name="seed">The seed, which determines the whole run.</param>
     /// <param name="book">The book's registrations. The builder can be reused for consecutive runs.</param>
     /// <param name="test">The test.</param>
@@ -62,8 +62,9 @@ public sealed class SimulatedCluster
     public static ulong Run(int seed, DaybookBuilder book, Func<SimulatedCluster, Task> test, ClusterSettings? settings = null) =>
         TryRun(seed, book, test, settings ?? new ClusterSettings(), out var trace) is { } failure ? throw failure.ToException() : trace;
 
-    /// <summary>Runs a test under many seeds, until one fails. That failure is shrunk:
-    /// the same seed is run again with fewer faults and clients.</summary>
+    /// <summary>
+    /// Runs a test with many random seeds until one fails, then minimizes the failure by rerunning that seed with fewer faults and clients.
+    /// </summary>
     /// <param name="seeds">The number of seeds to try.</param>
     /// <param name="configure">Registers handlers, projections and reactions.</param>
     /// <param name="test">The test. It must not keep state between runs.</param>
@@ -83,9 +84,8 @@ public sealed class SimulatedCluster
         }
     }
 
-    /// <summary>
-    /// Runs clients concurrently. The test's assertions must hold for any subset of them, because shrinking a failure removes clients.
-    /// </summary>
+    /// <summary>Runs several simulated clients concurrently.</summary>
+    /// <remarks>The test's assertions must hold for any subset of them, because minimizing a failure removes clients.</remarks>
     /// <param name="clients">The number of clients.</param>
     /// <param name="client">A client's work. It receives the client's number, counted from 1.</param>
     public Task RunClientsAsync(int clients, Func<int, Task> client)

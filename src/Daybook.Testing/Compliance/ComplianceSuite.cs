@@ -9,7 +9,7 @@ namespace Daybook.Testing.Compliance;
 /// </summary>
 public abstract class ComplianceSuite
 {
-    /// <summary>The names of the statements of a suite, to enumerate them in a theory.</summary>
+    /// <summary>Returns the names of a suite's checks, for use as the data of a parameterized test.</summary>
     /// <typeparam name="TSuite">The suite, not the class derived from it.</typeparam>
     public static IReadOnlyList<string> StatementsOf<TSuite>()
         where TSuite : ComplianceSuite =>

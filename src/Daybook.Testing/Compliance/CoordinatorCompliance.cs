@@ -12,7 +12,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
     /// <param name="coordinator">The coordinator as it was opened.</param>
     protected virtual ValueTask<ICoordinator?> RestartAsync(ICoordinator coordinator) => ValueTask.FromResult<ICoordinator?>(null);
 
-    /// <summary>Reading a record returns the value and version of its last write.</summary>
+    /// <summary>Checks that reading a record returns the value and version of its last write.</summary>
     public async Task Record_reads_back_with_the_version_of_its_last_write()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -26,7 +26,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, emptied, []);
     }
 
-    /// <summary>Creating a record that already exists fails and leaves it unchanged (invariant C2).</summary>
+    /// <summary>Checks that creating a record that already exists fails and leaves it unchanged (invariant C2).</summary>
     public async Task Create_of_a_record_that_exists_loses()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -35,7 +35,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, created, [1]);
     }
 
-    /// <summary>An update with a stale version fails and changes nothing.</summary>
+    /// <summary>Checks that an update with a stale version fails and changes nothing.</summary>
     public async Task Update_with_a_stale_version_loses_and_changes_nothing()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -47,7 +47,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         Expect.True(await coordinator.ReadAsync("b") is null);
     }
 
-    /// <summary>Of many concurrent updates exactly one wins each round.</summary>
+    /// <summary>Checks that of many concurrent updates exactly one wins each round.</summary>
     public async Task Updates_at_once_have_one_winner()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -63,7 +63,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, record, [5]);
     }
 
-    /// <summary>A deleted record is gone, and a recreated record never reuses its versions.</summary>
+    /// <summary>Checks that a deleted record is gone, and a recreated record never reuses its versions.</summary>
     public async Task Deleted_record_is_gone_and_its_version_never_comes_back()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -77,7 +77,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await Expect.FailsAsync(ErrorCode.VersionMismatch, () => coordinator.UpdateAsync("a", new byte[] { 4 }, second.Version).AsTask());
     }
 
-    /// <summary>Listing returns the direct children of a key, in order.</summary>
+    /// <summary>Checks that listing returns the direct children of a key, in order.</summary>
     public async Task Keys_one_level_down_are_listed_in_order()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -87,7 +87,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         Expect.Equal(0, (await coordinator.ListAsync("journal")).Count);
     }
 
-    /// <summary>Invalid keys and oversized values are rejected (invariant J10).</summary>
+    /// <summary>Checks that invalid keys and oversized values are rejected (invariant J10).</summary>
     public async Task J10_bad_keys_and_values_are_refused()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -99,7 +99,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await coordinator.CreateAsync("a", new byte[CoordinationKey.MaxValueBytes]);
     }
 
-    /// <summary>Records and their versions outlive the process.</summary>
+    /// <summary>Checks that records and their versions outlive the process.</summary>
     public async Task Records_outlive_a_restart()
     {
         var coordinator = await OpenCoordinatorAsync();

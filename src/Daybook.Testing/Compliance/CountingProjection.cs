@@ -8,7 +8,7 @@ namespace Daybook.Testing.Compliance;
 public sealed record Added(decimal Amount, params string[] Keys);
 
 /// <summary>An event that the projection fails on.</summary>
-/// <param name="Inside">Throws from <c>Apply</c> for this key; null to throw from <c>KeysOf</c>.</param>
+/// <param name="Inside">The document key for which the projection's <c>Apply</c> throws. If null, <c>KeysOf</c> throws instead.</param>
 public sealed record Broken(string? Inside = null);
 
 /// <summary>A test event whose keys the projection returns unchanged, even if they are invalid.</summary>
@@ -21,7 +21,7 @@ public sealed record Keyed(IEnumerable<string>? Keys);
 /// <param name="Note">Any text.</param>
 public sealed record Tally(decimal Sum, long Count, string? Note = null);
 
-/// <summary>The projection that the compliance suite drives sinks with.</summary>
+/// <summary>The sample projection that the compliance suite uses to test read model stores.</summary>
 [Projection("tally")]
 public sealed class CountingProjection : IDocumentProjection<Tally>
 {

@@ -4,7 +4,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class LedgerStoreCompliance
 {
-    /// <summary>Reading beyond the last acknowledged entry fails.</summary>
+    /// <summary>Checks that reading beyond the last acknowledged entry fails.</summary>
     public async Task Reading_beyond_the_last_entry_is_reported()
     {
         var store = await OpenStoreAsync();
@@ -21,7 +21,7 @@ public abstract partial class LedgerStoreCompliance
         });
     }
 
-    /// <summary>A range read includes both ends, and an empty range returns nothing.</summary>
+    /// <summary>Checks that a range read includes both ends, and an empty range returns nothing.</summary>
     public async Task Range_is_read_with_both_ends()
     {
         var store = await OpenStoreAsync();
@@ -34,7 +34,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.Bytes(Bytes(7), (await reader.ReadAsync(new EntryId(7))).Data);
     }
 
-    /// <summary>The data of an entry that was read stays valid during later reads and writes.</summary>
+    /// <summary>Checks that the data of an entry that was read stays valid during later reads and writes.</summary>
     public async Task Entries_stay_valid_while_more_is_read_and_written()
     {
         var store = await OpenStoreAsync();
@@ -48,7 +48,7 @@ public abstract partial class LedgerStoreCompliance
             Expect.Bytes(Bytes(entry.Id.Value), entry.Data);
     }
 
-    /// <summary>A buffer belongs to the caller again once the append is acknowledged.</summary>
+    /// <summary>Checks that a buffer belongs to the caller again once the append is acknowledged.</summary>
     public async Task Buffer_may_be_reused_after_the_acknowledgement()
     {
         var store = await OpenStoreAsync();
@@ -62,7 +62,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await store.OpenAsync(writer.Id), 10);
     }
 
-    /// <summary>L19: a tailing reader is woken by an entry and by the close.</summary>
+    /// <summary>Checks that a waiting reader wakes up when an entry is appended or the ledger is closed (invariant L19).</summary>
     public async Task L19_waiting_ends_with_the_entry_or_with_the_close()
     {
         var store = await OpenStoreAsync();
@@ -81,7 +81,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(!await reader.WaitAsync(new EntryId(2)));
     }
 
-    /// <summary>A reader that waits for new entries stops waiting when another client recovers the ledger.</summary>
+    /// <summary>Checks that a reader that waits for new entries stops waiting when another client recovers the ledger.</summary>
     public async Task Waiting_ends_when_the_ledger_is_recovered()
     {
         var store = await OpenStoreAsync();
@@ -91,7 +91,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(!await Expect.SoonAsync(waiting));
     }
 
-    /// <summary>Waiting on a deleted ledger fails instead of lasting forever.</summary>
+    /// <summary>Checks that waiting on a deleted ledger fails instead of lasting forever.</summary>
     public async Task Waiting_fails_when_the_ledger_is_deleted()
     {
         var store = await OpenStoreAsync();
@@ -101,7 +101,7 @@ public abstract partial class LedgerStoreCompliance
         await Expect.FailsAsync(ErrorCode.NoSuchLedger, () => Expect.SoonAsync(waiting));
     }
 
-    /// <summary>A wait can be cancelled.</summary>
+    /// <summary>Checks that a wait can be cancelled.</summary>
     public async Task Waiting_can_be_cancelled()
     {
         var store = await OpenStoreAsync();

@@ -4,7 +4,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class LedgerStoreCompliance
 {
-    /// <summary>After a ledger is recovered, every append by its old writer fails as fenced (invariants F1, L14).</summary>
+    /// <summary>Checks that after a ledger is recovered, every append by its old writer fails as fenced (invariants F1, L14).</summary>
     public async Task F1_writer_of_a_recovered_ledger_is_fenced_for_good()
     {
         var store = await OpenStoreAsync();
@@ -17,7 +17,9 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(recovered, 5);
     }
 
-    /// <summary>A recovery during appends keeps every acknowledged entry, and no later entry is acknowledged (invariants L1, L4).</summary>
+    /// <summary>
+    /// Checks that a recovery during appends keeps every acknowledged entry, and no later entry is acknowledged (invariants L1, L4).
+    /// </summary>
     public async Task L1_recovery_amid_appends_keeps_every_acknowledged_entry_and_acknowledges_none_after()
     {
         var store = await OpenStoreAsync();
@@ -36,9 +38,9 @@ public abstract partial class LedgerStoreCompliance
     }
 
     /// <summary>
-    /// A store that orders across ledgers fails an append to a fenced or deleted ledger synchronously. Transaction votes rely on an
-    /// accepted append never being rejected later.
+    /// Checks that an append to a fenced or deleted ledger fails synchronously, if the store orders appends across ledgers.
     /// </summary>
+    /// <remarks>Transaction votes rely on an accepted append never being rejected later.</remarks>
     public async Task T3_ordered_store_refuses_an_append_to_an_ended_ledger_in_the_call()
     {
         var store = await OpenStoreAsync();
@@ -52,7 +54,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(deleted.AppendAsync(Bytes(0)).IsFaulted);
     }
 
-    /// <summary>Recovering a closed ledger changes nothing.</summary>
+    /// <summary>Checks that recovering a closed ledger changes nothing.</summary>
     public async Task Recovering_a_closed_ledger_changes_nothing()
     {
         var store = await OpenStoreAsync();
@@ -64,7 +66,7 @@ public abstract partial class LedgerStoreCompliance
         await Expect.FailsAsync(ErrorCode.LedgerClosed, () => writer.AppendAsync(Bytes(4)));
     }
 
-    /// <summary>Concurrent recoveries agree on the ledger's last entry (invariant L10).</summary>
+    /// <summary>Checks that concurrent recoveries agree on the ledger's last entry (invariant L10).</summary>
     public async Task L10_recoveries_at_once_agree_on_the_last_entry()
     {
         var store = await OpenStoreAsync();
@@ -78,7 +80,7 @@ public abstract partial class LedgerStoreCompliance
             TaskScheduler.Default);
     }
 
-    /// <summary>A writer can close a ledger that a recovery has already closed at the same entry (invariant L11).</summary>
+    /// <summary>Checks that a writer can close a ledger that a recovery has already closed at the same entry (invariant L11).</summary>
     public async Task L11_closing_after_a_recovery_at_the_same_entry_succeeds()
     {
         var store = await OpenStoreAsync();
@@ -89,7 +91,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await store.OpenAsync(writer.Id), 2);
     }
 
-    /// <summary>Recovering an empty ledger closes it with no entries.</summary>
+    /// <summary>Checks that recovering an empty ledger closes it with no entries.</summary>
     public async Task Ledger_without_entries_is_recovered_empty()
     {
         var store = await OpenStoreAsync();
@@ -101,7 +103,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.Equal(EntryId.None, (await store.OpenAsync(writer.Id)).LastAddConfirmed);
     }
 
-    /// <summary>Opening or recovering an unknown ledger fails, and deleting it does nothing.</summary>
+    /// <summary>Checks that opening or recovering an unknown ledger fails, and deleting it does nothing.</summary>
     public async Task Unknown_ledger_is_reported()
     {
         var store = await OpenStoreAsync();
@@ -111,7 +113,7 @@ public abstract partial class LedgerStoreCompliance
         await store.DeleteAsync(unknown);
     }
 
-    /// <summary>A deleted ledger cannot be read or written (invariant L22).</summary>
+    /// <summary>Checks that a deleted ledger cannot be read or written (invariant L22).</summary>
     public async Task L22_deleted_ledger_is_gone_for_readers_and_its_zombie_writer()
     {
         var store = await OpenStoreAsync();

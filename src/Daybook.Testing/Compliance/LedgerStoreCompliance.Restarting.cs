@@ -2,7 +2,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class LedgerStoreCompliance
 {
-    /// <summary>Acknowledged entries survive a restart (invariant S1).</summary>
+    /// <summary>Checks that acknowledged entries survive a restart (invariant S1).</summary>
     public async Task S1_acknowledged_entries_outlive_a_restart()
     {
         var store = await OpenStoreAsync();
@@ -23,7 +23,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await restarted.OpenAsync(next.Id), 10);
     }
 
-    /// <summary>A recovered ledger stays closed after a restart (invariant S2).</summary>
+    /// <summary>Checks that a recovered ledger stays closed after a restart (invariant S2).</summary>
     public async Task S2_fence_outlives_a_restart()
     {
         var store = await OpenStoreAsync();
@@ -37,7 +37,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(reader, 3);
     }
 
-    /// <summary>A deleted ledger stays deleted after a restart, and its id is not reused (invariant L22).</summary>
+    /// <summary>Checks that a deleted ledger stays deleted after a restart, and its id is not reused (invariant L22).</summary>
     public async Task L22_deletion_outlives_a_restart_and_the_id_is_never_used_again()
     {
         var store = await OpenStoreAsync();
@@ -51,10 +51,8 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(next.Id != writer.Id);
     }
 
-    /// <summary>
-    /// A ledger can be created with a given id, and later ledgers get higher ids. A restore needs this, because restored records refer to
-    /// ledgers by id, including deleted ones.
-    /// </summary>
+    /// <summary>A ledger can be created with a given id, and later ledgers get higher ids.</summary>
+    /// <remarks>A restore needs this, because restored records refer to ledgers by id, including deleted ones.</remarks>
     public async Task Ledger_of_another_store_keeps_its_id_and_none_gets_a_lower_one_later()
     {
         var store = await OpenStoreAsync();
@@ -76,7 +74,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(last.Id.Value > next.Id.Value);
     }
 
-    /// <summary>A ledger keeps the metadata that it was created with, even after a restart.</summary>
+    /// <summary>Checks that a ledger keeps the metadata that it was created with, even after a restart.</summary>
     public async Task Metadata_are_those_of_the_creation_also_after_a_restart()
     {
         var store = await OpenStoreAsync();
@@ -93,7 +91,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True((await restarted.OpenAsync(plain.Id)).Metadata.IsEmpty);
     }
 
-    /// <summary>Every created ledger is listed, both before and after a restart.</summary>
+    /// <summary>Checks that every created ledger is listed, both before and after a restart.</summary>
     public async Task Ledgers_are_listed_also_after_a_restart()
     {
         var store = await OpenStoreAsync();

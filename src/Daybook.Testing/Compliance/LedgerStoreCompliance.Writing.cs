@@ -2,7 +2,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class LedgerStoreCompliance
 {
-    /// <summary>Entries get consecutive ids from 0, and read back unchanged.</summary>
+    /// <summary>Checks that entries get consecutive ids from 0, and read back unchanged.</summary>
     public async Task Appended_entries_are_numbered_from_zero_and_read_back()
     {
         var store = await OpenStoreAsync();
@@ -12,7 +12,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await store.OpenAsync(writer.Id), 20);
     }
 
-    /// <summary>Pipelined appends are acknowledged in order (invariant L2).</summary>
+    /// <summary>Checks that pipelined appends are acknowledged in order (invariant L2).</summary>
     public async Task L2_entries_in_flight_are_acknowledged_in_order()
     {
         var store = await OpenStoreAsync();
@@ -27,7 +27,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await store.OpenAsync(writer.Id), appends.Length);
     }
 
-    /// <summary>Ledgers that are written concurrently each keep their own entries.</summary>
+    /// <summary>Checks that ledgers that are written concurrently each keep their own entries.</summary>
     public async Task Ledgers_written_at_once_keep_their_own_entries()
     {
         var store = await OpenStoreAsync();
@@ -38,7 +38,7 @@ public abstract partial class LedgerStoreCompliance
             await ExpectEntriesAsync(await store.OpenAsync(writer.Id), 50);
     }
 
-    /// <summary>Entries from zero bytes up to the maximum size read back unchanged.</summary>
+    /// <summary>Checks that entries from zero bytes up to the maximum size read back unchanged.</summary>
     public async Task Entries_of_every_size_up_to_the_limit_read_back()
     {
         var store = await OpenStoreAsync();
@@ -53,7 +53,7 @@ public abstract partial class LedgerStoreCompliance
             Expect.Bytes(Bytes(sizes[i], sizes[i]), (await reader.ReadAsync(new EntryId(i))).Data);
     }
 
-    /// <summary>An oversized entry is rejected without using an id, and the writer stays usable.</summary>
+    /// <summary>Checks that an oversized entry is rejected without using an id, and the writer stays usable.</summary>
     public async Task Entry_beyond_the_limit_is_refused_and_takes_no_number()
     {
         var store = await OpenStoreAsync();
@@ -64,7 +64,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await store.OpenAsync(writer.Id), 2);
     }
 
-    /// <summary>A closed ledger ends at its last entry and rejects further appends.</summary>
+    /// <summary>Checks that a closed ledger ends at its last entry and rejects further appends.</summary>
     public async Task Closed_ledger_ends_at_its_last_entry_and_takes_no_more()
     {
         var store = await OpenStoreAsync();
@@ -80,7 +80,7 @@ public abstract partial class LedgerStoreCompliance
         await writer.CloseAsync();
     }
 
-    /// <summary>Disposing a writer leaves its ledger open, so that it can be recovered.</summary>
+    /// <summary>Checks that disposing a writer leaves its ledger open, so that it can be recovered.</summary>
     public async Task Disposed_writer_leaves_its_ledger_open_to_be_recovered()
     {
         var store = await OpenStoreAsync();

@@ -11,7 +11,7 @@ public abstract partial class ProjectionCompliance
         x is null || y is null ? (x is null).CompareTo(y is null)
         : x is string text ? CodePointOrder.Instance.Compare(text, (string)y) : Comparer<object>.Default.Compare(x, y));
 
-    /// <summary>A generated condition selects the documents that it selects in C#, or is rejected.</summary>
+    /// <summary>Checks that randomly generated query conditions select the same documents as in C#, or are rejected.</summary>
     public async Task Query_with_generated_conditions_agrees_with_CSharp()
     {
         var generator = new OfferGenerator(seed: 1);
@@ -22,7 +22,9 @@ public abstract partial class ProjectionCompliance
         });
     }
 
-    /// <summary>Generated sort keys give the order of C#, with nulls last and texts by code point, or are rejected.</summary>
+    /// <summary>
+    /// Checks that randomly generated sort keys order documents as in C#, or are rejected. Nulls sort last, and text by code point.
+    /// </summary>
     public async Task Query_with_generated_sort_keys_agrees_with_CSharp()
     {
         var generator = new OfferGenerator(seed: 2);
@@ -39,7 +41,9 @@ public abstract partial class ProjectionCompliance
         });
     }
 
-    /// <summary>Documents keep the order of dictionaries, the sign of zero, U+0000, and embedded JSON.</summary>
+    /// <summary>
+    /// Checks that stored documents read back unchanged, including dictionary order, negative zero, U+0000 and embedded JSON.
+    /// </summary>
     public async Task Documents_come_back_as_they_were_written()
     {
         Offer[] offers =

@@ -6,7 +6,9 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
-    /// <summary>Generated conditions with <c>||</c>, <c>Contains</c> and <c>StartsWith</c> select what they select in C#.</summary>
+    /// <summary>
+    /// Checks that randomly generated conditions with <c>||</c>, <c>Contains</c> and <c>StartsWith</c> select the same documents as in C#.
+    /// </summary>
     public async Task Query_with_generated_alternatives_agrees_with_CSharp()
     {
         var generator = new OfferGenerator(seed: 3);
@@ -17,7 +19,10 @@ public abstract partial class ProjectionCompliance
         });
     }
 
-    /// <summary><c>Contains</c> compares as its collection does, and a part without the document is evaluated as in C#.</summary>
+    /// <summary>Checks that queries with lists of values and OR conditions select the same documents as in C#.</summary>
+    /// <remarks>
+    /// <c>Contains</c> must compare as its collection does. A subexpression that does not use the document must be evaluated as in C#.
+    /// </remarks>
     public async Task Query_with_lists_and_alternatives_filters_as_in_memory()
     {
         Offer[] offers =
@@ -54,7 +59,7 @@ public abstract partial class ProjectionCompliance
         await ExpectInvalidAsync("belongs to a query", model.Query().Where(o => anyCase.Contains(o.Title)), cursor: cursor);
     }
 
-    /// <summary>A sum equals the C# sum of the documents in key order, including rounding and overflow.</summary>
+    /// <summary>Checks that a sum equals the C# sum of the documents in key order, including rounding and overflow.</summary>
     public async Task Query_sums_as_CSharp_does()
     {
         var generator = new OfferGenerator(seed: 6);

@@ -6,7 +6,10 @@ public abstract partial class ProjectionCompliance
 {
     private const int ShortCursor = 600;
 
-    /// <summary>A cursor is short whatever its sort values, and finds its place after the last document is changed or deleted.</summary>
+    /// <summary>
+    /// Checks that a paging cursor stays short even with long sort values, and still works after the page's last document is changed or
+    /// deleted.
+    /// </summary>
     public async Task Query_pages_past_long_sort_values_that_change()
     {
         var (wide, faces) = (new string('床', 600), "x" + string.Concat(Enumerable.Repeat("😀", 200)));
@@ -44,9 +47,10 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// If the documents on both sides of a shortened cursor are deleted, the query finds its exact position from other documents or rejects
-    /// the cursor.
+    /// Checks that paging either resumes at exactly the right place or rejects the cursor, after the documents around the cursor are
+    /// deleted.
     /// </summary>
+    /// <remarks>This applies to a cursor whose sort values were shortened. The query may find its position from other documents.</remarks>
     public async Task Query_never_guesses_the_place_of_a_cursor()
     {
         var (start, middle) = (new string('s', 500), new string('m', 500));

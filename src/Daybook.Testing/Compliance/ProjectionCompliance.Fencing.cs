@@ -4,7 +4,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
-    /// <summary>A batch with a stale epoch is rejected and has no effect (invariant F2).</summary>
+    /// <summary>Checks that a batch with a stale epoch is rejected and has no effect (invariant F2).</summary>
     public async Task F2_a_batch_of_an_overtaken_epoch_is_refused_and_has_no_effect()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -19,7 +19,7 @@ public abstract partial class ProjectionCompliance
         Expect.Equal(new JournalOffset(1), await writer.StartAsync(default, new Epoch(3)));
     }
 
-    /// <summary>A writer cannot claim a partition with a stale epoch (invariant F2).</summary>
+    /// <summary>Checks that a writer cannot claim a partition with a stale epoch (invariant F2).</summary>
     public async Task F2_a_start_with_an_overtaken_epoch_is_refused()
     {
         var (_, writer, _) = await OpenAsync(0);
@@ -28,7 +28,9 @@ public abstract partial class ProjectionCompliance
         await writer.ApplyAsync(new ProjectionScript(0).Add(new Added(1, "a")).Batch(epoch: 3));
     }
 
-    /// <summary>A batch whose epoch has not claimed the partition is rejected, however high the epoch is (invariant F2).</summary>
+    /// <summary>
+    /// Checks that a batch is rejected if its writer has not claimed the partition first, however high its epoch is (invariant F2).
+    /// </summary>
     public async Task F2_a_batch_without_a_claim_is_refused()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -39,7 +41,7 @@ public abstract partial class ProjectionCompliance
         await ExpectNoneAsync(model);
     }
 
-    /// <summary>Claiming one partition does not affect the others (invariant F2).</summary>
+    /// <summary>Checks that claiming one partition does not affect the others (invariant F2).</summary>
     public async Task F2_a_claim_of_one_partition_leaves_the_others_alone()
     {
         var (_, writer, model) = await OpenAsync(0, 1);
@@ -48,7 +50,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 1, 1);
     }
 
-    /// <summary>Rows, checkpoint and epoch are committed together, and agree after a restart (invariant F8).</summary>
+    /// <summary>Checks that rows, checkpoint and epoch are committed together, and agree after a restart (invariant F8).</summary>
     public async Task F8_rows_checkpoint_and_epoch_are_found_together_after_a_restart()
     {
         var (sink, writer, _) = await OpenAsync(0);
@@ -65,7 +67,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(restarted.ReadModel(Code), "b", 2, 1);
     }
 
-    /// <summary>A redelivered batch has no second effect (invariant F8).</summary>
+    /// <summary>Checks that a redelivered batch has no second effect (invariant F8).</summary>
     public async Task F8_a_batch_delivered_again_has_no_second_effect()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -78,7 +80,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 7, 3);
     }
 
-    /// <summary>A batch that starts after the checkpoint is rejected, so that no event is skipped.</summary>
+    /// <summary>Checks that a batch that starts after the checkpoint is rejected, so that no event is skipped.</summary>
     public async Task F8_a_batch_behind_the_checkpoint_is_refused_so_that_nothing_is_skipped()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -90,7 +92,8 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// With any batch boundaries, redeliveries and takeovers, the documents reflect exactly the events up to the checkpoint (invariant F8).
+    /// Checks that with any batch boundaries, redeliveries and takeovers, the documents reflect exactly the events up to the checkpoint
+    /// (invariant F8).
     /// </summary>
     public async Task F8_random_pieces_redelivery_and_takeovers_give_the_fold_of_a_prefix()
     {
@@ -119,7 +122,7 @@ public abstract partial class ProjectionCompliance
         }
     }
 
-    /// <summary>Partitions that update the same document concurrently lose no updates.</summary>
+    /// <summary>Checks that partitions that update the same document concurrently lose no updates.</summary>
     public async Task F8_partitions_that_write_the_same_documents_at_once_lose_nothing()
     {
         var (_, writer, model) = await OpenAsync(0, 1, 2, 3);
@@ -137,8 +140,10 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "of3", 50, 50);
     }
 
-    /// <summary>A new version has documents and checkpoints of its own, and the old one stays until the new one has caught up
-    /// everywhere.</summary>
+    /// <summary>
+    /// Checks that a new projection version has separate documents and checkpoints, and that the old version stays until the new one has
+    /// caught up on all partitions.
+    /// </summary>
     public async Task A_new_version_fills_beside_the_old_one()
     {
         var (sink, old, oldModel) = await OpenAsync(0, 1);

@@ -5,7 +5,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
-    /// <summary>A condition selects the documents that it selects in C#.</summary>
+    /// <summary>Checks that a query's condition selects the same documents as it does in C#.</summary>
     public async Task Query_filters_as_the_condition_does_in_memory()
     {
         var (hostile, seller, none) = ("'); drop table x; -- $1 %", new Guid(7, 0, 0, new byte[8]), (int?)null);
@@ -38,7 +38,7 @@ public abstract partial class ProjectionCompliance
         await ExpectPagesAsync("a", model.Query().Where(o => o.Price > 0).Where(o => !o.IsNew));
     }
 
-    /// <summary>A key prefix is plain text, and selects nothing before or after its keys.</summary>
+    /// <summary>Checks that a query with a key prefix returns only the keys that start with that literal text.</summary>
     public async Task Query_with_a_key_prefix_sees_only_those_keys()
     {
         string[] keys = ["n", "n%/1", "n/", "n/1", "n/\U0010FFFF", "n/\U0010FFFFx", "n0", "\uD7FFx", "\uE000", "\U0010FFFF"];
@@ -55,7 +55,9 @@ public abstract partial class ProjectionCompliance
         await Expect.FailsAsync(ErrorCode.InvalidArgument, () => model.Query("\uD83D").CountAsync().AsTask());
     }
 
-    /// <summary>A cursor works only with its key prefix, and no position leads to keys outside the prefix.</summary>
+    /// <summary>
+    /// Checks that a paging cursor works only with its query's key prefix, and cannot reach documents outside that prefix.
+    /// </summary>
     public async Task Query_cannot_leave_its_key_prefix_through_a_cursor()
     {
         var (model, _) = await OffersAsync(new Offer("a/1"), new Offer("a/2"), new Offer("b/1"), new Offer("b/2"), new Offer("c/1"));
@@ -74,7 +76,7 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// Unsupported queries are rejected by every sink, even before the projection starts. Valid ones return nothing then.
+    /// Checks that unsupported queries are rejected by every sink, even before the projection starts. Valid ones return nothing then.
     /// </summary>
     public async Task Query_that_is_not_supported_is_rejected_even_without_documents()
     {

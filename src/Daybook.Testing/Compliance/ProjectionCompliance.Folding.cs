@@ -5,7 +5,9 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
-    /// <summary>A batch with an event that cannot be applied has no effect, and the error names the event (invariant J8).</summary>
+    /// <summary>
+    /// Checks that a batch with an event that cannot be applied has no effect, and the error names the event (invariant J8).
+    /// </summary>
     public async Task J8_poison_leaves_nothing_behind_and_is_named()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -22,7 +24,9 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 1, 1);
     }
 
-    /// <summary>A failing event in one partition does not affect concurrent batches from other partitions (invariant J8).</summary>
+    /// <summary>
+    /// Checks that a failing event in one partition does not affect concurrent batches from other partitions (invariant J8).
+    /// </summary>
     public async Task J8_poison_of_one_partition_does_not_touch_the_others()
     {
         var (_, writer, model) = await OpenAsync(0, 1, 2, 3);
@@ -40,7 +44,8 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// An event fails if one of its keys cannot be stored, or would be sorted or stored differently by different sinks (invariant J8).
+    /// Checks that an event fails if one of its keys cannot be stored, or would be sorted or stored differently by different sinks
+    /// (invariant J8).
     /// </summary>
     public async Task J8_bad_keys_are_poison()
     {
@@ -55,7 +60,7 @@ public abstract partial class ProjectionCompliance
         await ExpectNoneAsync(model);
     }
 
-    /// <summary>Valid keys of any length and script read back unchanged.</summary>
+    /// <summary>Checks that valid keys of any length and script read back unchanged.</summary>
     public async Task Keys_of_any_length_and_script_are_kept()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -67,7 +72,7 @@ public abstract partial class ProjectionCompliance
         Expect.Equal(keys.Length, (await KeysAsync(model.QueryAsync())).Count);
     }
 
-    /// <summary>An event that lists a key twice is applied to that document once.</summary>
+    /// <summary>Checks that an event that lists a key twice is applied to that document once.</summary>
     public async Task A_key_named_twice_for_one_event_counts_once()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -75,7 +80,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 2, 2);
     }
 
-    /// <summary>Returning null deletes a document, whether it was stored earlier or created in the same batch.</summary>
+    /// <summary>Checks that returning null deletes a document, whether it was stored earlier or created in the same batch.</summary>
     public async Task A_document_folded_to_null_is_gone_and_may_come_again()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -91,7 +96,7 @@ public abstract partial class ProjectionCompliance
         Expect.Equal("b", string.Join(",", await KeysAsync(model.QueryAsync())));
     }
 
-    /// <summary>Decimals keep every digit and their scale.</summary>
+    /// <summary>Checks that decimals keep every digit and their scale.</summary>
     public async Task Decimals_are_exact_to_the_last_digit_and_keep_their_scale()
     {
         var (sink, writer, model) = await OpenAsync(0);
@@ -109,7 +114,9 @@ public abstract partial class ProjectionCompliance
         }
     }
 
-    /// <summary>A key range query returns documents in code point order, from a given key, in either direction and up to a limit.</summary>
+    /// <summary>
+    /// Checks that a key range query returns documents in code point order, from a given key, in either direction and up to a limit.
+    /// </summary>
     public async Task Queries_go_by_code_point_from_a_key_in_either_direction_up_to_a_limit()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -129,7 +136,7 @@ public abstract partial class ProjectionCompliance
         await ExpectKeysAsync([], model.QueryAsync(limit: 0));
     }
 
-    /// <summary>Several documents can be read by key in one call.</summary>
+    /// <summary>Checks that several documents can be read by key in one call.</summary>
     public async Task Several_documents_are_read_by_their_keys()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -140,7 +147,7 @@ public abstract partial class ProjectionCompliance
         Expect.Equal(0, (await model.GetManyAsync([])).Count);
     }
 
-    /// <summary>A read before the projection has first started returns nothing, and does not fail.</summary>
+    /// <summary>Checks that a read before the projection has first started returns nothing, and does not fail.</summary>
     public async Task A_read_before_the_first_start_finds_nothing()
     {
         var sink = await OpenSinkAsync();
@@ -148,7 +155,7 @@ public abstract partial class ProjectionCompliance
         await ExpectNoneAsync(sink.ReadModel(Code));
     }
 
-    /// <summary>A running query does not see concurrent writes.</summary>
+    /// <summary>Checks that a running query does not see concurrent writes.</summary>
     public async Task A_query_under_way_does_not_see_what_is_written_meanwhile()
     {
         var (_, writer, model) = await OpenAsync(0);

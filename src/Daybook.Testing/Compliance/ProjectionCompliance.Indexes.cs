@@ -5,7 +5,8 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
-    /// <summary>Indexes change no result: in any direction, on later pages, within a tenant, and after documents have changed.</summary>
+    /// <summary>Checks that queries return the same results with indexes as without.</summary>
+    /// <remarks>It covers both sort directions, later pages, tenants and changed documents.</remarks>
     public async Task Query_with_indexes_agrees_with_CSharp()
     {
         var generator = new OfferGenerator(seed: 4, IndexedOfferProjection.Properties);
@@ -28,7 +29,7 @@ public abstract partial class ProjectionCompliance
         });
     }
 
-    /// <summary>A query with OR conditions on indexed properties returns every document once and in order.</summary>
+    /// <summary>Checks that a query with OR conditions on indexed properties returns every document once and in order.</summary>
     public async Task Query_merges_alternatives_from_indexes()
     {
         var (model, stored) = await IndexedOffersAsync(new OfferGenerator(seed: 5));

@@ -9,7 +9,7 @@ public abstract partial class ProjectionCompliance
 {
     private static readonly DateTimeOffset Noon = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Texts sort by code point, numbers exactly, times by their value, and enums as they are stored.</summary>
+    /// <summary>Checks that texts sort by code point, numbers exactly, times by their value, and enums as they are stored.</summary>
     public async Task Query_sorts_each_kind_of_value_in_both_directions()
     {
         string?[] titles = ["", "B", "a", "a ", "ab", "é", "\uFFFD", "😀", null];
@@ -48,7 +48,7 @@ public abstract partial class ProjectionCompliance
         await SortsAsync(o => o.Place!.City);
     }
 
-    /// <summary>Equal sort values with different representations are ordered by document key, in both directions.</summary>
+    /// <summary>Checks that equal sort values with different representations are ordered by document key, in both directions.</summary>
     public async Task Query_sorts_ties_by_key()
     {
         var (model, _) = await OffersAsync(
@@ -64,7 +64,7 @@ public abstract partial class ProjectionCompliance
         await ExpectPagesAsync("😀 a \uFFFD B", model.Query().OrderBy(o => o.Price).ThenBy(o => o.Named));
     }
 
-    /// <summary>Paging works with three sort keys in every combination of directions, including ties and nulls.</summary>
+    /// <summary>Checks that paging works with three sort keys in every combination of directions, including ties and nulls.</summary>
     public async Task Query_pages_through_several_sort_keys()
     {
         var random = new Random(1);
@@ -87,7 +87,9 @@ public abstract partial class ProjectionCompliance
         }
     }
 
-    /// <summary>The next page starts after the cursor's values, even if its document and earlier ones are gone.</summary>
+    /// <summary>
+    /// Checks that paging continues at the right place, even if documents on earlier pages, including the last one read, were deleted.
+    /// </summary>
     public async Task Query_neither_skips_nor_repeats_documents_when_others_change()
     {
         static Offer Priced(string key, decimal price) => new(key) { Price = price };
@@ -103,7 +105,8 @@ public abstract partial class ProjectionCompliance
         Expect.True(second.Next is null);
     }
 
-    /// <summary>A cursor is safe in a URL, and works only unchanged and in its query. The bounds of ranges may move.</summary>
+    /// <summary>Checks that a paging cursor is URL-safe, and is rejected if it was altered or belongs to another query.</summary>
+    /// <remarks>The bounds of range conditions may change between pages.</remarks>
     public async Task Query_rejects_a_damaged_or_foreign_cursor_and_a_bad_page_size()
     {
         var (model, _) = await OffersAsync(new Offer("a/?") { Title = "&ü ~?>" }, new Offer("b") { Title = "z" });

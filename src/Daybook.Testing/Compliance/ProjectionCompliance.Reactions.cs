@@ -6,7 +6,9 @@ public abstract partial class ProjectionCompliance
 {
     private const string Reaction = "reaction:mail";
 
-    /// <summary>An owner with a stale epoch can neither record a reaction's progress nor reclaim the partition (invariant F2).</summary>
+    /// <summary>
+    /// Checks that an owner with a stale epoch can neither record a reaction's progress nor reclaim the partition (invariant F2).
+    /// </summary>
     public async Task F2_an_overtaken_owner_records_no_progress_of_a_reaction()
     {
         if (await OpenSinkAsync() is not ICheckpointSink sink)
@@ -25,7 +27,9 @@ public abstract partial class ProjectionCompliance
         Expect.Equal(new JournalOffset(4), await progress.StartAsync(default, new Epoch(3), default));
     }
 
-    /// <summary>A reaction's start offset applies only to a partition without recorded progress, even after a restart.</summary>
+    /// <summary>
+    /// Checks that a reaction's start offset applies only to a partition without recorded progress, even after a restart.
+    /// </summary>
     public async Task A_reaction_starts_where_it_is_told_once_and_then_where_it_stood_over_a_restart_too()
     {
         var opened = await OpenSinkAsync();
@@ -45,7 +49,7 @@ public abstract partial class ProjectionCompliance
             async () => await progress.AdvanceAsync(default, new Epoch(1), new JournalOffset(8), new JournalOffset(9)));
     }
 
-    /// <summary>Reactions and projections in the same sink have independent progress.</summary>
+    /// <summary>Checks that reactions and projections in the same sink have independent progress.</summary>
     public async Task A_reaction_beside_a_projection_has_progress_of_its_own()
     {
         var (opened, writer, model) = await OpenAsync(0);

@@ -16,7 +16,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
     /// </summary>
     protected abstract ValueTask<ISubjectKeyStore> OpenStoreAsync();
 
-    /// <summary>Adding a second key for a subject keeps the first key.</summary>
+    /// <summary>Checks that adding a second key for a subject keeps the first key.</summary>
     public async Task First_key_of_a_subject_stays()
     {
         var store = await OpenStoreAsync();
@@ -29,7 +29,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         ExpectKey(first, (await store.FindAsync([first.Subject, "carl"])).Single());
     }
 
-    /// <summary>Subject names are compared exactly, and may contain any character.</summary>
+    /// <summary>Checks that subject names are compared exactly, and may contain any character.</summary>
     public async Task Subjects_differ_by_every_character()
     {
         var store = await OpenStoreAsync();
@@ -39,7 +39,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
             ExpectKey(key, (await store.FindAsync([key.Subject])).Single());
     }
 
-    /// <summary>An erased key is gone for every process, and no other takes its place.</summary>
+    /// <summary>Checks that an erased key is gone for every process, and no other takes its place.</summary>
     public async Task Erased_key_never_comes_back()
     {
         var store = await OpenStoreAsync();
@@ -51,7 +51,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         Expect.True((await store.FindAsync(["bob"])).Single().ForgottenAt is null);
     }
 
-    /// <summary>A subject that has no key can be forgotten.</summary>
+    /// <summary>Checks that a subject that has no key can be forgotten.</summary>
     public async Task Subject_without_a_key_can_be_forgotten()
     {
         var store = await OpenStoreAsync();
@@ -59,7 +59,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         ExpectForgotten((await store.AddAsync([NewKey("ann")])).Single());
     }
 
-    /// <summary>Paging through forgotten subjects misses none, even if many are forgotten concurrently.</summary>
+    /// <summary>Checks that paging through forgotten subjects misses none, even if many are forgotten concurrently.</summary>
     public async Task Forgotten_are_listed_in_order()
     {
         var (store, seen) = (await OpenStoreAsync(), new List<string>());
@@ -74,7 +74,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         Expect.Equal(40, await store.CountForgottenAsync());
     }
 
-    /// <summary>A reader that continues after the last name of each list finds every subject once.</summary>
+    /// <summary>Checks that paging through the data subjects returns each one exactly once.</summary>
     public async Task All_subjects_are_listed()
     {
         var (store, seen) = (await OpenStoreAsync(), new List<SubjectKey>());

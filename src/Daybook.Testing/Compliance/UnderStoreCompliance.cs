@@ -12,7 +12,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
     /// <param name="store">The under-store as it was opened.</param>
     protected virtual ValueTask<IUnderStore?> RestartAsync(IUnderStore store) => ValueTask.FromResult<IUnderStore?>(null);
 
-    /// <summary>Any byte range of an object reads back unchanged.</summary>
+    /// <summary>Checks that any byte range of an object reads back unchanged.</summary>
     public async Task Object_is_read_in_any_part()
     {
         var store = await OpenStoreAsync();
@@ -27,7 +27,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         Expect.Equal(0, await store.ReadAsync("a/b/1", 1L << 40, new byte[100]));
     }
 
-    /// <summary>Empty and large objects are stored, and oversized ones are rejected.</summary>
+    /// <summary>Checks that empty and large objects are stored, and oversized ones are rejected.</summary>
     public async Task Empty_and_large_objects_are_kept()
     {
         var store = await OpenStoreAsync();
@@ -39,7 +39,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await Expect.FailsAsync(ErrorCode.TooLarge, () => store.PutAsync("larger", new byte[IUnderStore.MaxObjectBytes + 1]).AsTask());
     }
 
-    /// <summary>Writes and deletions survive a process crash.</summary>
+    /// <summary>Checks that writes and deletions survive a process crash.</summary>
     public async Task Object_outlives_a_restart()
     {
         var store = await OpenStoreAsync();
@@ -52,7 +52,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectMissingAsync(restarted, "deleted");
     }
 
-    /// <summary>Writing the same object again, as after a lost response, succeeds and changes nothing.</summary>
+    /// <summary>Checks that writing the same object again, as after a lost response, succeeds and changes nothing.</summary>
     public async Task Repeating_a_put_changes_nothing()
     {
         var store = await OpenStoreAsync();
@@ -62,7 +62,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         Expect.Equal(1, await store.ListAsync("").CountAsync());
     }
 
-    /// <summary>Writing different content under an existing name fails.</summary>
+    /// <summary>Checks that writing different content under an existing name fails.</summary>
     public async Task Other_content_under_the_same_name_is_refused()
     {
         var store = await OpenStoreAsync();
@@ -73,7 +73,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectAsync(store, "a", Bytes(6, 1000));
     }
 
-    /// <summary>Reading a missing object fails, and deleting it does nothing.</summary>
+    /// <summary>Checks that reading a missing object fails, and deleting it does nothing.</summary>
     public async Task Missing_object_is_reported()
     {
         var store = await OpenStoreAsync();
@@ -89,7 +89,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectAsync(store, "a/b", Bytes(9, 10));
     }
 
-    /// <summary>Listing returns the objects under a prefix, which matches only whole path segments.</summary>
+    /// <summary>Checks that listing returns the objects under a prefix, which matches only whole path segments.</summary>
     public async Task Listing_gives_what_lies_under_a_prefix()
     {
         var store = await OpenStoreAsync();
@@ -103,7 +103,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectListedAsync(store, "b", []);
     }
 
-    /// <summary>Listing is complete even if the objects do not fit in one page of the service's response.</summary>
+    /// <summary>Checks that listing is complete even if the objects do not fit in one page of the service's response.</summary>
     public async Task Listing_is_complete_over_many_objects()
     {
         var store = await OpenStoreAsync();
@@ -112,7 +112,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectListedAsync(store, "many", names);
     }
 
-    /// <summary>Objects can be written, read and deleted concurrently.</summary>
+    /// <summary>Checks that objects can be written, read and deleted concurrently.</summary>
     public async Task Objects_are_put_read_and_deleted_at_once()
     {
         var store = await OpenStoreAsync();
@@ -126,7 +126,7 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         Expect.Equal(10, await store.ListAsync("o").CountAsync());
     }
 
-    /// <summary>Object names must be valid coordination keys, so that every provider accepts the same names.</summary>
+    /// <summary>Checks that object names must be valid coordination keys, so that every provider accepts the same names.</summary>
     public async Task Names_have_the_form_of_coordination_keys()
     {
         var store = await OpenStoreAsync();

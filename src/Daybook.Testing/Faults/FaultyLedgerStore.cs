@@ -4,10 +4,11 @@ using Daybook.Scheduling;
 
 namespace Daybook.Testing.Faults;
 
-/// <summary>
-/// Wraps a ledger store to inject faults. It can hold back, fail or lose appends, hold back acknowledgements, or violate the contract to
-/// test a checker. Held appends of all ledgers form one queue. If the store orders across ledgers, no append overtakes a held one.
-/// </summary>
+/// <summary>Wraps a ledger store to inject faults.</summary>
+/// <remarks>
+/// It can hold back, fail or lose appends, hold back acknowledgements, or violate the contract to test a checker. Held appends of all
+/// ledgers form one queue. If the store orders across ledgers, no append overtakes a held one.
+/// </remarks>
 /// <param name="inner">The store to wrap.</param>
 /// <param name="scheduler">The scheduler that runs the continuations of held appends, or null for the thread pool.</param>
 public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? scheduler = null) : ILedgerStore, IPurgingStore
@@ -30,7 +31,9 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) =>
         (inner as IPurgingStore)?.PurgeAsync(cancellationToken) ?? default;
 
-    /// <summary>Injects a bug: recovery returns the end of the ledger, but neither fences nor closes it.</summary>
+    /// <summary>
+    /// Injects a bug: recovering a ledger reports its last entry, but neither closes the ledger nor blocks (fences) its old writer.
+    /// </summary>
     public bool DropFence { get; set; }
 
     /// <summary>Injects a bug: held appends are acknowledged immediately, so <see cref="LoseHeld"/> loses acknowledged entries.</summary>
@@ -48,7 +51,7 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     /// <summary>Returns the exception that reads of a ledger throw. If it is null or returns null, reads proceed.</summary>
     public Func<LedgerId, Exception?>? ThrowFromReads { get; set; }
 
-    /// <summary>How many appends are held.</summary>
+    /// <summary>The number of appends that the store is currently holding back.</summary>
     public int HeldCount => _held.Count;
 
     /// <summary>Holds appends back from now on: accepted, but neither written nor acknowledged before <see cref="Release"/>.</summary>
@@ -82,10 +85,12 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     }
 
     /// <summary>
-    /// Loses the held appends, as a machine crash would. Only the first <paramref name="keep"/> are written. The rest fail with
-    /// <see cref="ErrorCode.StoreFailed"/>, as do later appends by their writers. If the store orders across ledgers, all existing writers
-    /// fail, because nothing may become durable after a lost append.
+    /// Discards the appends that are being held back, as a machine crash would. Only the first <paramref name="keep"/> are written.
     /// </summary>
+    /// <remarks>
+    /// The rest fail with <see cref="ErrorCode.StoreFailed"/>, as do later appends by their writers. If the store orders across ledgers,
+    /// all existing writers fail, because nothing may become durable after a lost append.
+    /// </remarks>
     public void LoseHeld(int keep = 0)
     {
         lock (Order)
@@ -102,7 +107,7 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     public void FailAppends(LedgerId? ledger = null, bool written = false) =>
         For(ledger).Failure = written ? AppendFailure.Written : AppendFailure.NotWritten;
 
-    /// <summary>Undoes <see cref="FailAppends"/> for writers created later; one that has failed stays dead.</summary>
+    /// <summary>Turns off <see cref="FailAppends"/> for new writers. A writer that has already failed keeps failing.</summary>
     /// <param name="ledger">Null for every ledger.</param>
     public void StopFailing(LedgerId? ledger = null) => For(ledger).Failure = AppendFailure.None;
 

@@ -3,7 +3,7 @@ using Daybook.Tiering;
 
 namespace Daybook.Testing.Faults;
 
-/// <summary>Wraps an under-store to inject failures, or to return wrong results that test a checker.</summary>
+/// <summary>Wraps an object store (under-store) to inject failures, or wrong results that a test should detect.</summary>
 /// <param name="inner">The under-store to wrap.</param>
 public sealed class FaultyUnderStore(IUnderStore inner) : IUnderStore
 {
@@ -23,11 +23,12 @@ public sealed class FaultyUnderStore(IUnderStore inner) : IUnderStore
     public Func<string, bool>? Loses { get; set; }
 
     /// <summary>
-    /// Seeded bug: selects objects to delete after they are verified, as if their ledgers had been offloaded unverified. Null for none.
+    /// Injects a bug: selects, by name, objects that the store loses right after their upload is verified. Null for none.
     /// </summary>
+    /// <remarks>The effect is as if their ledgers had been offloaded without verification.</remarks>
     public Func<string, bool>? Forgets { get; set; }
 
-    /// <summary>Seeded bug: selects, by name, the objects whose reads return a flipped bit. Null for none.</summary>
+    /// <summary>Injects a bug: selects, by name, the objects whose reads return a flipped bit. Null for none.</summary>
     public Func<string, bool>? Changes { get; set; }
 
     /// <summary>The number of reads so far.</summary>

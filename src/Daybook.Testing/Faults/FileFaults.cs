@@ -14,8 +14,14 @@ public sealed class FileFaults
     /// </summary>
     public bool IgnoreLocks { get; set; }
 
-    /// <summary>Refuses to replace or delete an open file, and to create a name that Windows reserves or that differs from another only in
-    /// case. Default false, unless the <see cref="AppContext"/> switch <c>Daybook.Testing.WindowsRules</c> is on.</summary>
+    /// <summary>
+    /// Whether the simulated file system enforces the restrictions of Windows. Default false, unless the <see cref="AppContext"/> switch
+    /// <c>Daybook.Testing.WindowsRules</c> is on.
+    /// </summary>
+    /// <remarks>
+    /// If true, an open file cannot be replaced or deleted. A name that Windows reserves, or that differs from another only in case, cannot
+    /// be created.
+    /// </remarks>
     public bool WindowsRules { get; set; } = AppContext.TryGetSwitch("Daybook.Testing.WindowsRules", out var isOn) && isOn;
 
     /// <summary>The probability, from 0 to 1, that another program briefly holds a file that is opened, renamed or deleted. The operation

@@ -2,11 +2,12 @@ using Daybook.Files;
 
 namespace Daybook.Testing.Faults;
 
-/// <summary>
-/// An in-memory file system that loses unsynced data as a real one does. A <see cref="Crash"/> keeps a random subset of the unsynced
-/// 512-byte sectors, some torn, and a prefix of the unsynced directory changes. Plan failures and crashes with <see cref="Faults"/>. The
-/// same seed and calls give the same bytes. <see cref="FileFaults.WindowsRules"/> adds the restrictions of Windows.
-/// </summary>
+/// <summary>An in-memory file system that loses unsynced data as a real one does.</summary>
+/// <remarks>
+/// A <see cref="Crash"/> keeps a random subset of the unsynced 512-byte sectors, some torn, and a prefix of the unsynced directory changes.
+/// Plan failures and crashes with <see cref="Faults"/>. The same seed and calls give the same bytes. <see cref="FileFaults.WindowsRules"/>
+/// adds the restrictions of Windows.
+/// </remarks>
 /// <param name="seed">The seed that determines which data survives a crash.</param>
 public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
 {

@@ -1,6 +1,6 @@
 namespace Daybook.Testing.Histories;
 
-/// <summary>What the caller knows about an operation it invoked.</summary>
+/// <summary>How an operation ended, as far as its caller knows: it succeeded, it failed, or the outcome is unknown.</summary>
 public enum Completion
 {
     /// <summary>The outcome is unknown. The operation may have taken effect, may do so later, or may never do so.</summary>

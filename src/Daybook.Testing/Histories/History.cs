@@ -24,6 +24,6 @@ public sealed class History<TCall, TReturn>
         }
     }
 
-    /// <summary>The operations; each one's <see cref="Operation{TCall, TReturn}.Index"/> is its place here.</summary>
+    /// <summary>The recorded operations. Each one's <see cref="Operation{TCall, TReturn}.Index"/> is its position in this list.</summary>
     public IReadOnlyList<Operation<TCall, TReturn>> Operations => _operations;
 }

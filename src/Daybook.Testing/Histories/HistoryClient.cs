@@ -1,6 +1,8 @@
 namespace Daybook.Testing.Histories;
 
-/// <summary>One sequential client of a system under test. Not for concurrent use: one client for each concurrent caller.</summary>
+/// <summary>
+/// A test client that makes one call at a time and records it in a history. Use a separate instance for each concurrent caller.
+/// </summary>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
 public sealed class HistoryClient<TCall, TReturn>
@@ -9,14 +11,14 @@ public sealed class HistoryClient<TCall, TReturn>
 
     internal HistoryClient(HistoryRecorder<TCall, TReturn> recorder) => (_recorder, Process) = (recorder, recorder.NewProcess());
 
-    /// <summary>The process that the next call is recorded under.</summary>
+    /// <summary>The client id under which the next call is recorded in the history.</summary>
     public ProcessId Process { get; private set; }
 
-    /// <summary>
-    /// Executes <paramref name="call"/> and records its invocation and outcome. An exception is recorded as an unknown outcome and
-    /// rethrown. If an exception proves that nothing happened, catch it in <paramref name="send"/> and return
-    /// <see cref="Completion.Fail"/>.
-    /// </summary>
+    /// <summary>Executes <paramref name="call"/> and records its invocation and outcome.</summary>
+    /// <remarks>
+    /// An exception is recorded as an unknown outcome and rethrown. If an exception proves that nothing happened, catch it in
+    /// <paramref name="send"/> and return <see cref="Completion.Fail"/>.
+    /// </remarks>
     public async Task<Observed<TReturn>> RunAsync(
         TCall call, Func<TCall, CancellationToken, Task<Observed<TReturn>>> send, CancellationToken cancellationToken = default)
     {

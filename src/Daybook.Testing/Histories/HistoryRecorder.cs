@@ -1,9 +1,10 @@
 namespace Daybook.Testing.Histories;
 
-/// <summary>
-/// Records the requests and responses of concurrent clients. It is thread-safe. An invocation is recorded before its request is sent, and a
-/// completion after its response arrives, so the recorded order never contradicts real time.
-/// </summary>
+/// <summary>Records the requests and responses of concurrent clients. It is thread-safe.</summary>
+/// <remarks>
+/// An invocation is recorded before its request is sent, and a completion after its response arrives, so the recorded order never
+/// contradicts real time.
+/// </remarks>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
 public sealed class HistoryRecorder<TCall, TReturn>
@@ -14,13 +15,14 @@ public sealed class HistoryRecorder<TCall, TReturn>
     private int _processes;
     private long _ticks;
 
-    /// <summary>Allocates an unused process id.</summary>
+    /// <summary>Allocates an unused id for a client in the recorded history.</summary>
     public ProcessId NewProcess()
     {
         lock (_gate) return new ProcessId(_processes++);
     }
 
-    /// <summary>Creates a client that records its calls, and switches to a new process id after each unknown outcome.</summary>
+    /// <summary>Creates a test client whose calls are recorded in this history.</summary>
+    /// <remarks>The client switches to a new process id after each unknown outcome.</remarks>
     public HistoryClient<TCall, TReturn> NewClient() => new(this);
 
     /// <summary>Records an invocation; call it before the request is sent.</summary>

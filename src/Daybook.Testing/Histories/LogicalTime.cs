@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Daybook.Testing.Histories;
 
-/// <summary>A position in the order of a history's events. Only the order is meaningful, not the distance.</summary>
+/// <summary>
+/// A logical timestamp that orders the calls and responses in a recorded test history. Only the order is meaningful, not the distance.
+/// </summary>
 /// <param name="Tick">The number of events before this one.</param>
 public readonly record struct LogicalTime(long Tick) : IComparable<LogicalTime>
 {

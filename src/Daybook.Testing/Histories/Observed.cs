@@ -2,8 +2,9 @@ namespace Daybook.Testing.Histories;
 
 /// <summary>How an operation ended, as its caller saw it.</summary>
 /// <typeparam name="TReturn">The answer.</typeparam>
-/// <param name="Completion">What the caller knows. The default value is an unknown outcome.</param>
-/// <param name="Return">The answer; meaningful for <see cref="Completion.Ok"/> only.</param>
+/// <param name="Completion">Whether the operation succeeded, failed or has an unknown outcome, as seen by its caller. The default value is
+/// an unknown outcome.</param>
+/// <param name="Return">The operation's result. It is meaningful only for <see cref="Completion.Ok"/>.</param>
 public readonly record struct Observed<TReturn>(Completion Completion, TReturn? Return = default);
 
 /// <summary>Makes <see cref="Observed{TReturn}"/> values.</summary>

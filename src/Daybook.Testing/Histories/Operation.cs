@@ -1,15 +1,16 @@
 namespace Daybook.Testing.Histories;
 
-/// <summary>An invocation paired with its completion.</summary>
+/// <summary>One call in a recorded test history, with its request, its result, and when it started and ended.</summary>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
 /// <param name="Index">The operation's place in its history, which is in order of invocation.</param>
-/// <param name="Process">The client.</param>
+/// <param name="Process">The id of the client that made the call.</param>
 /// <param name="Call">The request.</param>
-/// <param name="Completion">What the client knows of the effect.</param>
-/// <param name="Return">The answer; meaningful for <see cref="Completion.Ok"/> only.</param>
+/// <param name="Completion">Whether the operation succeeded, failed or has an unknown outcome, as seen by its caller.</param>
+/// <param name="Return">The operation's result. It is meaningful only for <see cref="Completion.Ok"/>.</param>
 /// <param name="Invoked">When the operation was invoked.</param>
-/// <param name="Completed">When the answer came; <see cref="LogicalTime.Never"/> for <see cref="Completion.Info"/>.</param>
+/// <param name="Completed">When the response arrived, or <see cref="LogicalTime.Never"/> if the outcome is unknown
+/// (<see cref="Completion.Info"/>).</param>
 public sealed record Operation<TCall, TReturn>(
     int Index, ProcessId Process, TCall Call, Completion Completion, TReturn? Return, LogicalTime Invoked, LogicalTime Completed)
 {

@@ -2,10 +2,11 @@ using System.Globalization;
 
 namespace Daybook.Testing.Histories;
 
-/// <summary>
-/// One logical client of a history: it has at most one operation open at a time, and none after one with an unknown outcome.
-/// </summary>
-/// <param name="Value">The number, counted from 0 by a recorder.</param>
+/// <summary>Identifies one client in a recorded test history.</summary>
+/// <remarks>
+/// A client runs at most one operation at a time. After an operation ends with an unknown outcome, the client must continue under a new id.
+/// </remarks>
+/// <param name="Value">The client's number. A history recorder assigns numbers from 0.</param>
 public readonly record struct ProcessId(int Value)
 {
     /// <inheritdoc />

@@ -6,11 +6,12 @@ public static class SettlingExtensions
     private static readonly TimeSpan s_defaultTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Waits until every projection, reaction and outlet has handled all events, and every timer that is due has sent its command. That
-    /// includes the commands that reactions and timers send meanwhile, and whatever those cause. It covers all tenants and processes of the
-    /// book.
+    /// Waits until every projection, reaction and outlet has handled all events, and every timer that is due has sent its command.
     /// </summary>
-    /// <remarks>It does not wait for timers that are not due, or for subscriptions. An event that became a dead letter counts as handled.
+    /// <remarks>
+    /// That includes the commands that reactions and timers send meanwhile, and whatever those cause. It covers all tenants and processes
+    /// of the book. It does not wait for timers that are not due, or for subscriptions. An event that became a dead letter counts as
+    /// handled.
     /// </remarks>
     /// <param name="book">The opened or injected book, or a tenant's view of it.</param>
     /// <param name="timeout">How long to wait in real time, whatever the book's clock shows. Default 30 seconds.</param>

@@ -29,7 +29,10 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
     /// <inheritdoc/>
     public Epoch Epoch { get; } = new(epoch);
 
-    /// <summary>See <see cref="IEventFeed.TakenOverAt"/>; the start of the journal unless the test sets it.</summary>
+    /// <summary>
+    /// The offset at which the current owner took over the partition (<see cref="IEventFeed.TakenOverAt"/>). Default: the start of the
+    /// journal.
+    /// </summary>
     public JournalOffset TakenOverAt { get; init; }
 
     /// <inheritdoc/>

@@ -11,10 +11,12 @@ namespace Daybook.Testing.Releases;
 public static class StoredEvents
 {
     /// <summary>
-    /// Reads every stored event of a book with the types and upcasts of the program, and folds it into the state of its aggregate. No
-    /// projection, reaction or plugin runs. It also compares the types of events, results and pending timers with the shapes that the book
-    /// has recorded, and records none. Its memory grows with the failures and the pending timers, not with the aggregates.
+    /// Checks that the application can deserialize and upcast every stored event of a book, and apply it to its aggregate's state.
     /// </summary>
+    /// <remarks>
+    /// No projection, reaction or plugin runs. It also compares the types of events, results and pending timers with the shapes that the
+    /// book has recorded, and records none. Its memory grows with the failures and the pending timers, not with the aggregates.
+    /// </remarks>
     /// <param name="configure">What the application registers, and where the book is. Give it a copy: opening a book writes to it.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>The events that fail, partition by partition. After the first one of an aggregate its later events are read, but no longer
@@ -44,7 +46,7 @@ public static class StoredEvents
 }
 
 /// <summary>A stored event that the program cannot read or fold.</summary>
-/// <param name="EventType">Its stored name.</param>
+/// <param name="EventType">The event's stored type name.</param>
 /// <param name="Stream">Its stream.</param>
 /// <param name="Version">Its version in the stream.</param>
 /// <param name="Error">The reason, in a sentence.</param>

@@ -72,7 +72,8 @@ public sealed class ProcessScenario
         [CallerArgumentExpression(nameof(holds))] string text = "")
         where TState : class => Add(run => run.CheckAsync(new StateExpectation<TState>(key, holds, text)));
 
-    /// <summary>Expects that a reaction waits to retry an event. A scenario that ends like that without this step fails.</summary>
+    /// <summary>Expects a reaction to be waiting to retry a failed event.</summary>
+    /// <remarks>Without this step, a scenario that ends with a pending retry fails.</remarks>
     /// <param name="message">The error message of the last attempt, or a part of it.</param>
     public ProcessScenario ThenRetrying(string message)
     {
@@ -81,7 +82,9 @@ public sealed class ProcessScenario
         return Add(run => run.CheckRetrying(message));
     }
 
-    /// <summary>Expects that the last step parks a reaction or projection. Otherwise that fails the scenario.</summary>
+    /// <summary>
+    /// Expects the last step to leave a reaction or projection parked (stopped at a failed event). Unexpected parking fails the scenario.
+    /// </summary>
     /// <param name="message">The expected error message, or a part of it.</param>
     /// <exception cref="ScenarioException">There is no step yet.</exception>
     public ProcessScenario ThenParked(string message)

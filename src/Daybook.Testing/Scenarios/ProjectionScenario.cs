@@ -28,8 +28,11 @@ public sealed class ProjectionScenario<TDocument>
 
     internal ProjectionScenario(IDocumentProjection<TDocument> projection) => _projection = projection;
 
-    /// <summary>Sets the time of the events that are given next. In a scenario that calls this or <see cref="After"/>, the clock begins on
-    /// 1 January 2026, 00:00 UTC, and stands still between calls. Other scenarios use the system's clock.</summary>
+    /// <summary>Sets the time of the events that are given next.</summary>
+    /// <remarks>
+    /// In a scenario that calls this or <see cref="After"/>, the clock begins on 1 January 2026, 00:00 UTC, and stands still between calls.
+    /// Other scenarios use the system's clock.
+    /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">The time is before that of an event that was given already.</exception>
     public ProjectionScenario<TDocument> At(DateTimeOffset time)
     {

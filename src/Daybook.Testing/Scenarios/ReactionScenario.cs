@@ -47,18 +47,19 @@ public sealed class ReactionScenario
         return this;
     }
 
-    /// <summary>
-    /// Delivers all events a second time at the end, as can happen after a crash. A resent command must keep its id
-    /// (<see cref="ReactionContext.SendAsync"/>), or it counts as another command.
-    /// </summary>
+    /// <summary>Delivers all events a second time at the end, as can happen after a crash.</summary>
+    /// <remarks>A resent command must keep its id (<see cref="ReactionContext.SendAsync"/>), or it counts as another command.</remarks>
     public ReactionScenario DeliveredTwice()
     {
         _run.DeliversTwice = true;
         return this;
     }
 
-    /// <summary>Expects these commands, in this order, and no others. Two are equal if they are written as the same JSON. The order
-    /// does not count for a reaction with a <see cref="IReaction.Concurrency"/> above 1.</summary>
+    /// <summary>Expects these commands, in this order, and no others.</summary>
+    /// <remarks>
+    /// Two are equal if they are written as the same JSON. The order does not count for a reaction with a
+    /// <see cref="IReaction.Concurrency"/> above 1.
+    /// </remarks>
     public ReactionScenario ThenSent(params object[] commands)
     {
         _run.Expected.AddRange(commands);
@@ -68,7 +69,7 @@ public sealed class ReactionScenario
     /// <summary>Expects that no command is sent.</summary>
     public ReactionScenario ThenSentNothing() => this;
 
-    /// <summary>Expects the reaction to be parked at an event.</summary>
+    /// <summary>Expects the reaction to be parked (stopped at an event that it failed to handle).</summary>
     /// <param name="message">The expected error message, or a part of it.</param>
     public ReactionScenario ThenParked(string message)
     {

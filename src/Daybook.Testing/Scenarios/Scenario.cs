@@ -26,9 +26,11 @@ public sealed partial class Scenario
 
     /// <summary>
     /// Creates a scenario with all handlers of the assembly that <typeparamref name="T"/> is in, as
-    /// <see cref="DaybookBuilder.AddHandlersFrom{T}"/> does. Upcasts are part of the registration, so a scenario with old events needs
-    /// <see cref="For(Action{DaybookBuilder})"/>.
+    /// <see cref="DaybookBuilder.AddHandlersFrom{T}"/> does.
     /// </summary>
+    /// <remarks>
+    /// Upcasts are part of the registration, so a scenario with old events needs <see cref="For(Action{DaybookBuilder})"/>.
+    /// </remarks>
     public static Scenario For<T>() => new(book => book.AddHandlersFrom<T>());
 
     /// <summary>Creates a scenario with the handlers of one class, as <see cref="DaybookBuilder.AddHandlers"/> does.</summary>
@@ -62,7 +64,8 @@ public sealed partial class Scenario
         return this;
     }
 
-    /// <summary>Sets up an aggregate's past events. The aggregate type is inferred: it is the one with a method for each event.</summary>
+    /// <summary>Sets up an aggregate's past events. The aggregate's type is inferred from the events.</summary>
+    /// <remarks>It is the type that has a method for each event.</remarks>
     /// <param name="key">
     /// The key as it appears in commands (<c>alice</c>, not <c>account/alice</c>), or a <see cref="StreamId"/>. Leave it out for events
     /// whose tags name their aggregates (<see cref="TagAttribute"/>).

@@ -52,15 +52,14 @@ public sealed class ScenarioThen
         where TCommand : notnull => new Scenario(_script).When(command, options, prepared);
 
     /// <summary>
-    /// Runs the scenario once without faults, then once per seed on a <see cref="Clusters.SimulatedCluster"/> with injected faults. Each
-    /// command is retried with the same id until its outcome is known. It must have the expected effect exactly once, even after a restart,
-    /// and a retry must return the same outcome.
+    /// Runs the scenario once without faults, then once per seed on a <see cref="Clusters.SimulatedCluster"/> with injected faults.
     /// </summary>
     /// <remarks>
-    /// Processes crash, pause, restart and lose their leases. Appends are lost, fail or are delayed, and messages are lost. Runs use one to
-    /// four partitions, on ordered and unordered stores. Each command is decided twice to detect an <em>impure handler</em>. A command or
-    /// state that cannot be sent between silos unchanged is also reported. The seed determines the whole run, so handlers, upcasts and
-    /// serializers must stay on the calling thread.
+    /// Each command is retried with the same id until its outcome is known. It must have the expected effect exactly once, even after a
+    /// restart, and a retry must return the same outcome. Processes crash, pause, restart and lose their leases. Appends are lost, fail or
+    /// are delayed, and messages are lost. Runs use one to four partitions, on ordered and unordered stores. Each command is decided twice
+    /// to detect an <em>impure handler</em>. A command or state that cannot be sent between silos unchanged is also reported. The seed
+    /// determines the whole run, so handlers, upcasts and serializers must stay on the calling thread.
     /// </remarks>
     /// <param name="seeds">The number of runs, at least 1. A thousand take a few seconds.</param>
     /// <param name="firstSeed">The first seed.</param>

@@ -7,11 +7,12 @@ namespace Daybook.Testing.Simulation;
 
 /// <summary>
 /// Runs a program and all its background work on one thread. A seed decides which of the ready work items comes next, so the same seed
-/// gives the same run. Each work item takes <see cref="WorkTime"/>; when none is ready, the clock moves on to the next timer.
+/// gives the same run.
 /// </summary>
 /// <remarks>
-/// The program takes its threads and random numbers from this scheduler, and its time from <see cref="Time"/>. Work that leaves the thread
-/// ends the run with a <see cref="SimulationException"/> that shows where.
+/// Each work item takes <see cref="WorkTime"/>; when none is ready, the clock moves on to the next timer. The program takes its threads and
+/// random numbers from this scheduler, and its time from <see cref="Time"/>. Work that leaves the thread ends the run with a
+/// <see cref="SimulationException"/> that shows where.
 /// </remarks>
 public sealed class SimulatedScheduler : Scheduler
 {

@@ -87,9 +87,11 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         Register(model => model.AddBehavior(typeof(TBehavior), lifetime != ServiceLifetime.Singleton));
 
     /// <summary>
-    /// Adds a class that prepares commands: an <see cref="IPrepare{TCommand, TResult}"/>. <see cref="AddHandlersFrom"/> finds those of its
-    /// assembly. Constructor arguments come from the container, if there is one.
+    /// Registers an <see cref="IPrepare{TCommand, TResult}"/> class, which fetches outside data for a command before its handler runs.
     /// </summary>
+    /// <remarks>
+    /// <see cref="AddHandlersFrom"/> finds those of its assembly. Constructor arguments come from the container, if there is one.
+    /// </remarks>
     /// <param name="lifetime">
     /// Whether all commands share one instance (the default), or each gets a new instance in its own scope, for services such as a
     /// <c>DbContext</c>.
@@ -112,16 +114,18 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     public DaybookBuilder AddEvent<TEvent>()
         where TEvent : notnull => Register(model => model.AddEvent(typeof(TEvent)));
 
-    /// <summary>Reads events of an old type as a new one. Chains of upcasts are followed.</summary>
+    /// <summary>
+    /// Registers a conversion (upcast) from an old event type to a new one, applied when stored events are read. Upcasts can be chained.
+    /// </summary>
     public DaybookBuilder AddUpcast<TOld, TNew>(Func<TOld, TNew> upcast)
         where TOld : class
         where TNew : class =>
         Register(BookModelBuilder.Upcast(upcast));
 
-    /// <summary>
-    /// Makes states, projections and reactions skip the stored events of a type that the program no longer has. Without it they fail at
-    /// such an event as <see cref="ErrorCode.UnknownType"/>. Streams still return it.
-    /// </summary>
+    /// <summary>Makes states, projections and reactions skip stored events of a type that was removed from the application.</summary>
+    /// <remarks>
+    /// Without this call, they fail at such an event with <see cref="ErrorCode.UnknownType"/>. Reading a stream still returns these events.
+    /// </remarks>
     /// <param name="eventType">The stored name: what <see cref="EventTypeAttribute"/> had.</param>
     /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>:
     /// a registered type has that name.</exception>
@@ -159,9 +163,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>
-    /// Adds a projection that requires a specific kind of sink; see <see cref="IStorageBuilder.AddProjectionWriter{TProjection}"/>.
-    /// </summary>
+    /// <summary>Adds a projection that works only with a specific kind of read model store (sink).</summary>
+    /// <remarks>See <see cref="IStorageBuilder.AddProjectionWriter{TProjection}"/>.</remarks>
     public DaybookBuilder AddProjectionWriter<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection>(
         Func<IProjectionSink, TProjection, IProjectionWriter> open)
         where TProjection : class
@@ -179,10 +182,11 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>
-    /// Adds a reaction, which runs a side effect for events, at least once and in order. It runs on every partition that this process owns.
-    /// Monitor, await, retry and skip it like a projection. Constructor arguments come from the container, if there is one.
-    /// </summary>
+    /// <summary>Adds a reaction, which runs a side effect for events, at least once and in order.</summary>
+    /// <remarks>
+    /// It runs on every partition that this process owns. Monitor, await, retry and skip it like a projection. Constructor arguments come
+    /// from the container, if there is one.
+    /// </remarks>
     /// <param name="lifetime">
     /// Whether one object reacts to all events (the default), or each event gets a new one in a scope of its own, for services such as a
     /// <c>DbContext</c>. <see cref="IReaction.Concerns"/> and <see cref="IReaction.IsTransient"/> are then called on one separate instance.
@@ -197,10 +201,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>
-    /// Enables timers, so that handlers can schedule commands for later (<see cref="Decision.Schedule"/>). Pending timers are kept with the
-    /// read models, and are rebuilt from the events if the read models are in memory.
-    /// </summary>
+    /// <summary>Enables timers, so that handlers can schedule commands for later (<see cref="Decision.Schedule"/>).</summary>
+    /// <remarks>Pending timers are kept with the read models, and are rebuilt from the events if the read models are in memory.</remarks>
     public DaybookBuilder AddTimers()
     {
         if (SendsScheduled)
@@ -222,7 +224,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Chooses where ledgers are kept. The store is disposed with the book if it can be.</summary>
+    /// <summary>Sets the store for the book's ledgers, the append-only logs that hold its events.</summary>
+    /// <remarks>A disposable store is disposed with the book.</remarks>
     public DaybookBuilder UseLedgers(Func<CancellationToken, ValueTask<ILedgerStore>> open)
     {
         ArgumentNullException.ThrowIfNull(open);
@@ -230,7 +233,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Chooses the coordinator. It is disposed with the book if it can be.</summary>
+    /// <summary>Sets the coordination store, which holds the book's leases and shared metadata.</summary>
+    /// <remarks>A disposable coordinator is disposed with the book.</remarks>
     public DaybookBuilder UseCoordinator(Func<CancellationToken, ValueTask<ICoordinator>> open)
     {
         ArgumentNullException.ThrowIfNull(open);
@@ -266,9 +270,12 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             .UseSubjectKeysByDefault(new MemorySubjectKeyStore());
 
     /// <summary>
-    /// Selects the stream for a key that could refer to two streams, in a book that both 0.1.0-preview and 0.1.0 have written to. No other
-    /// book needs this. The book records the choice; stop all of its processes before you make or change it.
+    /// Sets how aggregate keys are formatted in stream names. Needed only if both Daybook 0.1.0-preview and 0.1.0 have written to the book.
     /// </summary>
+    /// <remarks>
+    /// In such a book, one key could refer to two streams, and this setting selects one. The book records the choice; stop all of its
+    /// processes before you make or change it.
+    /// </remarks>
     /// <param name="naming">The naming to use where the existing streams do not decide.</param>
     public DaybookBuilder UseKeyNaming(KeyNaming naming)
     {
@@ -284,11 +291,11 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>
-    /// Opens the book: validates its configuration, takes over all partitions, and starts the projections. It fails if a store cannot be
-    /// opened, such as a folder that is in use. If another process owns the book, it waits up to
+    /// <summary>Opens the book: validates its configuration, takes over all partitions, and starts the projections.</summary>
+    /// <remarks>
+    /// It fails if a store cannot be opened, such as a folder that is in use. If another process owns the book, it waits up to
     /// <see cref="DaybookOptions.OwnershipTimeout"/>. Replaying the journals may take longer, as long as it makes progress.
-    /// </summary>
+    /// </remarks>
     /// <param name="services">Supplies the dependencies of projections and stores; may be null.</param>
     /// <param name="time">The clock; the system's by default.</param>
     /// <param name="logging">Where to log; nowhere by default.</param>
@@ -317,9 +324,12 @@ public sealed partial class DaybookBuilder : IStorageBuilder
 
     /// <summary>
     /// Starts opening the book in the background and returns immediately, for long-running services. It keeps retrying while a server is
-    /// down, a folder is in use or another process owns the book. Use <see cref="Book.ReadyAsync"/> to wait for it. Until then, commands
-    /// fail with <see cref="ErrorCode.NotOwner"/>, and read models are available as soon as their store is open.
+    /// down, a folder is in use or another process owns the book.
     /// </summary>
+    /// <remarks>
+    /// Use <see cref="Book.ReadyAsync"/> to wait for it. Until then, commands fail with <see cref="ErrorCode.NotOwner"/>, and read models
+    /// are available as soon as their store is open.
+    /// </remarks>
     /// <param name="services">Supplies the dependencies of projections and stores; may be null.</param>
     /// <param name="time">The clock; the system's by default.</param>
     /// <param name="logging">Where to log; nowhere by default.</param>

@@ -3,10 +3,10 @@ namespace Daybook;
 /// <summary>Chooses which streams are stored together.</summary>
 public static class PlacementExtensions
 {
-    /// <summary>
-    /// Stores each group of streams in one partition. A new book records the rule, and a process with another rule cannot open it. To
-    /// change the rule of an existing book, repartition it.
-    /// </summary>
+    /// <summary>Sets the rule that keeps related streams, such as one tenant's, in the same partition.</summary>
+    /// <remarks>
+    /// A new book records the rule, and a process with another rule cannot open it. To change the rule of an existing book, repartition it.
+    /// </remarks>
     /// <param name="builder">The builder.</param>
     /// <param name="rule">Which streams form a group, such as <see cref="PlacementRule.ByTenant"/>.</param>
     /// <param name="allowUnmatched">Only for the target of a repartitioning, which fails if the rule adds a category, tenant or separator

@@ -3,10 +3,11 @@ namespace Daybook;
 /// <summary>Accepts deliberate changes of the types that a book stores.</summary>
 public static class ShapeBuilderExtensions
 {
-    /// <summary>
-    /// Accepts an incompatible change to the shape (the serialized members) of a stored type. Stored values are not converted: a missing
-    /// member gets its default, and an enum number gets its new meaning. Later changes are still detected.
-    /// </summary>
+    /// <summary>Accepts an incompatible change to the shape (the serialized members) of a stored type.</summary>
+    /// <remarks>
+    /// Stored values are not converted: a missing member gets its default, and an enum number gets its new meaning. Later changes are still
+    /// detected.
+    /// </remarks>
     /// <param name="builder">The book.</param>
     /// <param name="name">The stored name of the type, as the error message gives it.</param>
     /// <param name="shape">The id of the new shape, as the error message gives it.</param>

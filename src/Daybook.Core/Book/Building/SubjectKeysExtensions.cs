@@ -34,9 +34,11 @@ public static class SubjectKeysExtensions
         return Use(builder, new SubjectKeyRing(() => Wrapped(found(), provider?.Invoke())));
     }
 
-    /// <summary>Lets a book open although its key store has none of its keys: after they were lost for good, or for a copy that must not
-    /// have them. Reading or writing the personal data of these subjects fails as <see cref="ErrorCode.Corrupted"/> until they are
-    /// forgotten.</summary>
+    /// <summary>Lets a book open even if its key store has none of the keys that encrypt its personal data.</summary>
+    /// <remarks>
+    /// Use it after the keys were permanently lost, or for a copy that must not have them. Reading or writing the personal data of these
+    /// subjects fails as <see cref="ErrorCode.Corrupted"/> until they are forgotten.
+    /// </remarks>
     public static DaybookBuilder AllowMissingSubjectKeys(this DaybookBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);

@@ -1,9 +1,12 @@
 namespace Daybook.Projections;
 
 /// <summary>One page of a query's results.</summary>
+/// <remarks>
+/// The cursor needs no escaping in a URL. It is not encrypted, and contains the key and the sort values of the last item, with long texts
+/// shortened.
+/// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 /// <param name="Items">The documents with their keys, in the order of the query.</param>
-/// <param name="Next">The cursor for the next page; null on the last page. It needs no escaping in a URL. It is not encrypted, and contains
-/// the key and the sort values of the last item, with long texts shortened.</param>
+/// <param name="Next">The cursor for the next page; null on the last page.</param>
 public sealed record DocumentPage<TDocument>(IReadOnlyList<KeyValuePair<string, TDocument>> Items, string? Next)
     where TDocument : class;

@@ -54,10 +54,11 @@ public sealed class DocumentQuery<TDocument>
     public DocumentQuery<TDocument> ThenByDescending<TValue>(Expression<Func<TDocument, TValue>> property) =>
         Sorted(_order, property, true);
 
-    /// <summary>
-    /// Reads one page from a consistent snapshot. A document that keeps matching and keeps its sort values appears on exactly one page,
-    /// whatever happens to other documents between the calls.
-    /// </summary>
+    /// <summary>Reads one page from a consistent snapshot.</summary>
+    /// <remarks>
+    /// A document that keeps matching and keeps its sort values appears on exactly one page, whatever happens to other documents between
+    /// the calls.
+    /// </remarks>
     /// <param name="size">The maximum number of documents, from 1 to 1,000.</param>
     /// <param name="cursor"><see cref="DocumentPage{TDocument}.Next"/> of the previous page; null or empty for the first page.</param>
     /// <param name="cancellationToken">Stops reading.</param>
@@ -137,7 +138,8 @@ public sealed class DocumentQuery<TDocument>
         return (long)await query.SumAsync(sum, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Adds up a floating-point property. The result depends on the order, so the documents are read, in key order.</summary>
+    /// <summary>Sums a floating-point property of the matching documents.</summary>
+    /// <remarks>Rounding depends on the order of addition, so the documents are read and added in key order.</remarks>
     /// <exception cref="DaybookException">As for <see cref="CountAsync"/>.</exception>
     /// <exception cref="ArgumentException">A lambda is not supported.</exception>
     public async ValueTask<double> SumAsync(Expression<Func<TDocument, double?>> property, CancellationToken cancellationToken = default)

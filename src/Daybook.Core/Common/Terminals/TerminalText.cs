@@ -5,10 +5,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Terminals;
 
-/// <summary>
-/// Makes text safe to show on a terminal. Control characters and the characters that reorder text are written as <c>\u001B</c>, so text
-/// from users cannot move the cursor, change the window's title or hide other output. JSON stays valid and keeps its meaning.
-/// </summary>
+/// <summary>Makes text safe to show on a terminal.</summary>
+/// <remarks>
+/// Control characters and the characters that reorder text are written as <c>\u001B</c>, so text from users cannot move the cursor, change
+/// the window's title or hide other output. JSON stays valid and keeps its meaning.
+/// </remarks>
 public static class TerminalText
 {
     private static readonly SearchValues<char> s_unsafe = SearchValues.Create([.. Enumerable.Range(0, 0x2070).Select(code => (char)code)
@@ -36,8 +37,10 @@ public static class TerminalText
         return logger as EscapingLogger ?? new EscapingLogger(logger);
     }
 
-    /// <summary>The writer inside a wrapper from <see cref="Escaping(TextWriter)"/>, for a program's own control sequences. Any other
-    /// writer is returned as it is.</summary>
+    /// <summary>
+    /// Returns the original writer behind an <see cref="Escaping(TextWriter)"/> wrapper, so that you can write terminal control sequences.
+    /// </summary>
+    /// <remarks>Any other writer is returned as it is.</remarks>
     public static TextWriter Unwrap(TextWriter writer)
     {
         ArgumentNullException.ThrowIfNull(writer);

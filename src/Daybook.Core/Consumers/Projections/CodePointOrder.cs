@@ -1,9 +1,10 @@
 namespace Daybook.Projections;
 
-/// <summary>
-/// Orders keys by code point, as UTF-8 bytes do, and so as SQLite and Postgres (collation "C") do. UTF-16 order differs: it puts
-/// surrogates, which stand for the highest code points, before U+E000.
-/// </summary>
+/// <summary>Compares strings by Unicode code point, which is how SQLite and PostgreSQL (collation "C") sort them.</summary>
+/// <remarks>
+/// This is also the order of their UTF-8 bytes. UTF-16 order differs: it puts surrogates, which stand for the highest code points, before
+/// U+E000.
+/// </remarks>
 public sealed class CodePointOrder : IComparer<string>
 {
     /// <summary>The shared instance of the comparer.</summary>

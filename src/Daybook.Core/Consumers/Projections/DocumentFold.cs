@@ -4,11 +4,12 @@ using Daybook.Core.Model;
 
 namespace Daybook.Projections;
 
-/// <summary>
-/// Applies batches of events to documents on behalf of a sink. For each batch, call <see cref="Plan"/>, load the slots that it returns, and
-/// call <see cref="Apply"/>. After one or more batches, write <see cref="Slots"/> back in one transaction. After an exception, call
-/// <see cref="Clear"/> before reusing it. It is not thread-safe.
-/// </summary>
+/// <summary>A helper for implementing a read model store (sink): applies batches of events to a projection's documents in memory.</summary>
+/// <remarks>
+/// For each batch, call <see cref="Plan"/>, which returns a slot (a holder) for each document that must be loaded. Load the stored
+/// documents into the slots, and call <see cref="Apply"/>. After one or more batches, write <see cref="Slots"/> back in one transaction.
+/// After an exception, call <see cref="Clear"/> before reusing it. It is not thread-safe.
+/// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed partial class DocumentFold<TDocument>(
     ProjectionId id, IDocumentProjection<TDocument> projection, DocumentForm<TDocument> form)
@@ -31,24 +32,28 @@ public sealed partial class DocumentFold<TDocument>(
     private int _planned;
     private int _lastSlots;
 
-    /// <summary>Every document that was planned since the last <see cref="Clear"/>.</summary>
+    /// <summary>The documents affected by the batches passed to <see cref="Plan"/> since the last <see cref="Clear"/>.</summary>
     public IReadOnlyCollection<DocumentSlot<TDocument>> Slots => _slots.Values;
 
-    /// <summary>The key prefixes of the tenants that the planned events delete. Remove their documents after writing the slots.</summary>
+    /// <summary>The document key prefixes of the tenants that the current events delete.</summary>
+    /// <remarks>Remove those tenants' documents after writing <see cref="Slots"/>.</remarks>
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<string> DeletedPrefixes => _deleted;
 
-    /// <summary>Whether the planned events change many documents each, which may not fit into memory together. If so, load a few slots at
-    /// a time, call <see cref="ApplyTo"/>, write them, and load null to release them.</summary>
+    /// <summary>Whether the current events change so many documents each that the documents may not all fit in memory.</summary>
+    /// <remarks>If so, load a few slots at a time, call <see cref="ApplyTo"/>, write them, and load null to release them.</remarks>
     [Experimental("DAYBOOK900")]
     public bool IsWide => _slots.Count > KeptCapacity && (_mostKeys > KeptCapacity || _slots.Count > 4 * _events.Count);
 
-    /// <summary>Whether the projection looks up documents. If so, <see cref="Plan"/> returns no slots, and <see cref="Steps"/> follows.
-    /// </summary>
+    /// <summary>Whether the projection reads other documents while it handles an event.</summary>
+    /// <remarks>If so, <see cref="Plan"/> returns no slots; call <see cref="Steps"/> after it.</remarks>
     [Experimental("DAYBOOK900")]
     public bool HasLookups => _unplanned is not null;
 
-    /// <summary>Applies the planned events of a projection with lookups. Carry out each step before taking the next.</summary>
+    /// <summary>
+    /// Applies the pending events of a projection that reads other documents, and yields each load or write that the sink must perform.
+    /// </summary>
+    /// <remarks>Carry out each step before taking the next.</remarks>
     /// <param name="largestBytes">The size of the largest document loaded or written so far. It bounds how many are in memory.</param>
     /// <inheritdoc cref="Apply" path="/exception"/>
     [Experimental("DAYBOOK900")]
@@ -91,7 +96,7 @@ public sealed partial class DocumentFold<TDocument>(
         return added;
     }
 
-    /// <summary>Applies the planned events in order.</summary>
+    /// <summary>Applies the events that were passed to <see cref="Plan"/> to the loaded documents, in order.</summary>
     /// <exception cref="PoisonEventException">The projection threw, or returned a document that cannot be stored.</exception>
     public void Apply()
     {
@@ -104,7 +109,9 @@ public sealed partial class DocumentFold<TDocument>(
         }
     }
 
-    /// <summary>Applies the planned events of one slot in order, instead of <see cref="Apply"/>.</summary>
+    /// <summary>
+    /// Applies the pending events to a single document, in order. An alternative to <see cref="Apply"/>, which updates all documents.
+    /// </summary>
     /// <inheritdoc cref="Apply" path="/exception"/>
     [Experimental("DAYBOOK900")]
     public void ApplyTo(DocumentSlot<TDocument> slot)
@@ -119,7 +126,7 @@ public sealed partial class DocumentFold<TDocument>(
     /// <summary>Creates an exception that attributes a projection's failure to an event.</summary>
     public PoisonEventException Poison(RecordedEvent recorded, Exception error) => new(id.Name, recorded, error);
 
-    /// <summary>Discards all slots and planned events.</summary>
+    /// <summary>Discards all loaded documents and pending events, so that this instance can be reused.</summary>
     public void Clear()
     {
         _lastSlots = _slots.Count > 0 ? _slots.Count : _lastSlots;

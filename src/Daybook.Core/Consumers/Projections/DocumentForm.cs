@@ -5,10 +5,11 @@ using Daybook.Core.Model;
 
 namespace Daybook.Projections;
 
-/// <summary>
-/// Ensures that documents passed between events and to readers equal their stored form, so that results do not depend on batch boundaries.
-/// Documents are copied through JSON, unless their type is proven to be immutable and to round-trip unchanged.
-/// </summary>
+/// <summary>Copies a projection's documents through JSON, so that a document in memory equals one that was stored and read back.</summary>
+/// <remarks>
+/// This applies to documents passed between events and to readers, so results do not depend on batch boundaries. No copy is made if the
+/// type is proven to be immutable and to round-trip unchanged.
+/// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class DocumentForm<TDocument>
     where TDocument : class
@@ -18,7 +19,7 @@ public sealed class DocumentForm<TDocument>
     private readonly bool _isIdentity;
     private readonly RuntimeTypeCheck _runtimeTypes;
 
-    /// <summary>Examines the document type.</summary>
+    /// <summary>Creates an instance, and checks whether documents of this type need to be copied through JSON.</summary>
     /// <param name="json">How documents are written.</param>
     /// <param name="kept">
     /// Reproduces the store's changes to written JSON, such as reordering members, or null if it keeps the bytes. Such a store may turn -0
@@ -83,7 +84,7 @@ public sealed class DocumentForm<TDocument>
         }
     }
 
-    /// <summary>The document as it is read back from its stored form.</summary>
+    /// <summary>Returns the document as it would be after being stored as JSON and read back.</summary>
     /// <exception cref="JsonException">It cannot be written or read back.</exception>
     /// <exception cref="ArgumentException">A text of it holds half of a surrogate pair. The document's own code may throw other
     /// exceptions.</exception>

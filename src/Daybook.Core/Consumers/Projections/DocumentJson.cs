@@ -9,10 +9,11 @@ public static class DocumentJson
     /// <summary>The default System.Text.Json options. A trimmed program must use options with a source-generated context instead.</summary>
     public static JsonSerializerOptions Default => TypeReflection.IsSupported ? JsonSerializerOptions.Default : new();
 
-    /// <summary>
-    /// Copies JSON options for one sink. The default options are shared by the whole process and keep every serialized document type in
-    /// memory, even after its plugin is unloaded.
-    /// </summary>
+    /// <summary>Creates a private copy of JSON options for one read model store.</summary>
+    /// <remarks>
+    /// The default options are shared by the whole process and keep every serialized document type in memory, even after its plugin is
+    /// unloaded.
+    /// </remarks>
     public static JsonSerializerOptions Own(JsonSerializerOptions given)
     {
         ArgumentNullException.ThrowIfNull(given);

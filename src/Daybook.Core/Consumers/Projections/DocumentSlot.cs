@@ -1,6 +1,8 @@
 namespace Daybook.Projections;
 
-/// <summary>Holds one document during a fold. It is loaded once, changed by any number of events, and written back once.</summary>
+/// <summary>
+/// Holds one document while events are applied to it. It is loaded once, changed by any number of events, and written back once.
+/// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class DocumentSlot<TDocument>(string key)
     where TDocument : class
@@ -14,7 +16,9 @@ public sealed class DocumentSlot<TDocument>(string key)
     /// <summary>True when the sink held the document before the fold.</summary>
     public bool Existed { get; private set; }
 
-    /// <summary>The last event that changed the document: the one to blame when it cannot be written. Null when none did.</summary>
+    /// <summary>
+    /// The last event that changed the document, or null if none did. A failure to write the document is reported against this event.
+    /// </summary>
     public RecordedEvent? ChangedBy { get; internal set; }
 
     internal int PlannedFor { get; set; } = -1;

@@ -3,10 +3,11 @@ using Daybook.Projections;
 
 namespace Daybook;
 
-/// <summary>
-/// Records that fields of a stored event were replaced. It follows the event in its partition, once for each stream that stores the
-/// event. A projection or reaction gets it if it handles this type; see <see cref="ReceivesEngineEventsAttribute"/>.
-/// </summary>
+/// <summary>A built-in event that reports that fields of a stored event were redacted (overwritten).</summary>
+/// <remarks>
+/// It follows the redacted event in its partition, once for each stream that stores that event. A projection or reaction gets it if it
+/// handles this type; see <see cref="ReceivesEngineEventsAttribute"/>.
+/// </remarks>
 /// <param name="Stream">The stream of the event.</param>
 /// <param name="Version">The version of the event.</param>
 /// <param name="Fields">The JSON of each new value, by its JSON Pointer in the stored body.</param>

@@ -5,11 +5,15 @@ namespace Daybook.Projections;
 
 /// <summary>
 /// A projection that writes its own tables through ADO.NET, in the transaction that advances its checkpoint, so both commit atomically.
-/// Mark the class with <see cref="ProjectionAttribute"/>. Integrations such as the one for Entity Framework Core implement it.
 /// </summary>
+/// <remarks>
+/// Mark the class with <see cref="ProjectionAttribute"/>. Integrations such as the one for Entity Framework Core implement it.
+/// </remarks>
 public interface IRelationalProjection
 {
-    /// <summary>Checks its configuration when a process starts, whether or not it will run there. Default: does nothing.</summary>
+    /// <summary>
+    /// Validates the projection's configuration at startup, even in a process that will not run it. Default: does nothing.
+    /// </summary>
     /// <param name="connection">A connection of the sink's driver. It is not open, and must stay closed.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it can never run, so the start fails.</exception>
     [Experimental("DAYBOOK900")]
@@ -22,11 +26,12 @@ public interface IRelationalProjection
     /// <param name="cancellationToken">Cancels the operation.</param>
     ValueTask CreateAsync(DbConnection connection, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Applies a batch. It is called again with the same events after a conflict, a lost connection or a crash, with all earlier work
-    /// rolled back, so it must have no effect outside the connection. When it throws, the events are applied one at a time, and rolled
-    /// back, to find the one to park at.
-    /// </summary>
+    /// <summary>Applies a batch of events to the projection's tables.</summary>
+    /// <remarks>
+    /// It is called again with the same events after a conflict, a lost connection or a crash, with all earlier work rolled back, so it
+    /// must have no effect outside the connection. When it throws, the events are applied one at a time, and rolled back, to find the one
+    /// to park at.
+    /// </remarks>
     /// <param name="connection">The open connection, in a transaction that is not to be ended here.</param>
     /// <param name="batch">Events of one partition not yet applied, in order; at least one.</param>
     /// <param name="cancellationToken">Cancels the operation; the batch is rolled back.</param>

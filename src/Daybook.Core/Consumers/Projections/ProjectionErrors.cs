@@ -5,7 +5,10 @@ public static class ProjectionErrors
 {
     private const string ForeignMark = "Daybook.ForeignReadModel";
 
-    /// <summary>Creates the exception for a writer that has lost its claim to a later owner, or never had one.</summary>
+    /// <summary>
+    /// Creates the exception for a projection writer that does not own the partition: a newer owner took over, or the writer never claimed
+    /// it.
+    /// </summary>
     public static DaybookException Stale(ProjectionId projection, PartitionId partition, Epoch epoch, Epoch claimed) =>
         new CheckpointRules(projection).Stale(partition, epoch, claimed);
 
@@ -25,8 +28,9 @@ public static class ProjectionErrors
         };
 
     /// <summary>
-    /// Returns the marker that a sink stores instead of the book's id when a checkpoint covers records that the journal has lost.
+    /// Returns a marker that flags a checkpoint as invalid because the journal has lost records that were already applied.
     /// </summary>
+    /// <remarks>A sink stores the marker instead of the book's id.</remarks>
     /// <param name="book">The id of the book; null where the sink does not know it.</param>
     /// <param name="head">The first offset that the journal lacks.</param>
     public static string LostFrom(string? book, JournalOffset head) => $"{book} with records from offset {head} on that this book's " +

@@ -2,17 +2,16 @@ namespace Daybook.Projections;
 
 /// <summary>A rule that says how a projection responds to a kind of failure.</summary>
 /// <param name="Cause">A description of the failure.</param>
-/// <param name="Names">
-/// What it is recognised by: an <see cref="ErrorCode"/>, the type of an exception, an SQLSTATE or the first two characters of one,
-/// or the name of an SQLite result.
-/// </param>
-/// <param name="Kind">What a projection does.</param>
+/// <param name="Names">The errors that this rule matches. Each is an <see cref="ErrorCode"/>, an exception type, an SQLSTATE or its first
+/// two characters, or the name of an SQLite result.</param>
+/// <param name="Kind">How a projection responds to this failure.</param>
 public sealed record ProjectionFailure(string Cause, IReadOnlyList<string> Names, FailureKind Kind);
 
-/// <summary>
-/// Decides which failures are retried, which park and which stop a projection. An error that a reaction would retry by default is retried
-/// too. Any other failure that no row names is retried a number of times and then parks.
-/// </summary>
+/// <summary>Decides whether a failed projection retries, parks (waits for an operator) or stops.</summary>
+/// <remarks>
+/// An error that a reaction would retry by default is retried too. Any other failure that is not in <see cref="Table"/> is retried a number
+/// of times, and then parks the projection.
+/// </remarks>
 public static class ProjectionFailures
 {
     /// <summary>The rules that classify failures, as listed in docs/reference/projections.md.</summary>

@@ -7,10 +7,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Projections;
 
-/// <summary>
-/// Runs every projection on every partition that this process owns. Each pair runs independently, so a parked or slow one does not block
-/// the others (invariant J8). The owner of a partition attaches its feed after takeover and detaches it when it steps down.
-/// </summary>
+/// <summary>Runs every projection on every partition that this process owns.</summary>
+/// <remarks>
+/// Each pair runs independently, so a parked or slow one does not block the others (invariant J8). The owner of a partition attaches its
+/// feed after takeover and detaches it when it steps down.
+/// </remarks>
 /// <param name="writers">The projections; their names must differ.</param>
 /// <param name="decoder">Reads event bodies.</param>
 /// <param name="options">How they are run; null for the defaults.</param>
@@ -43,8 +44,8 @@ public sealed partial class ProjectionHost(
     /// <inheritdoc/>
     public IReadOnlyList<ProjectionStatus> Status => StatusBy(static build => build.Statuses);
 
-    /// <summary>The status of what this host applies itself. For a build that follows the book's order, that is every partition or
-    /// none.</summary>
+    /// <summary>The status of the projections that this host itself is running, per partition.</summary>
+    /// <remarks>A build that follows the book's order is listed for every partition or for none.</remarks>
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<ProjectionStatus> Runs => StatusBy(static build => build.Runs);
 
@@ -57,7 +58,8 @@ public sealed partial class ProjectionHost(
             .OrderBy(s => s.Projection.Name, StringComparer.Ordinal).ThenBy(s => s.Partition).ThenBy(s => s.Build),
     ];
 
-    /// <summary>Starts every projection on a partition. A feed of the same partition that was attached before is detached first.</summary>
+    /// <summary>Starts every projection on a partition.</summary>
+    /// <remarks>A feed of the same partition that was attached before is detached first.</remarks>
     /// <param name="feed">The feed of the partition's owner.</param>
     /// <param name="cancellationToken">Stops waiting for the earlier feed's runners to end.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host was stopped.
@@ -72,10 +74,11 @@ public sealed partial class ProjectionHost(
         await RemoveAsync(partition).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Sets which builds of a projection run, on attached partitions and on those attached later. Listed builds that are already running
-    /// continue, and unlisted ones are stopped in order. By default, the host runs the writers passed to its constructor.
-    /// </summary>
+    /// <summary>Sets which builds (copies of the read model) of a projection this host runs.</summary>
+    /// <remarks>
+    /// It applies to attached partitions and to those attached later. Listed builds that are already running continue, and unlisted ones
+    /// are stopped in order. By default, the host runs the writers passed to its constructor.
+    /// </remarks>
     /// <param name="projection">One of the projections that the host was made with.</param>
     /// <param name="builds">Its builds, at most one of them current.</param>
     /// <param name="cancellationToken">Stops waiting for the host's turn.</param>
@@ -124,7 +127,10 @@ public sealed partial class ProjectionHost(
         }
     }
 
-    /// <summary>Resumes one parked build. <see cref="Retry"/> and <see cref="Skip"/> do the same for all builds.</summary>
+    /// <summary>
+    /// Resumes one build of a projection that is parked (stopped by a failure). <see cref="Retry"/> and <see cref="Skip"/> do the same for
+    /// all builds.
+    /// </summary>
     /// <param name="projection">The name of the projection.</param>
     /// <param name="build">The build's number, see <see cref="IProjectionWriter.Build"/>.</param>
     /// <param name="partition">The partition.</param>
@@ -134,8 +140,8 @@ public sealed partial class ProjectionHost(
         Resume(Array.FindAll(FindAny(projection, partition), b => b.Writer.Build == build),
             skip is { } offset ? new Position(partition, offset) : null);
 
-    /// <summary>Stops everything. A projection whose code does not return within a few seconds is left behind, and logged as an
-    /// error.</summary>
+    /// <summary>Stops everything.</summary>
+    /// <remarks>A projection whose code does not return within a few seconds is left behind, and logged as an error.</remarks>
     public async ValueTask DisposeAsync()
     {
         using var turn = await _changing.EnterAsync().ConfigureAwait(false);

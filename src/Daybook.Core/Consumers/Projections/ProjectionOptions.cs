@@ -37,8 +37,10 @@ public sealed record ProjectionOptions
     /// From 2 ms to a day. Default 60 s.</summary>
     public TimeSpan FirstParkedDelay { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long a projection may be starting or retrying before it counts as overdue, and fails the <c>progress</c> health
-    /// check. Above a minute, it is also how long a call may take before its job is stuck. Default 30 s.</summary>
+    /// <summary>
+    /// How long a projection may be starting or retrying before it counts as overdue, and fails the <c>progress</c> health check. If it is
+    /// longer than a minute, it is also how long one call may take before its background job is reported as stuck. Default 30 s.
+    /// </summary>
     public TimeSpan OverdueAfter { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a query waits for a read model that has not caught up, before it fails with <c>Unavailable</c>. Up to an hour.
@@ -58,8 +60,10 @@ public sealed record ProjectionOptions
     /// reaction parks. From 1 to 10,000. Default 1,000.</summary>
     public int MaxDeadLetters { get; init; } = 1000;
 
-    /// <summary>How long a replayed dead letter is kept for restores to a time before the replay, unless new letters need its place.
-    /// Default 7 d.</summary>
+    /// <summary>
+    /// How long a dead letter is kept after its replay, so that restoring the book to an earlier time can bring it back. It is removed
+    /// sooner if new dead letters need the space. Default 7 d.
+    /// </summary>
     public TimeSpan ReplayedLetterRetention { get; init; } = TimeSpan.FromDays(7);
 
     /// <summary>Validates the options.</summary>

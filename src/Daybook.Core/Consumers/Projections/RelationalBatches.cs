@@ -14,8 +14,9 @@ public static class RelationalBatches
             : batch with { First = checkpoint, Events = [.. batch.Events.Where(e => e.Recorded.Position.Offset >= checkpoint)] };
     }
 
-    /// <summary>Finds the event at fault after a batch has failed: applies one event at a time, in a transaction that the caller rolls
-    /// back.</summary>
+    /// <summary>
+    /// Finds the event that made a batch fail, by applying the events one at a time. The caller must roll the transaction back.
+    /// </summary>
     /// <param name="batch">The batch that failed.</param>
     /// <param name="projection">The projection.</param>
     /// <param name="apply">Applies a batch of one event.</param>

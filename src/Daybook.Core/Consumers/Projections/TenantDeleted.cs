@@ -1,10 +1,13 @@
 namespace Daybook;
 
 /// <summary>
-/// A tenant was deleted. The event is recorded in every partition, after the tenant's last event, and may occur more than once. Daybook
-/// removes the tenant's documents, and the rows that it knows to be the tenant's. Handle it in projections that write your own tables, and
-/// forward it to other systems.
+/// A built-in event that reports the deletion of a tenant. Handle it in projections that write your own tables, and forward it to other
+/// systems.
 /// </summary>
+/// <remarks>
+/// The event is recorded in every partition, after the tenant's last event, and may occur more than once. Daybook removes the tenant's
+/// documents, and the rows that it knows to be the tenant's.
+/// </remarks>
 /// <param name="Tenant">The tenant's name. It is never used again in this book.</param>
 /// <param name="At">When the deletion began.</param>
 [EventType(Type, ChangesState = false)]

@@ -3,10 +3,11 @@ using System.Text.Json;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>
-/// Implemented by a sink's read model to take part in queries. By default, a query scans the documents in this process; a sink that can
-/// do better implements the methods. Each call sees one moment, and fails as a read of the read model does.
-/// </summary>
+/// <summary>Lets a storage provider's read model run queries itself, such as in SQL.</summary>
+/// <remarks>
+/// By default, a query scans the documents in this process; a sink that can do better implements the methods. Each call sees a consistent
+/// snapshot, and fails in the same ways as other reads of the read model.
+/// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
     where TDocument : class
@@ -14,7 +15,10 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
     /// <summary>The options that the documents are serialized with. They must be read-only.</summary>
     JsonSerializerOptions Json { get; }
 
-    /// <summary>Whether its methods check <see cref="QueryPlan.Choices"/>. Otherwise the caller checks them on each document.</summary>
+    /// <summary>
+    /// Whether this read model evaluates OR conditions (<see cref="QueryPlan.Choices"/>) itself. Otherwise the caller checks them on each
+    /// document.
+    /// </summary>
     [Experimental("DAYBOOK900")]
     bool SupportsChoices => false;
 

@@ -3,25 +3,28 @@ using System.Linq.Expressions;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>A validated query, as a sink receives it. Values are text: the content of a JSON string, or other JSON as written.</summary>
-/// <param name="KeyPrefix">Limits pages and counts to the keys that start with it, compared ordinally; null for all keys.</param>
+/// <summary>A validated query over documents, as a storage provider receives it.</summary>
+/// <remarks>Values are text: the content of a JSON string, or other JSON as written.</remarks>
+/// <param name="KeyPrefix">Limits pages and counts to the documents whose keys start with this prefix (ordinal comparison); null for all
+/// documents.</param>
 /// <param name="Filters">The conditions, which must all hold.</param>
-/// <param name="Order">The sort keys. The document's key is the last one, ascending by code point, and is not listed.</param>
+/// <param name="Order">The properties to sort by. Ties are implicitly sorted by document key, ascending by code point.</param>
 public sealed record QueryPlan(string? KeyPrefix, IReadOnlyList<QueryFilter> Filters, IReadOnlyList<QuerySort> Order)
 {
-    /// <summary>Further conditions, which must all hold. Empty unless the read model
-    /// <see cref="IQueryableReadModel{TDocument}.SupportsChoices"/>.</summary>
+    /// <summary>The query's OR conditions, each of which must be true.</summary>
+    /// <remarks>It is empty unless <see cref="IQueryableReadModel{TDocument}.SupportsChoices"/> is true.</remarks>
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<QueryChoice> Choices { get; init; } = [];
 }
 
-/// <summary>A condition with <c>||</c>, or a list of values.</summary>
-/// <param name="Alternatives">It holds if all filters of at least one alternative do. With no alternatives, it never holds.</param>
+/// <summary>An OR condition in a query, written with <c>||</c> or as a list of allowed values.</summary>
+/// <param name="Alternatives">The alternatives of the OR condition. A document matches if it passes all filters of at least one; an empty
+/// list matches nothing.</param>
 [Experimental("DAYBOOK900")]
 public sealed record QueryChoice(IReadOnlyList<IReadOnlyList<QueryFilter>> Alternatives);
 
 /// <summary>A property in the JSON of a document. If it is missing, its value is null.</summary>
-/// <param name="Path">The JSON names that lead to it.</param>
+/// <param name="Path">The JSON property names from the document's root to this property.</param>
 /// <param name="Kind">How its values are compared.</param>
 public sealed record QueryProperty(IReadOnlyList<string> Path, QueryValueKind Kind)
 {
@@ -29,9 +32,9 @@ public sealed record QueryProperty(IReadOnlyList<string> Path, QueryValueKind Ki
 }
 
 /// <summary>Compares a property with a value. As in C#, null equals only null, and is neither less nor greater than anything.</summary>
-/// <param name="Property">The left side.</param>
+/// <param name="Property">The document property to compare.</param>
 /// <param name="Operator">One of the six comparison operators.</param>
-/// <param name="Value">The right side.</param>
+/// <param name="Value">The value to compare the property with.</param>
 public sealed record QueryFilter(QueryProperty Property, ExpressionType Operator, string? Value);
 
 /// <summary>A sort key. Null sorts as the greatest value.</summary>
@@ -41,7 +44,7 @@ public sealed record QuerySort(QueryProperty Property, bool IsDescending);
 
 /// <summary>The position of a document in the order of a query.</summary>
 /// <param name="Key">The document's key.</param>
-/// <param name="Values">Its stored value for each sort key.</param>
+/// <param name="Values">The document's stored value for each sort key.</param>
 public sealed record QueryPosition(string Key, IReadOnlyList<string?> Values);
 
 /// <summary>How the values of a property are compared.</summary>

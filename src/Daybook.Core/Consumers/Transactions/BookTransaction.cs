@@ -17,7 +17,7 @@ public sealed class BookTransaction
     /// <summary>The events that the filter selects; at least one. Those of each stream are in order.</summary>
     public IReadOnlyList<TransactionEvent> Events { get; }
 
-    /// <summary>False if the command may have had further events, which expired or were truncated.</summary>
+    /// <summary>Whether all of the command's events are known to be available. False if some may have expired or been truncated.</summary>
     public bool IsComplete => !_run.Units[_index].LacksEvents;
 
     /// <summary>
@@ -34,8 +34,11 @@ public sealed class TransactionEvent
 
     internal TransactionEvent(RecordedEvent recorded, Func<RecordedEvent, object> decode) => (Recorded, _decode) = (recorded, decode);
 
-    /// <summary>The event as stored. Its position is the record that stores it. In a partition other than the coordinator's, that is
-    /// earlier than the position that other readers report.</summary>
+    /// <summary>The event as stored.</summary>
+    /// <remarks>
+    /// Its position is the record that stores it. In a partition other than the coordinator's, that is earlier than the position that other
+    /// readers report.
+    /// </remarks>
     public RecordedEvent Recorded { get; }
 
     /// <inheritdoc cref="BookEvent.Deserialize"/>

@@ -2,13 +2,14 @@ using Daybook.Core.Consumers;
 
 namespace Daybook;
 
-/// <summary>Reads a book by transaction.</summary>
+/// <summary>Extension methods that read a book's events grouped by the command (transaction) that produced them.</summary>
 public static class TransactionExtensions
 {
-    /// <summary>
-    /// Reads the transactions that are committed now; a few later ones may be among them. Each has the events of one command from all
-    /// partitions, and the events of each stream come in order. Works in any process of the book, and in clients of silos.
-    /// </summary>
+    /// <summary>Reads the committed transactions, each with one command's events from all partitions.</summary>
+    /// <remarks>
+    /// A few transactions that commit during the read may be included. Each stream's events come in order. Works in any process of the
+    /// book, and in clients of silos.
+    /// </remarks>
     /// <param name="streams">The event store of a book.</param>
     /// <param name="from">Where to continue: <see cref="BookTransaction.Checkpoint"/> of the last transaction that was read. Null: from
     /// the first that is kept.</param>
@@ -21,10 +22,11 @@ public static class TransactionExtensions
         this IEventStore streams, TransactionPosition? from = null, EventFilter? filter = null,
         CancellationToken cancellationToken = default) => new(StoreOf(streams), from, filter, isEndless: false, cancellationToken);
 
-    /// <summary>
-    /// Like <see cref="ReadTransactionsAsync"/>, but then waits for new transactions. It reads no faster than it is enumerated, and
-    /// outlives changes of owners. It ends with the token, or with the book (<see cref="ErrorCode.Closed"/>).
-    /// </summary>
+    /// <summary>Reads the committed transactions, like <see cref="ReadTransactionsAsync"/>, and then keeps waiting for new ones.</summary>
+    /// <remarks>
+    /// It reads only as fast as it is enumerated, and survives changes of owner. It ends when the token is cancelled or the book closes
+    /// (<see cref="ErrorCode.Closed"/>).
+    /// </remarks>
     /// <inheritdoc cref="ReadTransactionsAsync"/>
     public static TransactionFeed SubscribeToTransactionsAsync(
         this IEventStore streams, TransactionPosition? from = null, EventFilter? filter = null,

@@ -15,8 +15,13 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
     internal TransactionFeed(ITransactionStore store, TransactionPosition? from, EventFilter? filter, bool isEndless,
         CancellationToken token) => (_store, _request) = (store, (from, filter, isEndless, token));
 
-    /// <summary>What the running enumeration has been waiting for longest: a partition that cannot be read, or a transaction in doubt.
-    /// Null if there is no such wait. Waits of a few milliseconds are normal. Safe for any thread.</summary>
+    /// <summary>
+    /// What is currently blocking the feed: an unreadable partition, or a transaction whose outcome is not known yet. Null if there is
+    /// none.
+    /// </summary>
+    /// <remarks>
+    /// It reports the running enumeration's longest wait. Waits of a few milliseconds are normal. This property is thread-safe.
+    /// </remarks>
     public TransactionWait? Wait => _reader?.Stall;
 
     /// <inheritdoc/>
@@ -70,5 +75,5 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
 /// <summary>What a <see cref="TransactionFeed"/> waits for.</summary>
 /// <param name="Partition">The partition that the feed is waiting for.</param>
 /// <param name="Since">When the wait began.</param>
-/// <param name="Reason">A sentence for a status or a log.</param>
+/// <param name="Reason">A human-readable reason for the wait, for status pages and logs.</param>
 public sealed record TransactionWait(PartitionId Partition, DateTimeOffset Since, string Reason);

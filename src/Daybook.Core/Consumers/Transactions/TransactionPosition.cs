@@ -5,11 +5,11 @@ using Daybook.Core.Consumers;
 
 namespace Daybook;
 
-/// <summary>
-/// The position from which a read of transactions resumes. Its text can be stored and parsed. It names the book, and has for each partition
-/// an offset and the records before it whose transactions were not delivered yet. A checksum at its end reveals text that was cut short or
-/// changed.
-/// </summary>
+/// <summary>A bookmark from which you can resume reading a book's transactions. It can be saved as text and parsed later.</summary>
+/// <remarks>
+/// It contains the book's id and an offset for each partition. It also lists the earlier records whose transactions have not been delivered
+/// yet. A checksum at its end reveals text that was cut short or changed.
+/// </remarks>
 public sealed class TransactionPosition : IEquatable<TransactionPosition>
 {
     private const string Format = "t1";
@@ -44,8 +44,11 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
         return new TransactionPosition(book, next, held);
     }
 
-    /// <summary>For storage providers: moves the text of a position to the new id of a book that was rolled back together with it. A text
-    /// that is damaged or of a third book is returned as it is.</summary>
+    /// <summary>For storage providers: replaces the book id in a saved position, after a rollback has given the book a new id.</summary>
+    /// <remarks>
+    /// The position must have been rolled back together with the book. Text that is damaged or belongs to another book is returned
+    /// unchanged.
+    /// </remarks>
     [Experimental("DAYBOOK900")]
     public static string Relabel(string text, Guid former, Guid book) =>
         text?.Split(':') is [var view, var position] ? $"{view}:{Relabel(position, former, book)}"
@@ -53,7 +56,10 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
             ? WithChecksum(body.Replace($"{former:N}", $"{book:N}", StringComparison.Ordinal))
             : text!;
 
-    /// <summary>Whether the command that was accepted at a position lies before this one, with all of its events.</summary>
+    /// <summary>
+    /// Returns whether a reader at this position has already received all events of the command that was accepted at
+    /// <paramref name="position"/>.
+    /// </summary>
     /// <param name="position">From <see cref="Outcome.Accepted.Position"/>, in the same book.</param>
     public bool Covers(Position position) => (uint)position.Partition.Value < (uint)Partitions
         && position.Offset.Value < _next[position.Partition.Value]

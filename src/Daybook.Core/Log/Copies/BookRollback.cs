@@ -7,9 +7,11 @@ using Daybook.Scheduling;
 namespace Daybook.Coordination;
 
 /// <summary>
-/// For storage providers: lets a book continue after its store has gone back to an earlier, consistent state. New events will reuse the
-/// offsets of lost ones, so the book needs a new id, as after a restore. No process may run the book meanwhile.
+/// For storage providers: helpers that make a book usable again after its storage was rolled back to an earlier, consistent state.
 /// </summary>
+/// <remarks>
+/// New events will reuse the offsets of lost ones, so the book needs a new id, as after a restore. No process may run the book meanwhile.
+/// </remarks>
 public static class BookRollback
 {
     /// <summary>Reads the id of a book.</summary>
@@ -42,9 +44,9 @@ public static class BookRollback
     }
 
     /// <summary>
-    /// Rewinds each named subscription that is past the end of a journal to its last valid position, and drops its parked events that were
-    /// lost in the rollback.
+    /// After a storage rollback, moves each named subscription that is past the end of a journal back to its last valid position.
     /// </summary>
+    /// <remarks>It also drops the subscription's parked events that were lost in the rollback.</remarks>
     [Experimental("DAYBOOK900")]
     public static async ValueTask RewindSubscriptionsAsync(
         ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken = default)

@@ -8,11 +8,11 @@ namespace Daybook.Coordination;
 [Experimental("DAYBOOK900")]
 public static class BookSeparation
 {
-    /// <summary>
-    /// Makes a copied book independent: disables its side effects, raises its compatibility level to at least 0.3.0, detaches it from the
-    /// original's object storage prefixes and replicas, and changes its id. The book must be closed. After a failure, it cannot be opened
-    /// until you call this again.
-    /// </summary>
+    /// <summary>Turns a copy of a book into an independent book, with a new id and with side effects disabled.</summary>
+    /// <remarks>
+    /// It also raises the copy's compatibility level to at least 0.3.0, and detaches it from the original's object storage prefixes and
+    /// replicas. The book must be closed. After a failure, it cannot be opened until you call this again.
+    /// </remarks>
     /// <param name="coordinator">The records of the copy.</param>
     /// <param name="changeId">Gives the book a new id, in its records and read models. Gets one to use, the same on a retry.</param>
     /// <param name="cancellationToken">Cancels the operation. Call the method again to finish it.</param>

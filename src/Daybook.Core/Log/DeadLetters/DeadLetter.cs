@@ -20,7 +20,7 @@ public sealed record DeadLetter
     public required string Type { get; init; }
 
     /// <summary>
-    /// The <see cref="ReactionContext.Id"/> of every attempt, which an external system may have received as an idempotency key.
+    /// The idempotency key (<see cref="ReactionContext.Id"/>) that every attempt used. An external system may have received it.
     /// </summary>
     public required Guid Id { get; init; }
 

@@ -1,9 +1,9 @@
 namespace Daybook;
 
-/// <summary>
-/// Specifies how keys are formatted in stream names. The formats differ only for decimals with trailing zeros, negative zeros, and times
-/// with seconds, fractions, an offset or a local kind.
-/// </summary>
+/// <summary>Specifies how keys are formatted in stream names.</summary>
+/// <remarks>
+/// The formats differ only for decimals with trailing zeros, negative zeros, and times with seconds, fractions, an offset or a local kind.
+/// </remarks>
 public enum KeyNaming
 {
     /// <summary>Two keys give the same stream name only if they are equal, and equal keys always do. New books use this format.</summary>

@@ -14,9 +14,9 @@ public sealed record PartitionStatus(PartitionId Partition, Epoch? Epoch, Journa
     public string? OwnedBy { get; init; }
 
     /// <summary>
-    /// How long the partition's oldest prepared transaction has held its locks while waiting to commit or abort; zero if there is none. It
-    /// grows while the coordinating partition has no owner. Updated about once a second.
+    /// How long the partition's oldest prepared transaction has held its locks while waiting to commit or abort; zero if there is none.
     /// </summary>
+    /// <remarks>It grows while the coordinating partition has no owner. Updated about once a second.</remarks>
     public TimeSpan InDoubtFor { get; init; }
 
     /// <summary>The number of commands, reads and transactions that are waiting for an aggregate's lock.</summary>

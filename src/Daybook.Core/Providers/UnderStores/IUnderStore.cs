@@ -15,7 +15,8 @@ namespace Daybook.Tiering;
 /// </remarks>
 public interface IUnderStore
 {
-    /// <summary>The largest object, in bytes: 64 MiB. It fits into one request, so that no upload is ever half done.</summary>
+    /// <summary>The largest object, in bytes: 64 MiB.</summary>
+    /// <remarks>It fits into one request, so that no upload is ever half done.</remarks>
     const int MaxObjectBytes = 64 * 1024 * 1024;
 
     /// <summary>A description of the store's location for messages, such as <c>folder '/mnt/history'</c>.</summary>

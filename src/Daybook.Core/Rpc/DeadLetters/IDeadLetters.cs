@@ -11,11 +11,12 @@ public interface IDeadLetters
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask<IReadOnlyList<DeadLetter>> ListAsync(string? reaction = null, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Delivers the event of a dead letter once more, with the same <see cref="ReactionContext.Id"/>, in the process that owns its
-    /// partition. A success removes the letter, and a failure updates it. After an exception it is safe to call this again.
-    /// If the process ended during a replay, further ones fail for a minute or longer, without delivering the event.
-    /// </summary>
+    /// <summary>Delivers a dead letter's event to its reaction again. Success removes the dead letter, and a failure updates it.</summary>
+    /// <remarks>
+    /// The event is delivered with the same <see cref="ReactionContext.Id"/>, in the process that owns its partition. After an exception it
+    /// is safe to call this again. If the process ended during a replay, further ones fail for a minute or longer, without delivering the
+    /// event.
+    /// </remarks>
     /// <param name="reaction">The name of the reaction.</param>
     /// <param name="stream">The stream of the event.</param>
     /// <param name="version">Its version there.</param>

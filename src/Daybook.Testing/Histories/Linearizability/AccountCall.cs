@@ -11,7 +11,7 @@ public readonly record struct AccountCall(string Account, decimal Amount)
 
 /// <summary>The result of a call to an account.</summary>
 /// <param name="Accepted">False if a withdrawal exceeded the balance.</param>
-/// <param name="Balance">The balance after the call; the balance as it stays if the call was not accepted.</param>
+/// <param name="Balance">The balance after the call. It is unchanged if the call was rejected.</param>
 public readonly record struct AccountReturn(bool Accepted, decimal Balance)
 {
     /// <inheritdoc />

@@ -1,6 +1,6 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>Accounts that start at zero and reject an overdraft.</summary>
+/// <summary>A model of bank accounts for linearizability checks. Each account starts at zero and rejects overdrafts.</summary>
 public sealed class AccountModel : ISequentialModel<decimal, AccountCall, AccountReturn>
 {
     /// <inheritdoc />

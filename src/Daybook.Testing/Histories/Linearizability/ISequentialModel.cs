@@ -9,12 +9,11 @@ namespace Daybook.Testing.Histories.Linearizability;
 /// <typeparam name="TReturn">The response type.</typeparam>
 public interface ISequentialModel<TState, TCall, TReturn>
 {
-    /// <summary>The state of a key that no call has touched.</summary>
+    /// <summary>The state of each object before any call is made to it.</summary>
     TState Initial { get; }
 
-    /// <summary>
-    /// Returns the key of the object that a call targets. Keys are checked independently, which is sound because linearizability is local.
-    /// </summary>
+    /// <summary>Returns the key of the object that a call targets.</summary>
+    /// <remarks>Keys are checked independently, which is sound because linearizability is local.</remarks>
     string KeyOf(TCall call);
 
     /// <summary>Applies a call to a state, and returns the new state and the call's result.</summary>

@@ -5,10 +5,10 @@ namespace Daybook.Testing.Histories.Linearizability;
 /// </summary>
 public static class LinearizabilityChecker
 {
-    /// <summary>
-    /// Checks each key of a history against a model. Failed operations did not happen; those with an unknown outcome may take effect at
-    /// any time after their invocation, or never.
-    /// </summary>
+    /// <summary>Checks whether a recorded history is linearizable according to a model. Each key is checked separately.</summary>
+    /// <remarks>
+    /// Failed operations did not happen; those with an unknown outcome may take effect at any time after their invocation, or never.
+    /// </remarks>
     /// <param name="history">The recorded operations.</param>
     /// <param name="model">The expected sequential behavior.</param>
     /// <param name="budget">The limits for all keys together. Default: <see cref="CheckBudget.Default"/>.</param>

@@ -6,7 +6,9 @@ public enum LinearizabilityVerdict
     /// <summary>The check exhausted its budget before it reached a verdict.</summary>
     Unknown,
 
-    /// <summary>There is an order of the operations that explains all answers and agrees with real time.</summary>
+    /// <summary>
+    /// The history is linearizable: some sequential order of the operations explains all results and agrees with real time.
+    /// </summary>
     Linearizable,
 
     /// <summary>For at least one key, no order of the operations explains the results and agrees with real time.</summary>
@@ -17,7 +19,7 @@ public enum LinearizabilityVerdict
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
 /// <param name="Verdict">Whether the history is linearizable.</param>
-/// <param name="Violation">The evidence; not null exactly if the history is not linearizable.</param>
+/// <param name="Violation">The details of the violation if the history is not linearizable; otherwise null.</param>
 /// <param name="Steps">The number of search steps used.</param>
 public sealed record LinearizabilityResult<TCall, TReturn>(
     LinearizabilityVerdict Verdict, LinearizabilityViolation<TCall, TReturn>? Violation, long Steps)

@@ -13,11 +13,11 @@ public enum RegisterFunction
     CompareAndSet,
 }
 
-/// <summary>A call to a register.</summary>
+/// <summary>A read, write or compare-and-set of a register (a single stored value), for linearizability tests.</summary>
 /// <param name="Function">The operation.</param>
-/// <param name="Key">Which register; the empty string where there is one only.</param>
+/// <param name="Key">The register's name. Use the empty string if there is only one register.</param>
 /// <param name="Value">The new value of a write or compare-and-set.</param>
-/// <param name="Expected">The value that a compare-and-set replaces; null is the empty register.</param>
+/// <param name="Expected">The value that a compare-and-set expects to find. Null expects an empty register.</param>
 public readonly record struct RegisterCall(RegisterFunction Function, string Key, long Value = 0, long? Expected = null)
 {
     /// <summary>Creates a call that reads a register.</summary>

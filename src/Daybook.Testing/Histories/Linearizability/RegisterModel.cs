@@ -1,6 +1,6 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>A sequential model of keyed registers, each initially empty.</summary>
+/// <summary>A model of registers (single values, by key) for linearizability checks. Each register starts empty.</summary>
 public sealed class RegisterModel : ISequentialModel<long?, RegisterCall, RegisterReturn>
 {
     /// <inheritdoc />

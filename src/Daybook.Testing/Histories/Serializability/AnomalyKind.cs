@@ -15,7 +15,9 @@ public enum AnomalyKind
     /// <summary>Intermediate read: a read saw some of another transaction's appends to a list, but not its last.</summary>
     G1b,
 
-    /// <summary>A transaction does not see its own appends, sees those it makes later, or a list changes while it runs.</summary>
+    /// <summary>
+    /// A transaction's reads contradict its own operations: it misses its earlier appends, sees its later ones, or sees a list change.
+    /// </summary>
     Internal,
 
     /// <summary>Two reads of a list disagree: neither is a prefix of the other.</summary>

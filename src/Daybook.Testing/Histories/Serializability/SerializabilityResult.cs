@@ -1,9 +1,11 @@
 namespace Daybook.Testing.Histories.Serializability;
 
 /// <summary>The result of a strict serializability check.</summary>
-/// <param name="Anomalies">
-/// The first anomaly of each kind in each list, and at most one cycle: the smallest found of the most severe kind.
-/// </param>
+/// <remarks>
+/// <see cref="Anomalies"/> has the first anomaly of each kind in each list, and at most one cycle: the smallest found of the most severe
+/// kind.
+/// </remarks>
+/// <param name="Anomalies">The violations of strict serializability that the check found.</param>
 public sealed record SerializabilityResult(IReadOnlyList<Anomaly> Anomalies)
 {
     /// <summary>Whether some order of the transactions explains all reads and agrees with real time.</summary>

@@ -1,19 +1,20 @@
 namespace Daybook.Testing.Histories.Serializability;
 
 /// <summary>
-/// Decides whether a history of transactions on append-only lists could come from a system that does one transaction at a time, each
-/// between
-/// its invocation and its completion. A list shows the order of its versions, so the order of transactions follows from the reads, and the
-/// history is strictly serializable if and only if that order has no cycle (Kingsbury and Alvaro, "Elle", 2020). Time and memory grow
-/// with the operations and the values read.
+/// Checks whether recorded transactions on append-only lists are strictly serializable: as if they ran one at a time, in real-time order.
 /// </summary>
+/// <remarks>
+/// Each transaction must appear to run between its invocation and its completion. A list shows the order of its versions, so the order of
+/// transactions follows from the reads, and the history is strictly serializable if and only if that order has no cycle (Kingsbury and
+/// Alvaro, "Elle", 2020). Time and memory grow with the operations and the values read.
+/// </remarks>
 public static class StrictSerializabilityChecker
 {
-    /// <summary>
-    /// Checks a history. Failed transactions did not happen. One with an unknown outcome counts as committed from its invocation on if a
-    /// read shows
-    /// any of its appends, and as not committed otherwise.
-    /// </summary>
+    /// <summary>Checks a recorded history of transactions for violations of strict serializability.</summary>
+    /// <remarks>
+    /// Failed transactions did not happen. One with an unknown outcome counts as committed from its invocation on if a read shows any of
+    /// its appends, and as not committed otherwise.
+    /// </remarks>
     /// <exception cref="ArgumentException">A value is appended to the same list twice, or a completed transaction lacks the answer of a
     /// read.</exception>
     public static SerializabilityResult Check(History<ListTransaction, ListTransaction> history)

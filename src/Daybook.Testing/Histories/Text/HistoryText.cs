@@ -3,14 +3,16 @@ using System.Text.RegularExpressions;
 
 namespace Daybook.Testing.Histories.Text;
 
-/// <summary>
-/// Reads and writes histories in Jepsen's log format, with one event per line: process, <c>:invoke</c>, <c>:ok</c>, <c>:fail</c> or
-/// <c>:info</c>, function and value, separated by tabs. Lines may have a logger's prefix; lines of <c>:nemesis</c> and blank ones are
-/// skipped.
-/// </summary>
+/// <summary>Reads and writes test histories in the log format of Jepsen, the distributed systems testing tool.</summary>
+/// <remarks>
+/// Each line has one event: process, <c>:invoke</c>, <c>:ok</c>, <c>:fail</c> or <c>:info</c>, function and value, separated by tabs. Lines
+/// may have a logger's prefix; lines of <c>:nemesis</c> and blank ones are skipped.
+/// </remarks>
 public static partial class HistoryText
 {
-    /// <summary>Writes the events of a history in order, operations with an unknown outcome at the end.</summary>
+    /// <summary>
+    /// Writes a test history in Jepsen's log format. Events are in order, and operations with an unknown outcome come last.
+    /// </summary>
     public static void Write<TCall, TReturn>(History<TCall, TReturn> history, IHistoryFormat<TCall, TReturn> format, TextWriter output)
     {
         ArgumentNullException.ThrowIfNull(history);
@@ -27,9 +29,8 @@ public static partial class HistoryText
             output.WriteLine($"{operation.Process}\t:{kind}\t:{format.FunctionOf(operation.Call)}\t{value}");
     }
 
-    /// <summary>
-    /// Reads a history. An operation without a completion, or whose process starts another operation, has an unknown outcome.
-    /// </summary>
+    /// <summary>Parses a test history in Jepsen's log format.</summary>
+    /// <remarks>An operation without a completion, or whose process starts another operation, has an unknown outcome.</remarks>
     /// <exception cref="FormatException">A line is not an event; the message names it.</exception>
     public static History<TCall, TReturn> Read<TCall, TReturn>(TextReader input, IHistoryFormat<TCall, TReturn> format)
     {

@@ -14,11 +14,11 @@ public interface IHistoryFormat<TCall, TReturn>
     /// <summary>Formats the value of a completion, on one line and without tabs.</summary>
     string WriteReturn(TCall call, TReturn answer);
 
-    /// <summary>Reads what <see cref="FunctionOf"/> and <see cref="WriteCall"/> write.</summary>
+    /// <summary>Parses a request from the text that <see cref="FunctionOf"/> and <see cref="WriteCall"/> produce.</summary>
     /// <exception cref="FormatException">It is not such a value.</exception>
     TCall ReadCall(string function, string value);
 
-    /// <summary>Reads what <see cref="WriteReturn"/> writes.</summary>
+    /// <summary>Parses a result from the text that <see cref="WriteReturn"/> produces.</summary>
     /// <exception cref="FormatException">It is not such a value.</exception>
     TReturn ReadReturn(TCall call, string value);
 }

@@ -3,9 +3,9 @@ using Daybook.Testing.Histories.Serializability;
 namespace Daybook.Testing.Histories.Text;
 
 /// <summary>
-/// Transactions on lists as Jepsen and Elle write them: <c>:txn [[:append "x" 1] [:r "y" [1 2]]]</c>, and <c>nil</c> for a read not
-/// answered.
+/// Formats and parses list transactions in the notation of the Jepsen and Elle test tools: <c>:txn [[:append "x" 1] [:r "y" [1 2]]]</c>.
 /// </summary>
+/// <remarks>A read without a result is written as <c>nil</c>.</remarks>
 public sealed class ListAppendFormat : IHistoryFormat<ListTransaction, ListTransaction>
 {
     private const string Function = "txn";

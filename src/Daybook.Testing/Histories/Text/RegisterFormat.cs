@@ -3,10 +3,11 @@ using Daybook.Testing.Histories.Linearizability;
 namespace Daybook.Testing.Histories.Text;
 
 /// <summary>
-/// Registers as Jepsen writes them: <c>:read nil</c>, <c>:write 4</c>, <c>:cas [3 0]</c>, and with a key <c>:write ["x" 4]</c>. The
-/// register
-/// whose key is the empty string is written without one.
+/// Formats and parses register operations in the notation of the Jepsen test tool: <c>:read nil</c>, <c>:write 4</c>, <c>:cas [3 0]</c>.
 /// </summary>
+/// <remarks>
+/// An operation with a key is written as <c>:write ["x" 4]</c>. The register whose key is the empty string is written without one.
+/// </remarks>
 public sealed class RegisterFormat : IHistoryFormat<RegisterCall, RegisterReturn>
 {
     /// <inheritdoc />

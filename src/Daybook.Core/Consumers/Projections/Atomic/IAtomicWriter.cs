@@ -3,35 +3,45 @@ using System.Diagnostics.CodeAnalysis;
 namespace Daybook.Projections;
 
 /// <summary>
-/// An optional interface for an <see cref="IProjectionWriter"/> that can write <see cref="ProjectionAttribute.Atomic"/> projections. One
-/// runner claims every partition of such a projection with the same epoch, partition 0 first.
+/// An optional interface for an <see cref="IProjectionWriter"/> that can write <see cref="ProjectionAttribute.Atomic"/> projections.
 /// </summary>
+/// <remarks>One runner claims every partition of such a projection with the same epoch, partition 0 first.</remarks>
 public interface IAtomicWriter : IProjectionWriter
 {
-    /// <summary>Whether the projection is atomic. <see cref="IProjectionWriter.StartAsync"/> must fail with
-    /// <see cref="ErrorCode.InvalidArgument"/> if the stored read model was written in the other way.</summary>
+    /// <summary>Whether the projection applies all events of a transaction together, even across partitions.</summary>
+    /// <remarks>
+    /// <see cref="IProjectionWriter.StartAsync"/> must fail with <see cref="ErrorCode.InvalidArgument"/> if the stored read model was
+    /// written in the other way.
+    /// </remarks>
     bool IsAtomic { get; }
 
-    /// <summary>Reads the <see cref="AtomicBatch.Position"/> of the last batch; empty if there was none. Called after the claims.</summary>
+    /// <summary>Reads the stored <see cref="AtomicBatch.Position"/> to resume from. It is empty if no batch has been applied.</summary>
+    /// <remarks>It is called after all partitions are claimed.</remarks>
     ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Writes the rows, all checkpoints and the position in one transaction. When it fails with anything but the errors below, the
-    /// batch may have been applied.</summary>
+    /// <summary>Applies a batch of events, writing the rows, all checkpoints and the position in one transaction.</summary>
+    /// <remarks>After any error other than the documented ones, the batch may have been applied.</remarks>
     /// <exception cref="DaybookException">Nothing was written. <see cref="ErrorCode.StaleEpoch"/>: another epoch has claimed partition 0.
     /// <see cref="ErrorCode.VersionMismatch"/>: the stored position is not <see cref="AtomicBatch.From"/>.</exception>
     /// <exception cref="PoisonEventException">The projection failed on an event; nothing was written.</exception>
     ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default);
 }
 
-/// <summary>Whole transactions of all partitions, for one atomic projection.</summary>
-/// <param name="Whole">All events and skipped events; none has been applied. Its partition is 0, and its offsets are the sums of all
-/// checkpoints.</param>
-/// <param name="Checkpoints">How the checkpoints move, as batches without events: partition 0, then the others that move, in order.</param>
+/// <summary>A batch of complete transactions from all partitions, which an atomic projection applies in one commit.</summary>
+/// <remarks>
+/// No event in <see cref="Whole"/> has been applied yet. Its partition is 0, and its offsets are the sums of all checkpoints.
+/// <see cref="Checkpoints"/> lists partition 0 first, then the other partitions whose checkpoints move, in order.
+/// </remarks>
+/// <param name="Whole">The events of all partitions, including skipped ones, merged into one batch.</param>
+/// <param name="Checkpoints">The checkpoint updates to store, each given as a batch without events.</param>
 /// <param name="From">The stored position that the batch continues from; empty for the first batch.</param>
 /// <param name="Position">The position to store. It is ASCII text of any length.</param>
 public sealed record AtomicBatch(ProjectionBatch Whole, IReadOnlyList<ProjectionBatch> Checkpoints, string From, string Position)
 {
-    /// <summary>Completes when the batches that may share its transaction are queued; null if it is written alone.</summary>
+    /// <summary>
+    /// A task that the sink can await to write several batches in one database transaction; null if this batch is written alone.
+    /// </summary>
+    /// <remarks>It completes when the batches that may share the transaction are queued.</remarks>
     [Experimental("DAYBOOK900")]
     public Task? Gathered { get; init; }
 

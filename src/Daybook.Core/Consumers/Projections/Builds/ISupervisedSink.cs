@@ -3,15 +3,18 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Projections;
 
 /// <summary>
-/// An optional interface for an <see cref="IProjectionSink"/> that decides at run time which projection builds run, and accepts requests
-/// for the host from other processes.
+/// An optional interface that lets an <see cref="IProjectionSink"/> start and stop builds of its read models at run time, as for a rebuild.
 /// </summary>
+/// <remarks>Such a sink also accepts requests for the projection host from other processes.</remarks>
 public interface ISupervisedSink
 {
     /// <summary>
-    /// Discovers the sink's builds and runs them on the host (<see cref="ProjectionHost.RunAsync"/>) until the result is disposed. It is
-    /// called before any partition is attached, and the result is disposed before the host.
+    /// Finds the read model builds that the sink stores, and keeps them running on the host until the result is disposed.
     /// </summary>
+    /// <remarks>
+    /// It runs them with <see cref="ProjectionHost.RunAsync"/>. It is called before any partition is attached, and the result is disposed
+    /// before the host.
+    /// </remarks>
     /// <param name="host">Runs the projections.</param>
     /// <param name="time">The clock.</param>
     /// <param name="logging">Where to log.</param>
@@ -21,10 +24,13 @@ public interface ISupervisedSink
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Prevents two books that start concurrently from each claiming some of these projections. From this call on, a book without any
-    /// checkpoint in the sink fails every claim of a first build as <see cref="ErrorCode.OtherBook"/> if one of them belongs to another
-    /// book. Called after <see cref="IProjectionSink.Bind"/> and before the first claim. Default: does nothing.
+    /// Declares that these projections must all belong to one book, so that two books that share a database cannot each take some of them.
     /// </summary>
+    /// <remarks>
+    /// This matters when both books start concurrently. From this call on, a book without any checkpoint in the sink fails every claim of a
+    /// first build as <see cref="ErrorCode.OtherBook"/> if one of them belongs to another book. Called after
+    /// <see cref="IProjectionSink.Bind"/> and before the first claim. Default: does nothing.
+    /// </remarks>
     void ClaimTogether(IReadOnlyList<ProjectionId> projections)
     {
     }

@@ -8,11 +8,13 @@ public sealed record ProjectionBuild(IProjectionWriter Writer)
     public bool IsCurrent { get; init; } = true;
 
     /// <summary>
-    /// The throttle that applies until the build has caught up, or null for none. Builds that share an instance share its limit.
+    /// Limits the processor time that the build uses while it catches up; null for no limit. Builds that share an instance share its limit.
     /// </summary>
     public ProjectionPace? Pace { get; init; }
 
-    /// <summary>A function that replaces a partition's feed for this build, or null to read the feed directly.</summary>
+    /// <summary>
+    /// An optional function that substitutes the source of a partition's events for this build. Null reads the partition's feed directly.
+    /// </summary>
     public Func<IEventFeed, IEventFeed>? Feed { get; init; }
 
     /// <summary>Whether it runs in a process that does not own the partition.</summary>

@@ -5,7 +5,10 @@ using Daybook.Projections.Queries;
 
 namespace Daybook.Projections;
 
-/// <summary>Collects the indexes of a projection. List first what a query compares with <c>==</c>, then its sort keys.</summary>
+/// <summary>
+/// Collects a projection's index declarations. In each index, list the properties that a query compares with <c>==</c> first, then its sort
+/// keys.
+/// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class DocumentIndexes<TDocument>
     where TDocument : class
@@ -31,7 +34,10 @@ public sealed class DocumentIndexes<TDocument>
     public DocumentIndex<TDocument> ByDescending<TValue>(Expression<Func<TDocument, TValue>> property) =>
         Add(new DocumentIndex<TDocument>(_json).ThenByDescending(property));
 
-    /// <summary>Adds an index on a property if queries can use one. It is descending for a time, and otherwise ascending.</summary>
+    /// <summary>
+    /// Adds an index on a property, or does nothing if the property cannot be indexed. Times are indexed descending, other values
+    /// ascending.
+    /// </summary>
     [Experimental("DAYBOOK900")]
     public void ByIfUsable(Expression<Func<TDocument, object?>> property)
     {

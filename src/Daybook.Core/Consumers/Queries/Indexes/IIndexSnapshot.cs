@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>The documents and indexes of a read model at one moment, for a sink that stores the entries of its indexes itself.</summary>
+/// <summary>
+/// A consistent snapshot of a read model's documents and indexes, for storage providers that maintain index entries themselves.
+/// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 [Experimental("DAYBOOK900")]
 public interface IIndexSnapshot<TDocument>
@@ -11,10 +13,11 @@ public interface IIndexSnapshot<TDocument>
     /// <summary>The indexes that have an entry for every document.</summary>
     IReadOnlyList<QueryIndex> Complete { get; }
 
-    /// <summary>The documents in a range, by entry and then by key.</summary>
+    /// <summary>Reads the documents in an index range, ordered by index entry and then by key.</summary>
     IEnumerable<KeyValuePair<string, TDocument>> Read(IndexRange range);
 
-    /// <summary>Whether a range has at most that many entries. It reads no more than those, and no documents.</summary>
+    /// <summary>Returns whether an index range has at most <paramref name="count"/> entries.</summary>
+    /// <remarks>It reads no more entries than that, and no documents.</remarks>
     bool HasAtMost(IndexRange range, int count);
 
     /// <summary>Whether at most the given number of document keys start with a prefix.</summary>

@@ -3,7 +3,8 @@ using System.Linq.Expressions;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>The entries of an index that a query reads. Entries are those of <see cref="QueryIndex.EntryOf"/>.</summary>
+/// <summary>The range of index entries that a query reads.</summary>
+/// <remarks><see cref="QueryIndex.EntryOf"/> encodes the entries.</remarks>
 [Experimental("DAYBOOK900")]
 public sealed class IndexRange
 {
@@ -36,10 +37,10 @@ public sealed class IndexRange
     /// <summary>The lowest index entry of the range. It is never empty.</summary>
     public ReadOnlySpan<byte> From => _from;
 
-    /// <summary>Of the documents whose entry is <see cref="From"/>, only those with a greater key are in the range.</summary>
+    /// <summary>The document key after which the range starts, among the documents whose index entry equals <see cref="From"/>.</summary>
     public string AfterKey { get; private set; } = "";
 
-    /// <summary>The entry at which the range ends, excluded; never empty.</summary>
+    /// <summary>The exclusive upper bound of the range, as an index entry. It is never empty.</summary>
     public ReadOnlySpan<byte> To => _to;
 
     /// <summary>Whether the greatest entry comes first.</summary>

@@ -28,16 +28,17 @@ public sealed class IndexUse
     /// <summary>The index that the plan can use.</summary>
     public QueryIndex Index { get; }
 
-    /// <summary>How many of the first columns the plan compares for equality.</summary>
+    /// <summary>The number of leading index columns that the query compares with <c>==</c>.</summary>
     public int Equal { get; }
 
     /// <summary>Whether the index is read backward.</summary>
     public bool IsReversed { get; }
 
-    /// <summary>Whether a page needs only a part of the matching entries, because they come in the plan's order, except for ties.</summary>
+    /// <summary>Whether the index returns entries in the query's sort order, apart from ties.</summary>
+    /// <remarks>If so, a page needs only some of the matching entries.</remarks>
     public bool Sorts => IsExact || Ordered > 0;
 
-    /// <summary>Whether conditions limit the entries to read.</summary>
+    /// <summary>Whether the query's conditions limit the part of the index that must be read.</summary>
     public bool Narrows => Narrowing > 0;
 
     /// <summary>How many of the columns after the equal ones are the plan's first sort keys.</summary>
@@ -51,17 +52,18 @@ public sealed class IndexUse
 
     private int Narrowing => (2 * Equal) + Math.Min(Bounds.Length, 1);
 
-    /// <summary>The indexes that help a plan, the best first.</summary>
+    /// <summary>Returns the indexes that are useful for a query, best first.</summary>
     public static IReadOnlyList<IndexUse> Ranked(QueryPlan plan, IEnumerable<QueryIndex> indexes) =>
     [
         .. indexes.Select(index => new IndexUse(plan, index)).Where(use => use.Narrows || use.Sorts)
             .OrderByDescending(use => (use.Equal, use.IsExact, use.Ordered, use.Narrowing)),
     ];
 
-    /// <summary>
-    /// Splits a plan into one plan per alternative of a choice, if indexes narrow each part more than the whole. Otherwise it returns the
-    /// original plan. A document can match several parts.
-    /// </summary>
+    /// <summary>Splits a query with an OR condition into one query per alternative, if that makes better use of the indexes.</summary>
+    /// <remarks>
+    /// It splits the plan only if indexes narrow each part more than the whole. Otherwise it returns the original plan. A document can
+    /// match several parts.
+    /// </remarks>
     public static IReadOnlyList<QueryPlan> Split(QueryPlan plan, IReadOnlyList<QueryIndex> indexes)
     {
         ArgumentNullException.ThrowIfNull(plan);

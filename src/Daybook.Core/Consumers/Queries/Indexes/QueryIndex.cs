@@ -42,14 +42,15 @@ public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
         }
     }
 
-    /// <summary>The part of a key or key prefix that names a tenant, up to and without its slash; null if it names none.</summary>
+    /// <summary>Returns the tenant part of a document key or key prefix, without the trailing slash; null if it has none.</summary>
     public static string? TenantOf(string? key) =>
         TenantScope.IsMarked(key) && key!.IndexOf('/', StringComparison.Ordinal) is var end and > 0 ? key[..end] : null;
 
-    /// <summary>
-    /// Encodes a document's index entry as bytes that sort in index order. Returns null if a value does not match its column's kind. The
-    /// first byte is never 0. Sinks store these bytes, so a change to the encoding must also change <see cref="ToString"/>.
-    /// </summary>
+    /// <summary>Encodes a document's index entry as bytes that sort in index order.</summary>
+    /// <remarks>
+    /// Returns null if a value does not match its column's kind. The first byte is never 0. Sinks store these bytes, so a change to the
+    /// encoding must also change <see cref="ToString"/>.
+    /// </remarks>
     public byte[]? EntryOf(JsonElement document)
     {
         var entry = new List<byte>();

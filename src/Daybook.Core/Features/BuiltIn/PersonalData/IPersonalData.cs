@@ -8,15 +8,13 @@ namespace Daybook;
 /// </example>
 public interface IPersonalData
 {
-    /// <summary>
-    /// Erases a data subject's encryption key. The subject's <see cref="PersonalDataAttribute"/> values become unreadable in journals,
-    /// tiers, backups and exports, and states, projections and reactions get the replacement values. Commands that would record new
-    /// personal data about the subject are rejected as <c>forgotten</c>.
-    /// </summary>
+    /// <summary>Makes a person's (data subject's) personal data unreadable by erasing their encryption key.</summary>
     /// <remarks>
-    /// Read models are not changed automatically. The book records a <see cref="DataSubjectForgotten"/> in each partition, after all events
-    /// that a projection may already have read. Handle that event to remove the data, or rebuild the projection. After an error or
-    /// cancellation, call this method again to resume.
+    /// The subject's <see cref="PersonalDataAttribute"/> values become unreadable in journals, tiers, backups and exports, and states,
+    /// projections and reactions get the replacement values. Commands that would record new personal data about the subject are rejected as
+    /// <c>forgotten</c>. Read models are not changed automatically. The book records a <see cref="DataSubjectForgotten"/> in each
+    /// partition, after all events that a projection may already have read. Handle that event to remove the data, or rebuild the
+    /// projection. After an error or cancellation, call this method again to resume.
     /// </remarks>
     /// <param name="subject">The subject as events name it: <c>StreamId.For("customer", "17")</c>.
     /// It need not be the name of a stream.</param>
@@ -37,8 +35,8 @@ public interface IPersonalData
 }
 
 /// <summary>The result of <see cref="IPersonalData.ForgetAsync"/>.</summary>
-/// <param name="Subject">The subject.</param>
-/// <param name="At">When its key was erased.</param>
+/// <param name="Subject">The name of the data subject whose key was erased.</param>
+/// <param name="At">When the data subject's encryption key was erased.</param>
 /// <param name="Positions">
 /// The position of the erasure in each partition. Pass them to <c>IProjections.WaitForAsync</c> to wait until a projection has handled it.
 /// </param>

@@ -4,5 +4,5 @@ namespace Daybook;
 /// </summary>
 /// <param name="Stream">The stream of the event.</param>
 /// <param name="Version">Its version in that stream.</param>
-/// <param name="Fields">The members that are not encrypted, as a redaction takes them.</param>
+/// <param name="Fields">The event's unencrypted personal data fields, ready to pass to a redaction.</param>
 public sealed record UnprotectedEvent(StreamId Stream, long Version, IReadOnlyList<RedactedField> Fields);

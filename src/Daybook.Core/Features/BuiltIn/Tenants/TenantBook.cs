@@ -23,7 +23,7 @@ public sealed class TenantBook : IDaybook
     /// <summary>The tenant's streams and subscriptions. Stream names must have the form <c>category/key</c>.</summary>
     public IEventStore Streams => field ??= new TenantStreams(Host, Scope);
 
-    /// <summary>The tenant's data subjects.</summary>
+    /// <summary>Finds and erases personal data in this tenant's events.</summary>
     public IPersonalData PersonalData => field ??= new TenantPersonalData(Host, Scope);
 
     internal ITenantHost Host { get; }

@@ -5,7 +5,8 @@ namespace Daybook;
 /// <summary>Typed overloads of <see cref="IDaybook.ReadTogetherAsOfAsync"/>, which reads aggregates as they were at a time.</summary>
 public static class AsOfExtensions
 {
-    /// <summary>Reads an aggregate as it was at a time: with its events up to the first one that is dated later.</summary>
+    /// <summary>Reads the state that an aggregate had at a given time.</summary>
+    /// <remarks>Events are applied up to, but not including, the first one that is dated later.</remarks>
     /// <param name="book">The book.</param>
     /// <param name="key">The aggregate's key.</param>
     /// <param name="time">The time. For a date, use <see cref="AsOfTime.EndOfDay"/>.</param>
@@ -20,7 +21,7 @@ public static class AsOfExtensions
         return As<TState>((await book.ReadTogetherAsOfAsync([(typeof(TState), key)], time, cancellationToken).ConfigureAwait(false))[0]);
     }
 
-    /// <summary>Reads two aggregates as they were at a time, with only whole transactions.</summary>
+    /// <summary>Reads the states that two aggregates had at a given time. No transaction is partly included.</summary>
     /// <param name="book">The book.</param>
     /// <param name="first">The key of the first aggregate.</param>
     /// <param name="second">The key of the second.</param>
@@ -37,7 +38,7 @@ public static class AsOfExtensions
         return (As<TFirst>(read[0]), As<TSecond>(read[1]));
     }
 
-    /// <summary>Reads aggregates of one type as they were at a time, with only whole transactions.</summary>
+    /// <summary>Reads the states that several aggregates of one type had at a given time. No transaction is partly included.</summary>
     /// <param name="book">The book.</param>
     /// <param name="keys">Their keys. A key may be repeated.</param>
     /// <param name="time">The time.</param>

@@ -5,9 +5,12 @@ public static class EventsTableBuilderExtensions
 {
     /// <summary>
     /// Adds the projection <c>events</c>, which keeps each event as a row of <c>projection_events</c> in the PostgreSQL or SQLite database
-    /// of the read models. Bodies are JSON, without personal data. Rows change or disappear when their events are redacted or deleted.
-    /// With read models in memory, as in a test, there is no table. A second call has no effect.
+    /// of the read models.
     /// </summary>
+    /// <remarks>
+    /// Bodies are JSON, without personal data. Rows change or disappear when their events are redacted or deleted. With read models in
+    /// memory, as in a test, there is no table. A second call has no effect.
+    /// </remarks>
     /// <param name="builder">The book.</param>
     /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>: another projection is named
     /// <c>events</c>.</exception>

@@ -4,7 +4,8 @@ using Daybook.Core.Partition;
 
 namespace Daybook;
 
-/// <summary>Looks up recorded commands, to answer why one was rejected. In a tenant's scope it finds only that tenant's commands.</summary>
+/// <summary>Extension methods that look up recorded commands, for example to find out why one was rejected.</summary>
+/// <remarks>In a tenant's scope, they find only that tenant's commands.</remarks>
 public static class CommandLookupExtensions
 {
     /// <summary>Returns the outcome of a command with its time, type, aggregates and user. It reads more than
@@ -28,12 +29,12 @@ public static class CommandLookupExtensions
             : null;
     }
 
-    /// <summary>
-    /// Lists the rejected and conflicting commands that named an aggregate, in any position, newest first. It covers
-    /// <see cref="DaybookOptions.CommandRetention"/>, and may include older ones. The aggregate need not exist.
-    /// </summary>
-    /// <remarks>Rejections by a behavior and failed commands are not recorded, so they are not listed. In a tenant's scope, the commands
-    /// have their stored ids (<see cref="TenantExtensions.InScopeOf"/>).</remarks>
+    /// <summary>Lists the commands for an aggregate that were rejected or had a version conflict, newest first.</summary>
+    /// <remarks>
+    /// The aggregate need not be the command's first, and need not exist. The list covers <see cref="DaybookOptions.CommandRetention"/>,
+    /// and may include older commands. Rejections by a behavior and failed commands are not recorded, so they are not listed. In a tenant's
+    /// scope, the commands have their stored ids (<see cref="TenantExtensions.InScopeOf"/>).
+    /// </remarks>
     /// <param name="book">The opened or injected book, or a tenant's.</param>
     /// <param name="stream">The aggregate's stream, such as <c>account/alice</c>.</param>
     /// <param name="limit">The most commands to return, from 1 to 10,000.</param>

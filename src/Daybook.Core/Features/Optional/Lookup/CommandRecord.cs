@@ -13,10 +13,11 @@ public sealed record CommandRecord
     /// <summary>The time at which the command was handled, in UTC.</summary>
     public required DateTimeOffset Time { get; init; }
 
-    /// <summary>
-    /// The command's type name, without the namespace. Accepted commands, and rejections below compatibility level 0.3.0, record only a
-    /// hash of the name. For those, it is null unless this process has a handler for the type.
-    /// </summary>
+    /// <summary>The command's type name, without the namespace; null if it is unknown.</summary>
+    /// <remarks>
+    /// Accepted commands, and rejections below compatibility level 0.3.0, record only a hash of the name. For those, it is null unless this
+    /// process has a handler for the type.
+    /// </remarks>
     public string? Type { get; init; }
 
     /// <summary>For a rejection or conflict, the aggregates that the command named, in order. For an accepted command, those that got
@@ -24,10 +25,10 @@ public sealed record CommandRecord
     [JsonConverter(typeof(IdentifierConverter))]
     public IReadOnlyList<StreamId> Aggregates { get; init; } = [];
 
-    /// <summary>
-    /// Whether <see cref="Aggregates"/> is known to be complete. False if a rejection was recorded below compatibility level 0.3.0, or a
-    /// record of an accepted command was truncated or not found.
-    /// </summary>
+    /// <summary>Whether <see cref="Aggregates"/> is known to be complete.</summary>
+    /// <remarks>
+    /// False if a rejection was recorded below compatibility level 0.3.0, or a record of an accepted command was truncated or not found.
+    /// </remarks>
     public bool HasAllAggregates { get; init; }
 
     /// <summary>The <see cref="CommandOptions.User"/> that it was sent with; null for none.</summary>
@@ -61,8 +62,10 @@ public sealed record CommandRecord
 }
 
 /// <summary>The rejections and conflicts of an aggregate.</summary>
+/// <remarks>
+/// Examples are the rejections recorded below compatibility level 0.3.0. They are not listed, and may concern this aggregate.
+/// </remarks>
 /// <param name="Commands">The commands, newest first.</param>
 /// <param name="HasMore">Whether the limit was reached, so that there may be older ones.</param>
-/// <param name="HasUnattributed">Whether the search met rejections that do not name their aggregates, such as those recorded below
-/// level 0.3.0. They are not listed, and may concern this aggregate.</param>
+/// <param name="HasUnattributed">Whether the list may be incomplete because some rejections were recorded without their aggregates.</param>
 public sealed record RejectionList(IReadOnlyList<CommandRecord> Commands, bool HasMore, bool HasUnattributed);

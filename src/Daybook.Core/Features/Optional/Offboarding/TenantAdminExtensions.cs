@@ -22,10 +22,11 @@ public static class TenantAdminExtensions
         this BookAdmin admin, string tenant, CancellationToken cancellationToken = default) =>
         (await admin.OrderAsync(TenantOrder.Look, Checked(tenant), cancellationToken).ConfigureAwait(false))[0];
 
-    /// <summary>
-    /// Makes a tenant read-only in all processes. Its commands fail with <see cref="ErrorCode.TenantSuspended"/>, and its timers wait.
-    /// Returns when reactions and outlets have handled all its events.
-    /// </summary>
+    /// <summary>Makes a tenant read-only in all processes.</summary>
+    /// <remarks>
+    /// Its commands fail with <see cref="ErrorCode.TenantSuspended"/>, and its timers wait. Returns when reactions and outlets have handled
+    /// all its events.
+    /// </remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="tenant">The tenant's name.</param>
     /// <param name="cancellationToken">Stops waiting. The book continues the suspension.</param>
@@ -44,11 +45,11 @@ public static class TenantAdminExtensions
     public static ValueTask ResumeTenantAsync(this BookAdmin admin, string tenant, CancellationToken cancellationToken = default) =>
         admin.CarryOutAsync(TenantOrder.Resume, Checked(tenant), null, cancellationToken);
 
-    /// <summary>
-    /// Deletes all that the book has of a tenant, and closes its name permanently. It cannot be undone. The book continues after a crash or
-    /// a change of owner. Calling it again joins a deletion in progress, and repeats a finished one.
-    /// </summary>
-    /// <remarks>Backups, exports and tables that your own code writes keep their copies; see docs/build/tenants.md.</remarks>
+    /// <summary>Deletes all of a tenant's data from the book. This cannot be undone, and the tenant's name cannot be reused.</summary>
+    /// <remarks>
+    /// The deletion continues after a crash or a change of owner. Calling it again joins a deletion in progress, and repeats a finished
+    /// one. Backups, exports and tables that your own code writes keep their copies; see docs/build/tenants.md.
+    /// </remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="tenant">The tenant's name.</param>
     /// <param name="progress">Receives the status as it changes.</param>

@@ -2,10 +2,11 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Daybook.Outboxes;
 
-/// <summary>
-/// The outbox table in an application's database. Calls may be concurrent, and see committed rows only. A call that throws may have taken
-/// effect, and is repeated. Several rows may have one key; they are copies that a retried transaction has left.
-/// </summary>
+/// <summary>The outbox table in an application's database, which queues commands to send to the book.</summary>
+/// <remarks>
+/// Calls may be concurrent, and see committed rows only. A call that throws may have taken effect, and is repeated. Several rows may have
+/// one key; they are copies that a retried transaction has left.
+/// </remarks>
 [Experimental("DAYBOOK900")]
 public interface IOutboxTable
 {
@@ -39,8 +40,11 @@ public interface IOutboxTable
 }
 
 /// <summary>A row of an outbox table.</summary>
-/// <param name="Key">32 hexadecimal digits that name the transaction and begin with its time, a hyphen, and the command's number in that
-/// transaction as 9 decimal digits, from 1. A prefix that ends with a dot may give the row a later place in key order.</param>
+/// <remarks>
+/// A key consists of 32 hexadecimal digits that name the transaction and begin with its time, a hyphen, and the command's number in that
+/// transaction as 9 decimal digits, from 1. A prefix that ends with a dot may give the row a later place in key order.
+/// </remarks>
+/// <param name="Key">The row's key, which identifies the database transaction and the command's number in it.</param>
 /// <param name="Content">The command with its metadata, as JSON.</param>
 [Experimental("DAYBOOK900")]
 public readonly record struct OutboxRow(string Key, string Content);

@@ -32,10 +32,8 @@ public static class OutboxAdminExtensions
         return true;
     }
 
-    /// <summary>
-    /// Lets this book send outbox commands that were queued for the book it replaces. A restored, promoted or repartitioned book does not
-    /// normally need this.
-    /// </summary>
+    /// <summary>Lets this book send outbox commands that were queued for an earlier book, which this one replaces.</summary>
+    /// <remarks>A restored, promoted or repartitioned book does not normally need this.</remarks>
     /// <param name="admin">The book's administration.</param>
     /// <param name="formerBook">The id that the job <c>outbox-relay</c> reports. Stop that book first.</param>
     /// <param name="cancellationToken">Stops waiting for the store.</param>

@@ -48,7 +48,10 @@ public sealed class OutboxDraft
     /// <summary>The id under which the book records the command. It differs between tenants.</summary>
     public Guid RecordedId => Entry.Id;
 
-    /// <summary>Whether the book's compatibility level allows prefixed row keys. Valid after <see cref="SealAsync"/>.</summary>
+    /// <summary>
+    /// Whether the book's compatibility level allows a prefix on outbox row keys, which sorts a row later. Valid after
+    /// <see cref="SealAsync"/>.
+    /// </summary>
     public bool AllowsKeyPrefix { get; private set; }
 
     /// <summary>It changes when the host starts or stops.</summary>

@@ -13,7 +13,7 @@ public sealed class OutboxTables
 
     internal Dictionary<string, Func<IOutboxTable>> All { get; } = [];
 
-    /// <summary>Adds a table under a name that is the same in all processes.</summary>
+    /// <summary>Registers an outbox table with a book. Use the same name in all processes.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is taken.</exception>
     public static void Register(DaybookBuilder builder, string name, IOutboxTable table)
     {

@@ -7,8 +7,10 @@ namespace Daybook;
 /// <summary>Replaces fields of stored events. It works in every process of a book, and in a tenant's scope.</summary>
 public static class RedactionExtensions
 {
-    /// <summary>Checks a redaction, and reports what it would change and what would keep an old value. It reads the whole book, and
-    /// changes nothing.</summary>
+    /// <summary>
+    /// Performs a dry run of a redaction: reports what it would change, and where old values would remain. It reads the whole book, and
+    /// changes nothing.
+    /// </summary>
     /// <inheritdoc cref="RedactAsync" path="/param"/>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an event or field does not exist, the events could not
     /// be read or folded afterwards, or a unique value would change. <see cref="ErrorCode.Truncated"/>: an event was deleted.</exception>
@@ -17,10 +19,12 @@ public static class RedactionExtensions
         InScopeAsync(admin, request, (client, stored) => client.PreviewAsync(stored, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Replaces fields of stored events, and waits until the old values have left the book's stores. It cannot be undone. Versions and
-    /// positions stay, states are folded again, and an <see cref="EventRedacted"/> is recorded. Earlier backups and the application's read
-    /// models keep the old values; see docs/operate/redaction.md.
+    /// Overwrites fields of stored events, and waits until the old values are gone from the book's stores. It cannot be undone.
     /// </summary>
+    /// <remarks>
+    /// Versions and positions stay, states are folded again, and an <see cref="EventRedacted"/> is recorded. Earlier backups and the
+    /// application's read models keep the old values; see docs/operate/redaction.md.
+    /// </remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="request">The events and their fields.</param>
     /// <param name="cancellationToken">Stops waiting. A redaction that has started continues, even after a crash. Call this method again

@@ -12,8 +12,8 @@ public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IRea
     /// <summary>Descriptions of the other data that is redacted: results, rejections, dead letters, and other streams' timers.</summary>
     public IReadOnlyList<string> OtherChanges { get; init; } = [];
 
-    /// <summary>The places that match an old value but may not be copies of it, such as a longer address. They change only with
-    /// <see cref="RedactionRequest.IncludeDoubtful"/>, and this list is then empty.</summary>
+    /// <summary>The uncertain matches: places that contain a value being redacted but may be unrelated, such as a longer address.</summary>
+    /// <remarks>They change only with <see cref="RedactionRequest.IncludeDoubtful"/>, and this list is then empty.</remarks>
     public IReadOnlyList<string> Doubtful { get; init; } = [];
 
     /// <summary>Whether the current state of any aggregate changes.</summary>
@@ -28,8 +28,8 @@ public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IRea
 
 /// <summary>What a redaction changes in one stream.</summary>
 /// <param name="Stream">The stream.</param>
-/// <param name="Versions">The events that change. It is empty if they have expired in this stream.</param>
-/// <param name="Fields">The values that are replaced in them, as JSON Pointers.</param>
+/// <param name="Versions">The versions of the events that the redaction changes. Empty if those events have expired in this stream.</param>
+/// <param name="Fields">The event fields that the redaction replaces, as JSON Pointers.</param>
 /// <param name="ChangedMembers">The members of the aggregate's current state that get another value.</param>
 public sealed record RedactedStream(
     StreamId Stream, IReadOnlyList<long> Versions, IReadOnlyList<string> Fields, IReadOnlyList<string> ChangedMembers)

@@ -4,7 +4,7 @@ namespace Daybook;
 /// <param name="Stream">The stream of the events. For a tagged event, any of its streams will do.</param>
 /// <param name="Versions">The versions of the events in that stream.</param>
 /// <param name="Fields">The fields. Each must occur in at least one of the events.</param>
-/// <param name="Reason">Why they are replaced. It is recorded, so it must not quote them.</param>
+/// <param name="Reason">The reason for the redaction. It is recorded, so it must not contain the values being removed.</param>
 public sealed record RedactionRequest(StreamId Stream, IReadOnlyList<long> Versions, IReadOnlyList<RedactedField> Fields, string Reason)
 {
     /// <summary>The user to record as responsible for the redaction. Optional.</summary>

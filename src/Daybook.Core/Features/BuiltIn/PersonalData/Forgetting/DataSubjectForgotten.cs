@@ -8,7 +8,7 @@ namespace Daybook;
 /// from the read model.
 /// </summary>
 /// <param name="Subject">The name of the subject, such as <c>customer/17</c>.</param>
-/// <param name="At">When its key was erased.</param>
+/// <param name="At">When the data subject's encryption key was erased.</param>
 [EventType(Type, ChangesState = false)]
 public sealed record DataSubjectForgotten(string Subject, DateTimeOffset At) : IAboutName
 {

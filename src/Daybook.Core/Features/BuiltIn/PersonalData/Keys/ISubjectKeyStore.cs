@@ -28,9 +28,11 @@ public interface ISubjectKeyStore
     /// <returns>The subject's entry. If it was already forgotten, the entry keeps the original time.</returns>
     ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes the keys of subjects together with their names, when their tenant is deleted. It is durable when this returns.
-    /// A forgotten subject keeps its place in <see cref="ForgottenAsync"/>, as <c>daybook.keys/removed-</c> and its number. The
-    /// default erases the keys one by one, and so keeps the names.</summary>
+    /// <summary>Durably deletes the encryption keys and names of data subjects. Called when their tenant is deleted.</summary>
+    /// <remarks>
+    /// A forgotten subject keeps its place in <see cref="ForgottenAsync"/>, as <c>daybook.keys/removed-</c> and its number. The default
+    /// erases the keys one by one, and so keeps the names.
+    /// </remarks>
     /// <param name="subjects">The subjects. Those that the store does not have are ignored.</param>
     /// <param name="at">When the tenant was deleted.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -51,14 +53,17 @@ public interface ISubjectKeyStore
     /// <param name="cancellationToken">Stops reading.</param>
     ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default);
 
-    /// <summary>Counts the subjects that <see cref="ForgottenAsync"/> lists. Each process asks a shared store when it starts, so implement
-    /// this if there can be many: the default lists them.</summary>
+    /// <summary>Counts the forgotten data subjects, which <see cref="ForgottenAsync"/> lists.</summary>
+    /// <remarks>
+    /// Each process calls this on a shared store at startup. The default implementation lists all of them, so override it if there can be
+    /// many.
+    /// </remarks>
     /// <param name="cancellationToken">Stops reading.</param>
     async ValueTask<int> CountForgottenAsync(CancellationToken cancellationToken = default) =>
         (await ForgottenAsync(0, cancellationToken).ConfigureAwait(false)).Count;
 }
 
-/// <summary>The key of a data subject.</summary>
+/// <summary>The key that encrypts one person's (data subject's) personal data.</summary>
 /// <param name="Subject">The name of the subject, such as <c>customer/17</c>.</param>
 /// <param name="Key">Up to 100 opaque bytes; empty after the key is erased.</param>
 /// <param name="ForgottenAt">When the key was erased; null if it still exists.</param>

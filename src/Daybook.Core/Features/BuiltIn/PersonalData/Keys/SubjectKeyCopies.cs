@@ -5,11 +5,12 @@ namespace Daybook.Subjects;
 /// <summary>Copies the keys of data subjects from one store to another, to back them up or to move a book.</summary>
 public static class SubjectKeyCopies
 {
-    /// <summary>
-    /// Copies all keys as they are stored, so encrypted keys stay encrypted. A subject that is forgotten in either store is forgotten in
-    /// the target. Both stores may be in use; keys that are created during the call may be left for the next call.
-    /// The target keeps its keys of a deleted tenant, which may have moved to the book of that store.
-    /// </summary>
+    /// <summary>Copies all data subjects' keys to another key store. Encrypted keys stay encrypted.</summary>
+    /// <remarks>
+    /// Keys are copied as they are stored. A subject that is forgotten in either store is forgotten in the target. Both stores may be in
+    /// use; keys that are created during the call may be left for the next call. The target keeps its keys of a deleted tenant, which may
+    /// have moved to the book of that store.
+    /// </remarks>
     /// <param name="from">The source.</param>
     /// <param name="to">The target.</param>
     /// <param name="cancellationToken">Cancels the copy. Call the method again to complete it.</param>

@@ -1,12 +1,14 @@
 namespace Daybook;
 
 /// <summary>The result of enforcing <see cref="UniqueAttribute"/> on the values of existing aggregates.</summary>
-/// <param name="Claimed">How many values were not protected before and are now.</param>
-/// <param name="Conflicts">The values that could not be protected, ordered by aggregate.</param>
+/// <param name="Claimed">The number of existing values for which uniqueness is newly enforced.</param>
+/// <param name="Conflicts">The values for which uniqueness could not be enforced, ordered by aggregate.</param>
 public sealed record UniqueBackfill(int Claimed, IReadOnlyList<UniqueConflict> Conflicts);
 
-/// <summary>An aggregate whose <see cref="UniqueAttribute"/> value could not be protected. Send it a command that changes the
-/// value.</summary>
+/// <summary>
+/// An aggregate whose <see cref="UniqueAttribute"/> value is a duplicate, invalid or unreadable. To fix it, send a command that changes the
+/// value.
+/// </summary>
 /// <param name="Kind">What is wrong.</param>
 /// <param name="Aggregate">The aggregate.</param>
 /// <param name="Property">The name of the property.</param>
@@ -17,7 +19,7 @@ public sealed record UniqueConflict(UniqueConflictKind Kind, StreamId Aggregate,
     public StreamId? Other { get; init; }
 }
 
-/// <summary>Why a <see cref="UniqueAttribute"/> value could not be protected.</summary>
+/// <summary>Why <see cref="UniqueAttribute"/> could not be enforced on an existing value.</summary>
 public enum UniqueConflictKind
 {
     /// <summary>Another aggregate has the same value.</summary>

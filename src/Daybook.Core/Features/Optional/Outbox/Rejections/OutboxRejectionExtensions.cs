@@ -6,8 +6,8 @@ namespace Daybook;
 /// </summary>
 public static class OutboxRejectionExtensions
 {
-    /// <summary>Declares rejections as expected. The book records them, and <see cref="QueuedCommand.OutcomeAsync"/> returns them, but
-    /// they leave no dead letter.</summary>
+    /// <summary>Declares that some rejections of outbox commands are expected, so that they do not become dead letters.</summary>
+    /// <remarks>The book still records them, and <see cref="QueuedCommand.OutcomeAsync"/> returns them.</remarks>
     /// <typeparam name="TCommand">The command, or a base type or interface of several.</typeparam>
     /// <param name="builder">The book.</param>
     /// <param name="reasons">The expected reasons, with <c>conflict</c> for a version conflict. Pass none to expect all.</param>
@@ -21,8 +21,11 @@ public static class OutboxRejectionExtensions
         return builder;
     }
 
-    /// <summary>Handles rejections in code, for example to undo a row. The handler runs at least once, in the command's tenant scope and
-    /// before later commands for its aggregates. After a transient exception it is called again; any other leaves a dead letter.</summary>
+    /// <summary>Registers a callback for rejected outbox commands, for example to undo the related database change.</summary>
+    /// <remarks>
+    /// The handler runs at least once, in the command's tenant scope and before later commands for its aggregates. After a transient
+    /// exception it is called again; any other leaves a dead letter.
+    /// </remarks>
     /// <typeparam name="TCommand">The command, or a base type or interface of several.</typeparam>
     /// <param name="builder">The book.</param>
     /// <param name="handler">Returns true if it has handled the rejection, or false to leave it to the next handler or a dead letter.
