@@ -3,11 +3,11 @@ using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>
-/// An HTTP result for an aggregate. It returns 200 with the state and an <c>ETag</c> (the version and a hash of the body), 304 if
-/// <c>If-None-Match</c> matches, 412 if <c>If-Match</c> does not match, or 404 if the aggregate does not exist. Errors include the key only
-/// if it came from the route or query string.
-/// </summary>
+/// <summary>An HTTP result that returns an aggregate's state, or 404 if the aggregate does not exist.</summary>
+/// <remarks>
+/// A 200 response has an <c>ETag</c>, made of the version and a hash of the body. The status is 304 if <c>If-None-Match</c> matches, and
+/// 412 if <c>If-Match</c> does not match. Errors include the key only if it came from the route or query string.
+/// </remarks>
 /// <param name="aggregate">What <see cref="IDaybook.ReadAsync"/> returned.</param>
 /// <param name="view">Maps the state to the response body; null to return the state itself.</param>
 /// <param name="json">The serializer options; null for the application's JSON options.</param>

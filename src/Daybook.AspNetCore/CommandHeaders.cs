@@ -15,13 +15,14 @@ public static class CommandHeaders
     /// <summary>The header for <see cref="CommandOptions.CausationId"/>.</summary>
     public const string CausationId = "X-Causation-Id";
 
-    /// <summary>
-    /// Gets the command id from the <c>Idempotency-Key</c> header. A GUID is used unchanged. Any other text, of up to 200 characters, is
-    /// scoped to the authenticated user and the tenant. The tenant comes from <see cref="DaybookHttpOptions.TenantOf"/> in a gateway, and
-    /// from the <see cref="DaybookHttpOptions.TenantHeader"/> header elsewhere.
-    /// </summary>
-    /// <remarks>Call it in the method that sends the command. Then a retry is also recognized if a release up to 0.1.0 recorded the
-    /// command, under an id that ignored the tenant. If the command contains its id, use <see cref="IdOfAsync"/>.</remarks>
+    /// <summary>Gets the command id from the <c>Idempotency-Key</c> header.</summary>
+    /// <remarks>
+    /// <para>A GUID is used unchanged. Any other text, of up to 200 characters, is scoped to the authenticated user and the tenant. The
+    /// tenant comes from <see cref="DaybookHttpOptions.TenantOf"/> in a gateway, and from the <see cref="DaybookHttpOptions.TenantHeader"/>
+    /// header elsewhere.</para>
+    /// <para>Call it in the method that sends the command. Then a retry is also recognized if a release up to 0.1.0 recorded the command,
+    /// under an id that ignored the tenant. If the command contains its id, use <see cref="IdOfAsync"/>.</para>
+    /// </remarks>
     /// <exception cref="HttpProblemException">400: the header is missing, empty or too long, or there are several.</exception>
     public static CommandId IdOf(HttpRequest request)
     {
@@ -29,7 +30,10 @@ public static class CommandHeaders
         return RequestKey.Of(request, ServedBook.KeyScopeOf(request.HttpContext)).Announce();
     }
 
-    /// <summary>Like <see cref="IdOf"/>, for a command that contains its id, or whose tenant the endpoint determines itself.</summary>
+    /// <summary>
+    /// Gets the command id from the <c>Idempotency-Key</c> header. Use this instead of <see cref="IdOf"/> if the id is a property of the
+    /// command, or if your endpoint chooses the tenant.
+    /// </summary>
     /// <param name="request">The request.</param>
     /// <param name="options">The options that the command will be sent with. The key belongs to their tenant, if they have one.</param>
     /// <param name="commandOf">Makes the command for an id, to find out whether an earlier release has recorded it.</param>
@@ -46,9 +50,12 @@ public static class CommandHeaders
 
     /// <summary>
     /// Creates command options from the optional headers <c>If-Match</c>, <c>If-None-Match</c> (RFC 9110), <see cref="CorrelationId"/> and
-    /// <see cref="CausationId"/>. The options include the authenticated user if the gateway sets
-    /// <see cref="DaybookHttpOptions.RecordUser"/>, and the projections from <see cref="ProjectionConventions.WaitForProjections"/>.
+    /// <see cref="CausationId"/>.
     /// </summary>
+    /// <remarks>
+    /// The options include the authenticated user if the gateway sets <see cref="DaybookHttpOptions.RecordUser"/>, and the projections from
+    /// <see cref="ProjectionConventions.WaitForProjections"/>.
+    /// </remarks>
     /// <exception cref="HttpProblemException">400: a precondition is neither <c>*</c> nor a list of entity tags.</exception>
     public static CommandOptions OptionsOf(HttpRequest request)
     {

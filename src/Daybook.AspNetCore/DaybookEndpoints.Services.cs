@@ -8,11 +8,15 @@ namespace Daybook.AspNetCore;
 public static partial class DaybookEndpoints
 {
     /// <summary>
-    /// Maps an endpoint that looks up data, such as a price, to create its command. A retry with the same key, body, address and user gets
-    /// the first outcome, even if that data has changed. Otherwise it behaves like the overload without a service.
+    /// Maps an HTTP endpoint that creates a command from the request body and sends it. The endpoint can call a service first, for example
+    /// to look up a price.
     /// </summary>
-    /// <remarks>The application's gateways stop serving <typeparamref name="TCommand"/> at <c>commands/{name}</c>, where a client could
-    /// send any price, unless it is listed with <see cref="DaybookHttpOptions.Expose"/>.</remarks>
+    /// <remarks>
+    /// <para>A retry with the same idempotency key, body, URL and user gets the first outcome, even if the service's data has changed.
+    /// Otherwise it behaves like the overload without a service.</para>
+    /// <para>The application's gateways stop serving <typeparamref name="TCommand"/> at <c>commands/{name}</c>, where a client could send
+    /// any price, unless it is listed with <see cref="DaybookHttpOptions.Expose"/>.</para>
+    /// </remarks>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The route, such as <c>/rooms/{room}/holds</c>.</param>
     /// <param name="commandOf">Creates the command, with a service from the request's scope; take <see cref="IServiceProvider"/> for
@@ -44,8 +48,11 @@ public static partial class DaybookEndpoints
         }.Map(group, pattern).DescribesRoute();
     }
 
-    /// <summary>Maps an endpoint that looks up data to create its command. It ignores any body, and otherwise behaves like the overload
-    /// that takes a body and a service.</summary>
+    /// <summary>
+    /// Maps an HTTP endpoint without a request body that creates a command and sends it. The endpoint can call a service first, for example
+    /// to look up a price.
+    /// </summary>
+    /// <remarks>It ignores any body, and otherwise behaves like the overload that takes a body and a service.</remarks>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The route, such as <c>/holds/{hold}/pay</c>.</param>
     /// <param name="commandOf">Creates the command. It may be called more than once.</param>

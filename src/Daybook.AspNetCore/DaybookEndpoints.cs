@@ -6,18 +6,18 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Serves a book over HTTP.</summary>
+/// <summary>Extension methods that map HTTP endpoints for sending commands and for reading aggregates and events.</summary>
 public static partial class DaybookEndpoints
 {
     /// <summary>
-    /// Maps <c>POST {prefix}/commands/{name}</c>, which sends a command by the name of its type, and
-    /// <c>GET {prefix}/aggregates/{category}/{key}</c>, which reads the state of an aggregate. Works in every host that has an
-    /// <see cref="IDaybook"/>, wherever its partitions are owned.
+    /// Maps <c>POST {prefix}/commands/{name}</c>, which sends a command by the name of its type, and <c>GET
+    /// {prefix}/aggregates/{category}/{key}</c>, which reads the state of an aggregate.
     /// </summary>
     /// <remarks>
-    /// Choose what is exposed with <see cref="DaybookHttpOptions.Expose"/>, and restrict access with <c>RequireAuthorization</c>. Without
-    /// either, anyone who can reach the server can send every command, and a warning is logged outside Development. Bodies use the
-    /// application's JSON options (<c>ConfigureHttpJsonOptions</c>).
+    /// <para>It works in every host that has an <see cref="IDaybook"/>, even if other processes own the partitions.</para>
+    /// <para>Choose what is exposed with <see cref="DaybookHttpOptions.Expose"/>, and restrict access with <c>RequireAuthorization</c>.
+    /// Without either, anyone who can reach the server can send every command, and a warning is logged outside Development. Bodies use the
+    /// application's JSON options (<c>ConfigureHttpJsonOptions</c>).</para>
     /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="prefix">The path before all endpoints. Default <c>/daybook</c>.</param>
@@ -93,12 +93,13 @@ public static partial class DaybookEndpoints
         }.Map(group, pattern);
     }
 
-    /// <summary>
-    /// Maps an endpoint that creates its command from the body, the user and the route values. It takes the gateway's headers and gives
-    /// its responses, except that a conflict does not name its stream.
-    /// </summary>
-    /// <remarks>The application's gateways stop serving <typeparamref name="TCommand"/> at <c>commands/{name}</c>, where a client could
-    /// name any user in the body, unless it is listed with <see cref="DaybookHttpOptions.Expose"/>.</remarks>
+    /// <summary>Maps an HTTP endpoint that creates a command from the request body, the user and the route values, and sends it.</summary>
+    /// <remarks>
+    /// <para>It has the same headers and responses as the <c>MapDaybook</c> endpoints, except that a conflict response omits the stream's
+    /// name.</para>
+    /// <para>The application's gateways stop serving <typeparamref name="TCommand"/> at <c>commands/{name}</c>, where a client could name
+    /// any user in the body, unless it is listed with <see cref="DaybookHttpOptions.Expose"/>.</para>
+    /// </remarks>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned; or another one, in an application that handles exceptions
     /// itself (<see cref="ProblemResult"/>).</param>
     /// <param name="pattern">The route, such as <c>/accounts/{account}/payments</c>.</param>
@@ -121,8 +122,8 @@ public static partial class DaybookEndpoints
         }.Map(group, pattern).DescribesRoute();
     }
 
-    /// <summary>Maps an endpoint that creates its command from the user and the route values alone. It ignores any body, and otherwise
-    /// behaves like the overload that also takes a body.</summary>
+    /// <summary>Maps an HTTP endpoint that creates a command from the user and the route values, and sends it.</summary>
+    /// <remarks>It ignores any body, and otherwise behaves like the overload that also takes a body.</remarks>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The route, such as <c>/orders/{order}/cancel</c>.</param>
     /// <param name="commandOf">Creates the command. It may be called more than once, and may generate new ids each time.</param>
@@ -136,12 +137,15 @@ public static partial class DaybookEndpoints
     }
 
     /// <summary>
-    /// Maps an endpoint that reads several aggregates at one moment: <c>GET {prefix}/aggregates?id=account/alice&amp;id=account/bob</c>.
-    /// It serves the aggregates that the gateway exposes, and requires the policies of all that a request names. With
-    /// <c>asOf=2026-03-31</c> it returns them as they were at that time.
+    /// Maps an endpoint that returns a consistent snapshot of several aggregates: <c>GET
+    /// {prefix}/aggregates?id=account/alice&amp;id=account/bob</c>.
     /// </summary>
-    /// <remarks>It has no route value <c>key</c>. If the application limits access by that value or by the path, apply the same limit to
-    /// the query parameter <c>id</c>.</remarks>
+    /// <remarks>
+    /// <para>Only exposed aggregates are served, and the caller must satisfy the authorization policy of each requested one. With
+    /// <c>asOf=2026-03-31</c> it returns them as they were at that time.</para>
+    /// <para>It has no route value <c>key</c>. If the application limits access by that value or by the path, apply the same limit to the
+    /// query parameter <c>id</c>.</para>
+    /// </remarks>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The address.</param>
     /// <returns>The endpoint, for conventions such as <c>RequireAuthorization</c>.</returns>

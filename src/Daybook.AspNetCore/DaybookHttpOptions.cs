@@ -19,8 +19,9 @@ public sealed class DaybookHttpOptions
     /// <summary>The header from which <see cref="TenantOf"/> takes the tenant by default.</summary>
     public const string TenantHeader = "X-Tenant-Id";
 
-    /// <summary>The key of the book that is served, in a host that has several. Default null:
-    /// the book that was added without a key.</summary>
+    /// <summary>
+    /// The service key of the book to serve, if the host has several books. Default null: the book that was added without a key.
+    /// </summary>
     public string? Book { get; set; }
 
     /// <summary>
@@ -49,8 +50,9 @@ public sealed class DaybookHttpOptions
     public bool DescribeAsOf { get; set; }
 
     /// <summary>
-    /// Serves each request in its tenant's scope (<see cref="TenantExtensions.ForTenant"/>): commands, aggregates, events, idempotency
-    /// keys and entity tags, and the book's services wherever the request uses them. A request without a valid tenant gets 403.
+    /// Isolates tenants, so that each request sees only its own tenant's data (<see cref="TenantExtensions.ForTenant"/>). This covers
+    /// commands, aggregates, events, idempotency keys, ETags and any Daybook service that the request uses. A request without a valid
+    /// tenant gets 403.
     /// </summary>
     /// <param name="tenantOf">Finds the tenant, and becomes <see cref="TenantOf"/>. Take it from the authenticated user.</param>
     public DaybookHttpOptions SeparateTenants(Func<HttpContext, string?> tenantOf)
@@ -87,8 +89,8 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Responds with 201 when a command of this type is accepted, with the URL of its first aggregate as <c>Location</c>. Use it for
-    /// commands that always create that aggregate.
+    /// Responds with 201 Created when a command of this type is accepted. The <c>Location</c> header is the URL of the command's first
+    /// aggregate. Use it for commands that always create that aggregate.
     /// </summary>
     public DaybookHttpOptions Creates<TCommand>()
     {
@@ -97,8 +99,8 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Requires an authorization policy for a command type or an aggregate's state type, in addition to the group's policies. For a command
-    /// that the gateway does not serve, it applies to the group's <c>MapCommand</c> routes.
+    /// Requires an authorization policy to send a command type or read an aggregate type, in addition to the route group's policies. If the
+    /// command is not exposed, the policy applies to its <c>MapCommand</c> routes in the group.
     /// </summary>
     /// <param name="policy">The name of the policy.</param>
     public DaybookHttpOptions Authorize<T>(string policy)
@@ -109,8 +111,8 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Exposes the commands of all loaded plugins. After any <c>Expose</c> call, only exposed types are served. Without one, plugin
-    /// commands are served like any others.
+    /// Makes the commands of all loaded plugins available over HTTP. They are available by default, but after any <c>Expose</c> call,
+    /// including this one, only exposed types are served.
     /// </summary>
     /// <param name="policy">An additional authorization policy for these commands, or null.</param>
     public DaybookHttpOptions ExposePlugins(string? policy = null)

@@ -5,8 +5,8 @@ namespace Daybook.AspNetCore;
 
 /// <summary>The payload of a server-sent event.</summary>
 /// <param name="Stream">The event's stream.</param>
-/// <param name="Version">The event's version in that stream.</param>
-/// <param name="Time">When its command was handled.</param>
+/// <param name="Version">The event's sequence number within its stream.</param>
+/// <param name="Time">When the command that produced the event was handled.</param>
 /// <param name="Data">The stored body, or a Base64 string if the body is not JSON.</param>
 public sealed record StreamedEvent(string Stream, long Version, DateTimeOffset Time, JsonElement Data);
 

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>The user and the route values of a request, for the function that creates its command. Nothing here is read from the body or
-/// the query string.</summary>
+/// <summary>Gives a <c>MapCommand</c> callback the user and the route values of the HTTP request.</summary>
+/// <remarks>Nothing here is read from the body or the query string.</remarks>
 public sealed class HttpCommandContext
 {
     private WatchedHeaders? _watch;

@@ -7,16 +7,21 @@ using Microsoft.AspNetCore.Http.HttpResults;
 namespace Daybook.AspNetCore;
 
 /// <summary>The HTTP response body for an accepted command.</summary>
-/// <param name="CommandId">Its id.</param>
-/// <param name="Outcome"><c>accepted</c>.</param>
-/// <param name="Version">The version of the first aggregate that it names; use it as <c>If-Match</c>.</param>
-/// <param name="Position">Its position in the book.</param>
+/// <param name="CommandId">The command's id.</param>
+/// <param name="Outcome">The command's outcome, which is always <c>accepted</c>.</param>
+/// <param name="Version">
+/// The version of the command's first aggregate. Send it in the next request's <c>If-Match</c> header to detect concurrent changes.
+/// </param>
+/// <param name="Position">The position in the event log at which the command was recorded.</param>
 /// <param name="Result">The handler's result (<see cref="Decision{TResult}"/>); omitted if there is none.</param>
 public sealed record AcceptedCommand(
     Guid CommandId, string Outcome, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] long Version, string Position,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Result = null)
 {
-    /// <summary>The projections that the response waited for, but that may not have applied the command yet; omitted if none.</summary>
+    /// <summary>
+    /// The names of the projections that may not show this command's changes yet, although the response waited for them. Omitted if there
+    /// are none.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Behind { get; init; }
 
@@ -39,16 +44,22 @@ public sealed record AcceptedCommand(
     private bool PrintMembers(StringBuilder builder) => Print(builder);
 }
 
-/// <summary>Describes an <see cref="AcceptedCommand"/> with the type of its result, in OpenAPI documents and for clients.</summary>
-/// <param name="CommandId">Its id.</param>
-/// <param name="Outcome"><c>accepted</c>.</param>
-/// <param name="Version">The version of the first aggregate that it names; use it as <c>If-Match</c>.</param>
-/// <param name="Position">Its position in the book.</param>
+/// <summary>The HTTP response body for an accepted command whose handler returns a result.</summary>
+/// <remarks>It is an <see cref="AcceptedCommand"/> with a typed result, for OpenAPI documents and clients.</remarks>
+/// <param name="CommandId">The command's id.</param>
+/// <param name="Outcome">The command's outcome, which is always <c>accepted</c>.</param>
+/// <param name="Version">
+/// The version of the command's first aggregate. Send it in the next request's <c>If-Match</c> header to detect concurrent changes.
+/// </param>
+/// <param name="Position">The position in the event log at which the command was recorded.</param>
 public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, long Version, string Position)
     where TResult : notnull
 {
-    /// <summary>What the handler returned. It is missing only if the command was recorded before its handler had a result, or in a
-    /// retry that cannot be shown to come from the same user.</summary>
+    /// <summary>The value that the command's handler returned.</summary>
+    /// <remarks>
+    /// It is missing in two cases: the command was recorded before its handler was changed to return a result, or the request is a retry
+    /// and Daybook cannot verify that the same user sent it.
+    /// </remarks>
     public TResult Result { get; init; } = default!;
 
     /// <inheritdoc cref="AcceptedCommand.Behind"/>
@@ -74,8 +85,13 @@ public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, lo
 /// <param name="created">The path of the resource that the command created; null when it created none.</param>
 public sealed class OutcomeResult(Outcome outcome, string? created = null) : IResult
 {
-    /// <summary>Whether a conflict names its aggregate, in <c>stream</c> and in <c>detail</c>. Default true. Turn it off if the key holds
-    /// something that the client must not see. Daybook's own rejections leave out keys and unique values either way.</summary>
+    /// <summary>
+    /// Whether a conflict response includes the aggregate's stream name. Default true. Set it to false if clients must not see the
+    /// aggregate's key.
+    /// </summary>
+    /// <remarks>
+    /// The name appears in <c>stream</c> and <c>detail</c>. Daybook's own rejections leave out keys and unique values either way.
+    /// </remarks>
     public bool ShowsStream { get; init; } = true;
 
     /// <summary>Whether the client sent the whole command, so that a rejection may quote its keys.</summary>

@@ -7,9 +7,10 @@ namespace Daybook.AspNetCore;
 public static class RequestIdentityExtensions
 {
     /// <summary>
-    /// Treats requests with the same idempotency key, user and <paramref name="identify"/> result as retries. A retry gets the first
-    /// outcome, even if the route's data lookup now fails or returns something else.
+    /// Chooses the parts of a request that identify a retry. A request with the same idempotency key, user and <paramref name="identify"/>
+    /// result as an earlier one gets the earlier outcome.
     /// </summary>
+    /// <remarks>This holds even if the route's data lookup now fails or returns something else.</remarks>
     /// <param name="route">A <c>MapCommand</c> route with this type of body.</param>
     /// <param name="identify">Returns the parts of the request that are not personal. The book keeps a hash of them for ever.</param>
     public static RouteHandlerBuilder RecognizeRetriesBy<TBody>(
@@ -30,7 +31,8 @@ public static class RequestIdentityExtensions
     }
 
     /// <summary>
-    /// Treats requests with the same idempotency key, user and <paramref name="identify"/> result as retries, on a route without a body.
+    /// Chooses the parts of a request that identify a retry, on a route without a body. A request with the same idempotency key, user and
+    /// <paramref name="identify"/> result as an earlier one gets the earlier outcome.
     /// </summary>
     /// <param name="route">A <c>MapCommand</c> route.</param>
     /// <param name="identify">Returns the parts of the request that are not personal. The book keeps a hash of them for ever.</param>

@@ -8,10 +8,11 @@ public static class RouteKey
 {
     private const string Slash = "%2F";
 
-    /// <summary>
-    /// The key at the end of the path. ASP.NET decodes everything except <c>%2F</c>, so its route value is the same for a key with an
-    /// escaped slash and for one that contains these three characters. This method decodes both correctly.
-    /// </summary>
+    /// <summary>Returns the URL-decoded aggregate key from the end of the request's path.</summary>
+    /// <remarks>
+    /// ASP.NET Core does not decode <c>%2F</c> in route values, so the paths <c>a%2Fb</c> and <c>a%252Fb</c> give the same value. This
+    /// method returns <c>a/b</c> for the first and <c>a%2Fb</c> for the second.
+    /// </remarks>
     /// <param name="request">The request.</param>
     /// <param name="parameter">The last parameter of the route, such as <c>key</c> in <c>/orders/{**key}</c>.</param>
     /// <returns>The key; empty if the path has none.</returns>
@@ -26,9 +27,10 @@ public static class RouteKey
         return WithSlashes(sent) == WithSlashes(routed) ? sent : WithSlashes(routed); // they differ if the path was rewritten
     }
 
-    /// <summary>
-    /// Escapes a key for use at the end of a URL path. Its slashes are escaped only where clients or proxies would change the path.
-    /// </summary>
+    /// <summary>Escapes an aggregate key for use at the end of a URL path.</summary>
+    /// <remarks>
+    /// Slashes are escaped only if clients or proxies would otherwise normalize the path, as in <c>a//b</c> or <c>a/../b</c>.
+    /// </remarks>
     /// <param name="key">The key. <c>.</c> and <c>..</c> cannot be in a path.</param>
     public static string Escape(string key)
     {

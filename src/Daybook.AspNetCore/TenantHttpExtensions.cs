@@ -5,7 +5,7 @@ namespace Daybook.AspNetCore;
 /// <summary>Extension methods for accessing the current tenant's data in custom endpoints.</summary>
 public static class TenantHttpExtensions
 {
-    /// <summary>Returns the book as the request's tenant sees it.</summary>
+    /// <summary>Returns a view of the book that is limited to the data of the request's tenant.</summary>
     /// <param name="context">A request to an endpoint of a group that separates tenants
     /// (<see cref="DaybookHttpOptions.SeparateTenants"/>).</param>
     /// <exception cref="HttpProblemException">403: the request has no valid tenant.</exception>

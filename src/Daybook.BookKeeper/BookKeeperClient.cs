@@ -42,10 +42,10 @@ public sealed class BookKeeperClient : IAsyncDisposable
         Copies = new CopyAuditor(services);
     }
 
-    /// <summary>The largest entry that can be appended, in bytes; follows from <see cref="BookKeeperOptions.MaxFrameBytes"/>.</summary>
+    /// <summary>The maximum size of a ledger entry, in bytes, derived from <see cref="BookKeeperOptions.MaxFrameBytes"/>.</summary>
     public int MaxEntryBytes => Wire.Frames.MaxPayload(_services.Options.MaxFrameBytes);
 
-    /// <summary>The bookies that are registered now, in ordinal order of their names.</summary>
+    /// <summary>The bookies (BookKeeper storage servers) that are currently registered, in ordinal order of their names.</summary>
     public IReadOnlyList<BookieInfo> Bookies => _directory.List();
 
     internal ClientConditions Conditions => _services.Conditions;
@@ -126,7 +126,8 @@ public sealed class BookKeeperClient : IAsyncDisposable
         OpenServices.Metadata.PassAsync(ledger, cancellationToken);
 
     /// <summary>
-    /// Opens a ledger for reading, without fencing its writer. Use <see cref="BookKeeperReader.WaitAsync"/> to tail an open ledger.
+    /// Opens a ledger for reading, while its writer can keep appending. Use <see cref="BookKeeperReader.WaitAsync"/> to wait for new
+    /// entries.
     /// </summary>
     /// <param name="ledger">The ledger's id.</param>
     /// <param name="password">The ledger's password, which is checked against its metadata. Null uses the password in the metadata.</param>
@@ -143,10 +144,13 @@ public sealed class BookKeeperClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// Recovers a ledger and opens it for reading: fences it on its bookies, replicates the entries that may have been acknowledged, and
-    /// closes it. No further append of the old writer is acknowledged (invariant F1), and the last entry never changes (L1, L10). A ledger
-    /// that is already closed is only opened.
+    /// Closes a ledger whose writer may have crashed, keeping every acknowledged entry, and opens it for reading. The old writer can no
+    /// longer append.
     /// </summary>
+    /// <remarks>
+    /// Recovery fences the ledger on its bookies, and replicates the entries that may have been acknowledged. No further append of the old
+    /// writer is acknowledged (invariant F1), and the last entry never changes (L1, L10). A ledger that is already closed is only opened.
+    /// </remarks>
     /// <param name="ledger">The ledger's id.</param>
     /// <param name="password">As for <see cref="OpenAsync"/>.</param>
     /// <param name="cancellationToken">Stops waiting. The ledger may stay in recovery until another call completes it.</param>
@@ -164,9 +168,8 @@ public sealed class BookKeeperClient : IAsyncDisposable
         return await OpenAsync(ledger, password, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Deletes a ledger, if it exists. Bookies reclaim its space later. A writer that still has it open fails (invariant L22).
-    /// </summary>
+    /// <summary>Deletes a ledger, if it exists.</summary>
+    /// <remarks>Bookies reclaim its space later. A writer that still has it open fails (invariant L22).</remarks>
     public async Task DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
         await OpenServices.Metadata.DeleteAsync(ledger, cancellationToken).ConfigureAwait(false);
 
@@ -191,9 +194,9 @@ public sealed class BookKeeperClient : IAsyncDisposable
     }
 
     /// <summary>
-    /// Re-replicates the entries of a permanently lost bookie to other bookies, one ledger at a time, and replaces it in each ledger's
-    /// metadata.
+    /// Restores the copies that a permanently lost bookie (storage server) held, by copying those entries to other bookies.
     /// </summary>
+    /// <remarks>It works on one ledger at a time, and replaces the lost bookie in each ledger's metadata.</remarks>
     /// <param name="lost">The lost bookie. It must not rejoin the cluster with these ledgers.</param>
     /// <param name="options">How to treat open ledgers, or null for the defaults.</param>
     /// <param name="cancellationToken">Stops after the current fragment. Completed work is kept.</param>
@@ -205,10 +208,11 @@ public sealed class BookKeeperClient : IAsyncDisposable
         return await replicator.ReplicateAsync(lost, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Restores missing copies in all ledgers of the cluster. A running bookie gets the entries that it missed while it was down, or has
-    /// lost with its data. A ledger that a book created on too few bookies gets additional bookies. Writers and readers are not disturbed.
-    /// </summary>
+    /// <summary>Restores missing copies of entries in all ledgers of the cluster, without interrupting writers or readers.</summary>
+    /// <remarks>
+    /// A running bookie gets the entries that it missed while it was down, or has lost with its data. A ledger that a book created on too
+    /// few bookies gets additional bookies.
+    /// </remarks>
     /// <param name="bookie">The only bookie to check; null for all. For one that is gone, use <see cref="ReplicateAsync"/>.</param>
     /// <param name="options">How to treat open ledgers, or null for the defaults.</param>
     /// <param name="cancellationToken">Stops the repair. Completed copies are kept.</param>

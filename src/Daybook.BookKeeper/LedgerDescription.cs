@@ -54,7 +54,7 @@ public sealed record LedgerDescription
     };
 }
 
-/// <summary>A range of consecutive entries that are stored on the same ensemble of bookies.</summary>
+/// <summary>A range of consecutive ledger entries that are stored on the same set of bookies (storage servers).</summary>
 /// <param name="First">The fragment's first entry. The fragment ends where the next one begins.</param>
-/// <param name="Bookies">The bookies, in ensemble order.</param>
+/// <param name="Bookies">The bookies (storage servers) that hold the fragment's entries, in the order of the ledger's metadata.</param>
 public sealed record LedgerFragment(EntryId First, IReadOnlyList<BookieId> Bookies);

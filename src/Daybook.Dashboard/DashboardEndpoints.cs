@@ -17,13 +17,13 @@ namespace Daybook.Dashboard;
 /// <summary>Extension methods for mapping the web dashboard.</summary>
 public static class DashboardEndpoints
 {
-    /// <summary>
-    /// Maps a page that shows the book while it runs: its processes, partitions, projections, streams and stuck work. Any process
-    /// of a cluster shows all of it, even a client of silos. The book is polled only while a page is open.
-    /// </summary>
-    /// <remarks>The page shows events and states. In Development, browsers on the same machine get it. Otherwise it needs
+    /// <summary>Maps a web dashboard that shows the book's processes, partitions, projections, streams and stuck work.</summary>
+    /// <remarks>
+    /// <para>Any process shows the whole cluster, even an Orleans client. The book is polled only while a page is open.</para>
+    /// <para>The page shows events and states. In Development, browsers on the same machine get it. Otherwise it needs
     /// <c>RequireAuthorization</c> on what this returns, a <see cref="DashboardOptions.Token"/>, or an explicit opt-out:
-    /// <see cref="DashboardOptions.AllowLocalRequests"/> or <c>AllowAnonymous</c>.</remarks>
+    /// <see cref="DashboardOptions.AllowLocalRequests"/> or <c>AllowAnonymous</c>.</para>
+    /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="prefix">The address of the page. Default <c>/dashboard</c>.</param>
     /// <param name="configure">Chooses the book, and who may change something.</param>

@@ -3,20 +3,21 @@ namespace Daybook.Dashboard;
 /// <summary>Options for the dashboard that <see cref="DashboardEndpoints.MapDaybookDashboard"/> maps.</summary>
 public sealed class DashboardOptions
 {
-    /// <summary>The key of the book that is shown, in a host that has several. Default null:
-    /// the book that was added without a key.</summary>
+    /// <summary>
+    /// The service key of the book to show, if the host has several books. Default null: the book that was added without a key.
+    /// </summary>
     public string? Book { get; set; }
 
     /// <summary>
-    /// An access token of at least 16 characters, for applications without user accounts. Browsers ask for it as a password, and the tool
-    /// sends it as <c>--token</c>. It is ignored where an authorization policy applies. Default null: the configuration value
-    /// <c>Daybook:Dashboard:Token</c>, if there is one.
+    /// An access token of at least 16 characters, for applications without user accounts. Browsers ask for it as a password, and the
+    /// <c>daybook</c> tool takes it as <c>--token</c>. It is ignored where an authorization policy applies. Default null: the configuration
+    /// value <c>Daybook:Dashboard:Token</c>, if there is one.
     /// </summary>
     public string? Token { get; set; }
 
     /// <summary>
-    /// Whether requests from this machine need no policy or token outside Development, too. Set it only if no reverse proxy runs on the
-    /// machine: the requests of a proxy can look like local ones. Default false.
+    /// Whether requests from this machine skip the policy and token checks even outside the Development environment. Set it only if no
+    /// reverse proxy runs on the machine, because proxied requests can look local. Default false.
     /// </summary>
     public bool AllowLocalRequests { get; set; }
 

@@ -8,11 +8,12 @@ namespace Daybook.Embedded;
 /// <summary>Manages a copy of a book's folder.</summary>
 public static class FolderCopy
 {
-    /// <summary>
-    /// Turns a copied folder into a separate book, for example for staging. It gets a new id and at least level 0.3.0, and keeps the read
-    /// models in the folder. It reads the ledgers that the original has offloaded, but never deletes them. Its reactions, outlets and
-    /// timers stay off until <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called.
-    /// </summary>
+    /// <summary>Turns a copy of a book's folder into an independent book, for example for staging.</summary>
+    /// <remarks>
+    /// The copy gets a new id, needs Daybook 0.3.0 or later, and keeps the read models in the folder. It reads the ledgers that the
+    /// original has offloaded, but never deletes them. Its reactions, outlets and timers stay off until
+    /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called.
+    /// </remarks>
     /// <param name="folder">The copy. Daybook cannot check that it is not the original.</param>
     /// <param name="cancellationToken">Cancels the operation. Call the method again to finish it.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>: the book is running.

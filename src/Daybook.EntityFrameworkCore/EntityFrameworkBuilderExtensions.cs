@@ -5,8 +5,10 @@ namespace Daybook.EntityFrameworkCore;
 /// <summary>Extension methods for adding EF Core projections to a book.</summary>
 public static class EntityFrameworkBuilderExtensions
 {
-    /// <summary>Adds a projection that derives from <see cref="EntityProjection{TContext}"/>. The container, if there is one, supplies its
-    /// constructor's arguments.</summary>
+    /// <summary>
+    /// Adds a projection that derives from <see cref="EntityProjection{TContext}"/>. Its constructor's arguments come from dependency
+    /// injection, if available.
+    /// </summary>
     /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>: its read models are neither in
     /// SQLite nor in PostgreSQL.</exception>
     public static DaybookBuilder AddEntityProjection<TProjection>(this DaybookBuilder builder)

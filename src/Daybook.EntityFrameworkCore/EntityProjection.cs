@@ -42,11 +42,11 @@ public abstract class EntityProjection<TContext>(DbContextOptions<TContext> opti
     protected virtual ValueTask LoadAsync(TContext context, IReadOnlyList<ProjectedEvent> events, CancellationToken cancellationToken) =>
         ValueTask.CompletedTask;
 
-    /// <summary>
-    /// Creates empty tables when this version of the projection first starts, in the transaction that records the start. By default, it
-    /// creates all tables of the context's model, and fails if one exists. If migrations create the tables, override it to delete the
-    /// previous version's rows.
-    /// </summary>
+    /// <summary>Creates the projection's empty tables when this version of the projection first starts.</summary>
+    /// <remarks>
+    /// It runs in the transaction that records the start. By default, it creates all tables of the context's model, and fails if one
+    /// exists. If migrations create the tables, override it to delete the previous version's rows.
+    /// </remarks>
     protected virtual async ValueTask CreateTablesAsync(TContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(context);

@@ -12,16 +12,17 @@ namespace Daybook.Hosting;
 public static class DaybookHostingExtensions
 {
     /// <summary>
-    /// Adds a book that is started with the host and closed with it. Injects <see cref="IDaybook"/>, <see cref="IEventStore"/>,
-    /// <see cref="IBookStatus"/>, <see cref="IProjections"/>, <see cref="IPersonalData"/> and the read model of every projection added.
+    /// Adds a book (Daybook's event store) that starts and stops with the host, and registers its services for dependency injection.
     /// </summary>
     /// <remarks>
-    /// The host starts whether or not the book can be owned here: while another process owns it, its folder is in use or a server is down,
-    /// this process stands by and takes over by itself (<see cref="DaybookOptions.StandBy"/>). Health checks show that:
-    /// <c>daybook-live</c>, tagged <c>live</c>, is green for a standby too; <c>daybook</c>, tagged <c>ready</c>, is green while this
-    /// node can serve commands, and otherwise names the reason and, where it is known, the owner. A third, <c>daybook-progress</c>, tagged
+    /// <para>The services are <see cref="IDaybook"/>, <see cref="IEventStore"/>, <see cref="IBookStatus"/>, <see cref="IProjections"/>,
+    /// <see cref="IPersonalData"/> and the read model of every added projection.</para>
+    /// <para>The host starts whether or not the book can be owned here: while another process owns it, its folder is in use or a server is
+    /// down, this process stands by and takes over by itself (<see cref="DaybookOptions.StandBy"/>). Health checks show that:
+    /// <c>daybook-live</c>, tagged <c>live</c>, is green for a standby too; <c>daybook</c>, tagged <c>ready</c>, is green while this node
+    /// can serve commands, and otherwise names the reason and, where it is known, the owner. A third, <c>daybook-progress</c>, tagged
     /// <c>progress</c>, is for alerts: it is red while work is stuck, such as commands that wait while none completes, or a projection or
-    /// reaction that is parked, keeps failing or falls ever further behind.
+    /// reaction that is parked, keeps failing or falls ever further behind.</para>
     /// </remarks>
     /// <param name="builder">The host's builder.</param>
     /// <param name="configure">Configures the book's stores, handlers and projections.</param>
@@ -37,10 +38,13 @@ public static class DaybookHostingExtensions
         Add(builder, null, configure);
 
     /// <summary>
-    /// Adds one of several books. Everything that <see cref="AddDaybook(IHostApplicationBuilder, Action{DaybookBuilder})"/> injects is
-    /// injected with the key: <c>[FromKeyedServices("stock")] IDaybook stock</c>. The health checks are called <c>daybook-stock</c> and
-    /// <c>daybook-stock-live</c>. No transaction spans two books.
+    /// Adds a book (Daybook's event store) with keyed services, so that a host can have several books. Inject it as
+    /// <c>[FromKeyedServices("stock")] IDaybook stock</c>.
     /// </summary>
+    /// <remarks>
+    /// Every service of <see cref="AddDaybook(IHostApplicationBuilder, Action{DaybookBuilder})"/> is registered with the key. The health
+    /// checks are called <c>daybook-stock</c> and <c>daybook-stock-live</c>. No transaction spans two books.
+    /// </remarks>
     /// <param name="builder">The host's builder.</param>
     /// <param name="key">Names the book in this host.</param>
     /// <param name="configure">Configures the book. Its storage must be separate from that of other books.</param>

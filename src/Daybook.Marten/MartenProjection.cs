@@ -8,7 +8,7 @@ using Npgsql;
 namespace Daybook.Marten;
 
 /// <summary>
-/// The base class for a projection that writes Marten documents to a PostgreSQL sink. Mark the derived class with
+/// The base class for a projection that writes Marten documents to PostgreSQL. Mark the derived class with
 /// <see cref="ProjectionAttribute"/>.
 /// </summary>
 /// <remarks>
@@ -37,10 +37,11 @@ public abstract class MartenProjection : ISchemaProjection
     /// </summary>
     protected internal abstract void Configure(StoreOptions options);
 
-    /// <summary>
-    /// Applies one event to the documents. Loads and queries see the changes of all earlier events. An exception parks the projection at
-    /// the event. The method must have no other side effects, and must derive document ids from the event.
-    /// </summary>
+    /// <summary>Applies one event to the documents. Loads and queries see the changes of all earlier events.</summary>
+    /// <remarks>
+    /// An exception stops the projection at the event until you retry or skip it. The method must have no other side effects, and must
+    /// derive document ids from the event.
+    /// </remarks>
     /// <param name="operations">Marten's session, in the transaction of the checkpoint.</param>
     /// <param name="projected">The event.</param>
     /// <param name="cancellationToken">Cancels the operation; the transaction is rolled back.</param>

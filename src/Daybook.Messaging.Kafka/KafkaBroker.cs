@@ -39,13 +39,11 @@ public sealed class KafkaBroker : IBroker
         (_config, _topic) = (config, topic);
     }
 
-    /// <summary>How long to wait for a response from Kafka before the outlet retries. Default 10 s.</summary>
+    /// <summary>How long to wait for a response from Kafka before retrying. Default 10 s.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// A callback that receives the Kafka client's log messages, on the client's threads. By default they are discarded; the outlet still
-    /// reports errors.
-    /// </summary>
+    /// <summary>A callback that receives the Kafka client's log messages, on the client's threads. By default they are discarded.</summary>
+    /// <remarks>Publishing errors are reported either way.</remarks>
     public Action<LogMessage> Log { get; init; } = static _ => { };
 
     /// <inheritdoc/>

@@ -39,7 +39,7 @@ public sealed class PulsarBroker : IBroker
         (_connect, _topic) = (connect, topic);
     }
 
-    /// <summary>How long to wait for a response from Pulsar before the outlet retries. Default 10 s.</summary>
+    /// <summary>How long to wait for a response from Pulsar before retrying. Default 10 s.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The service's maximum message size (<c>maxMessageSize</c>) in bytes, including headers. Default 5 MiB.</summary>

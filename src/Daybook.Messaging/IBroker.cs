@@ -1,15 +1,18 @@
 namespace Daybook.Messaging;
 
-/// <summary>
-/// A destination in a message broker, such as a topic or subject, that an outlet publishes committed events to. It has one log for each
-/// partition of the book. Only the outlet writes to it, so a log's last message shows the outlet's progress.
-/// </summary>
+/// <summary>A destination in a message broker, such as a Kafka topic, to which Daybook publishes committed events.</summary>
+/// <remarks>
+/// It has one log for each partition of the book. Only the outlet writes to it, so a log's last message shows the outlet's progress.
+/// </remarks>
 public interface IBroker
 {
     /// <summary>
-    /// Claims a partition's log and reads its last message. Earlier publishers with the same <see cref="Producer.Name"/> are then rejected:
-    /// immediately if the broker fences producers, and otherwise once this one has published.
+    /// Becomes the only publisher of one partition's events to the broker, and reads the last message published for that partition.
     /// </summary>
+    /// <remarks>
+    /// Earlier publishers with the same <see cref="Producer.Name"/> are then rejected: immediately if the broker fences producers, and
+    /// otherwise once this one has published.
+    /// </remarks>
     /// <param name="producer">The publisher's identity.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException">
@@ -20,18 +23,21 @@ public interface IBroker
     ValueTask<IPublisher> ClaimAsync(Producer producer, CancellationToken cancellationToken = default);
 }
 
-/// <summary>
-/// Publishes one partition's events on behalf of its owner. After any error the publisher is unusable, and some of the messages may have
-/// been stored. Dispose it and claim the log again to find out which.
-/// </summary>
+/// <summary>Publishes one partition's events to a message broker.</summary>
+/// <remarks>
+/// The process that owns the partition uses it. After any error the publisher is unusable, and some of the messages may have been stored.
+/// Dispose it and claim the log again to find out which.
+/// </remarks>
 public interface IPublisher : IAsyncDisposable
 {
-    /// <summary>The last message that was in the log when it was claimed; null when there was none.</summary>
+    /// <summary>
+    /// The last message that the broker had for this partition when the publisher was created, or null if there was none.
+    /// </summary>
     LastMessage? Last { get; }
 
     /// <summary>
-    /// Appends messages to the log in order and without gaps. The task completes when the broker has stored them all with its configured
-    /// durability. Calls do not overlap.
+    /// Publishes messages to the broker in order and without gaps. The task completes when the broker has stored them all with its
+    /// configured durability. Calls do not overlap.
     /// </summary>
     /// <param name="messages">One or more messages. Their bodies do not change until the task completes.</param>
     /// <param name="cancellationToken">Stops waiting, and makes the publisher unusable.</param>

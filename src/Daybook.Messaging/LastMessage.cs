@@ -2,13 +2,15 @@ using System.Globalization;
 
 namespace Daybook.Messaging;
 
-/// <summary>Identifies the last message in a partition's log, which shows how far the outlet has published.</summary>
+/// <summary>Identifies the last message that a broker has stored for a partition, so that publishing can resume after it.</summary>
 /// <param name="Id">The id of the message.</param>
-/// <param name="Book">The book whose event it is.</param>
-/// <param name="Outlet">The outlet that published it.</param>
+/// <param name="Book">The id of the book that the event came from.</param>
+/// <param name="Outlet">The name of the outlet (the publisher added with <c>AddOutlet</c>) that sent the message.</param>
 /// <param name="Partition">The partition of the event.</param>
-/// <param name="Epoch">The epoch of the owner that published it.</param>
-/// <param name="Offset">The journal record of the event.</param>
+/// <param name="Epoch">
+/// The fencing token of the process that published the message: a number that increases whenever the partition gets a new owner.
+/// </param>
+/// <param name="Offset">The position of the event's record in its partition's log.</param>
 public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId Partition, Epoch Epoch, JournalOffset Offset)
 {
     /// <summary>Creates an instance from a message's headers.</summary>

@@ -4,7 +4,7 @@ namespace Daybook.Messaging;
 
 /// <summary>The content to publish for an event.</summary>
 /// <param name="Key">The key, for brokers whose messages have one.</param>
-/// <param name="Body">The body.</param>
+/// <param name="Body">The message body.</param>
 public sealed record Message(string Key, ReadOnlyMemory<byte> Body)
 {
     /// <summary>
@@ -17,8 +17,10 @@ public sealed record Message(string Key, ReadOnlyMemory<byte> Body)
 }
 
 /// <summary>A message on its way to a broker.</summary>
-/// <param name="Id">An id that is unique to the event and outlet, and stays the same if the event is published again.</param>
-/// <param name="Content">The key and the body.</param>
+/// <param name="Id">
+/// The message id, for deduplication. It is unique to the event and the outlet that publishes it, and does not change on a retry.
+/// </param>
+/// <param name="Content">The message's key and body.</param>
 /// <param name="Headers">All headers, those of <see cref="MessageHeaders"/> first. Values have no control characters.</param>
-/// <param name="Recorded">The event.</param>
+/// <param name="Recorded">The stored event that the message was created from.</param>
 public sealed record OutgoingMessage(Guid Id, Message Content, IReadOnlyList<KeyValuePair<string, string>> Headers, RecordedEvent Recorded);

@@ -5,56 +5,62 @@ namespace Daybook.Messaging;
 /// <summary>The names of the headers that Daybook adds to published messages to identify their events.</summary>
 public static class MessageHeaders
 {
-    /// <summary>The idempotency id: the same if the event is published again.</summary>
+    /// <summary>The header with the message id, for deduplication. The id stays the same if the event is published again.</summary>
     public const string Id = "daybook-id";
 
-    /// <summary>The id of the book.</summary>
+    /// <summary>The header with the id of the book that the event came from.</summary>
     public const string Book = "daybook-book";
 
-    /// <summary>The name of the outlet.</summary>
+    /// <summary>The header with the name of the outlet (the publisher added with <c>AddOutlet</c>) that sent the message.</summary>
     public const string Outlet = "daybook-outlet";
 
-    /// <summary>The event's partition. Each partition is published in order.</summary>
+    /// <summary>The header with the event's partition number. Each partition is published in order.</summary>
     public const string Partition = "daybook-partition";
 
-    /// <summary>The epoch of the owner that published the message. It never decreases within a partition's log.</summary>
+    /// <summary>The header with the publisher's fencing token: a number that increases whenever the partition gets a new owner.</summary>
+    /// <remarks>It never decreases within a partition's log.</remarks>
     public const string Epoch = "daybook-epoch";
 
-    /// <summary>The offset of the event's record in the journal of the partition; the events of one record share it.</summary>
+    /// <summary>The header with the event's position in its partition's log.</summary>
+    /// <remarks>Events that are stored in one record have the same offset.</remarks>
     public const string Offset = "daybook-offset";
 
-    /// <summary>The name of the event's stream.</summary>
+    /// <summary>The header with the name of the event's stream.</summary>
     public const string Stream = "daybook-stream";
 
-    /// <summary>The event's version in its stream. Versions are consecutive and start at 1.</summary>
+    /// <summary>The header with the event's version in its stream. Versions are consecutive and start at 1.</summary>
     public const string Version = "daybook-version";
 
-    /// <summary>The stored type name.</summary>
+    /// <summary>The header with the event's stored type name.</summary>
     public const string Type = "daybook-type";
 
-    /// <summary>The time at which the event's command was decided, in UTC and ISO 8601 format.</summary>
+    /// <summary>The header with the time at which the event's command was handled, in UTC and ISO 8601 format.</summary>
     public const string Time = "daybook-time";
 
-    /// <summary>The id of the command that produced the event.</summary>
+    /// <summary>The header with the id of the command that produced the event.</summary>
     public const string Command = "daybook-command";
 
-    /// <summary>The id of the transaction: the same for all events of a command, in every partition. It is the command's id.</summary>
+    /// <summary>The header with the transaction id, which all events of one command share.</summary>
+    /// <remarks>It equals the command's id, in every partition.</remarks>
     public const string Transaction = "daybook-transaction";
 
-    /// <summary>How many events the transaction has in all partitions, whether or not the outlet selects them. Missing for a transaction
-    /// across partitions that was recorded while the book had no outlet.</summary>
+    /// <summary>The header with the total number of events in the event's transaction.</summary>
+    /// <remarks>
+    /// The count covers all partitions, and includes events that the outlet does not publish. The header is missing if the transaction
+    /// spans partitions and was recorded while the book had no outlet.
+    /// </remarks>
     public const string TransactionEvents = "daybook-transaction-events";
 
-    /// <summary>The causation id; missing where the event has none.</summary>
+    /// <summary>The header with the event's causation id, if it has one.</summary>
     public const string Causation = "daybook-causation";
 
-    /// <summary>The correlation id; missing where the event has none.</summary>
+    /// <summary>The header with the event's correlation id, if it has one.</summary>
     public const string Correlation = "daybook-correlation";
 
-    /// <summary>The tenant; missing where the event has none.</summary>
+    /// <summary>The header with the event's tenant, if it has one.</summary>
     public const string Tenant = "daybook-tenant";
 
-    /// <summary>The W3C trace context; missing where the event has none.</summary>
+    /// <summary>The header with the event's W3C trace context, if it has one.</summary>
     public const string TraceParent = "traceparent";
 
     private const string Prefix = "daybook-";

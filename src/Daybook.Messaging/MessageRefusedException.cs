@@ -1,6 +1,8 @@
 namespace Daybook.Messaging;
 
-/// <summary>The exception thrown when a broker permanently rejects a message. The outlet parks at the message's event.</summary>
+/// <summary>
+/// The exception thrown when a broker permanently rejects a message. Publishing stops at that event until you retry or skip it.
+/// </summary>
 /// <param name="refused">The rejected message.</param>
 /// <param name="why">The reason, with the limit or setting of the broker.</param>
 /// <param name="inner">The exception from the broker's client, or null.</param>

@@ -6,10 +6,11 @@ namespace Daybook.Messaging;
 /// <summary>Extension methods for adding outlets, which publish a book's events to a message broker.</summary>
 public static class OutletExtensions
 {
-    /// <summary>
-    /// Adds an outlet, which publishes committed events to a broker in partition order. Delivery is at least once, or exactly once if the
-    /// broker reports what it has stored. Monitor, await, retry and skip an outlet like a reaction, under the name <c>reaction:NAME</c>.
-    /// </summary>
+    /// <summary>Adds an outlet, which publishes committed events to a message broker, in order within each partition.</summary>
+    /// <remarks>
+    /// Delivery is at least once, or exactly once if the broker reports what it has stored. Monitor, await, retry and skip an outlet like a
+    /// reaction, under the name <c>reaction:NAME</c>.
+    /// </remarks>
     /// <param name="book">The book.</param>
     /// <param name="name">
     /// Letters, digits and underscores, starting with a letter; at most 40 characters. Changing the name creates a new outlet.
@@ -31,8 +32,14 @@ public static class OutletExtensions
             (id, partitions, _, _) => new BrokerOutlet(id, partitions, broker, select ?? Message.Of));
     }
 
-    /// <summary>Adds an outlet that publishes the events of all partitions in the book's order. A partition publishes only after the broker
-    /// has confirmed the earlier events of the others, so it is slower, and a parked event holds back all later ones.</summary>
+    /// <summary>
+    /// Adds an outlet, which publishes committed events to a message broker, in one order across all partitions. It is slower than
+    /// <c>AddOutlet</c>.
+    /// </summary>
+    /// <remarks>
+    /// A partition publishes only after the broker has confirmed the other partitions' earlier events. An event that cannot be published
+    /// holds back all later ones.
+    /// </remarks>
     /// <inheritdoc cref="AddOutlet"/>
     public static DaybookBuilder AddOrderedOutlet(
         this DaybookBuilder book, string name, IBroker broker, Func<ProjectedEvent, Message?>? select = null,

@@ -9,19 +9,20 @@ using Microsoft.Extensions.Hosting;
 
 namespace Daybook.Orleans;
 
-/// <summary>Lets a process use a book that silos own.</summary>
+/// <summary>Extension methods that connect a client application to a book that runs on an Orleans cluster.</summary>
 public static class ClientExtensions
 {
     /// <summary>A small cluster answers them in less than a second. More would only wait there.</summary>
     private const int RequestsInFlight = 10_000;
 
-    /// <summary>
-    /// Connects an Orleans client (<c>UseOrleansClient</c>), such as a web front end, or a silo that does not host the book, to a cluster's
-    /// book. Registers <see cref="IDaybook"/>, <see cref="IEventStore"/>, <see cref="IProjections"/> and the read model of each added
-    /// projection, which behave as they do in a silo.
-    /// </summary>
-    /// <remarks>Adds health checks tagged <c>ready</c>, <c>live</c> and <c>progress</c>. If the book is repartitioned or restored, calls
-    /// and reads fail with <see cref="ErrorCode.OtherBook"/>, and <c>live</c> fails until the client is restarted.</remarks>
+    /// <summary>Connects this application, such as a web front end, to a book that runs on an Orleans cluster.</summary>
+    /// <remarks>
+    /// <para>Call it in an Orleans client (<c>UseOrleansClient</c>), or in a silo that does not host the book. It registers
+    /// <see cref="IDaybook"/>, <see cref="IEventStore"/>, <see cref="IProjections"/> and the read model of each added projection, which
+    /// behave as they do in a silo.</para>
+    /// <para>Adds health checks tagged <c>ready</c>, <c>live</c> and <c>progress</c>. If the book is repartitioned or restored, calls and
+    /// reads fail with <see cref="ErrorCode.OtherBook"/>, and <c>live</c> fails until the client is restarted.</para>
+    /// </remarks>
     /// <param name="builder">The host's builder.</param>
     /// <param name="configure">Registers the handlers whose commands are sent and whose aggregates are read: those of the silos, or some of
     /// them. To read documents, add their projections and choose where the silos keep them. The client runs no projection,

@@ -15,10 +15,11 @@ namespace Daybook.Orleans;
 /// <summary>Stores the events and states of ordinary Orleans grains in a book.</summary>
 public static class GrainStorageExtensions
 {
-    /// <summary>
-    /// Lets the book hold the streams of grains. Call it in every process of the book, and choose the providers on the silo:
-    /// <see cref="AddDaybookGrainStorage"/> and <see cref="AddDaybookLogConsistencyProvider"/>.
-    /// </summary>
+    /// <summary>Enables storing the events and state of Orleans grains in the book.</summary>
+    /// <remarks>
+    /// Call it in every process of the book, and choose the providers on the silo: <see cref="AddDaybookGrainStorage"/> and
+    /// <see cref="AddDaybookLogConsistencyProvider"/>.
+    /// </remarks>
     public static DaybookBuilder AddGrainStreams(this DaybookBuilder book) => book.AddGrainStreams(static _ => { });
 
     /// <inheritdoc cref="AddGrainStreams(DaybookBuilder)"/>
@@ -32,8 +33,11 @@ public static class GrainStorageExtensions
         return book;
     }
 
-    /// <summary>Adds a storage provider for <c>IPersistentState</c>, <c>Grain&lt;T&gt;</c> and transactional state. It uses the
-    /// <see cref="IGrainStorageSerializer"/> that is registered under its name, or else the silo's.</summary>
+    /// <summary>Adds an Orleans storage provider that saves grain state in Daybook.</summary>
+    /// <remarks>
+    /// It supports <c>IPersistentState</c>, <c>Grain&lt;T&gt;</c> and transactional state. It uses the
+    /// <see cref="IGrainStorageSerializer"/> that is registered under its name, or else the silo's.
+    /// </remarks>
     /// <param name="silo">The silo. Its host needs a book with <see cref="AddGrainStreams(DaybookBuilder)"/>.</param>
     /// <param name="name">The name by which grains choose the provider. A storage provider has it in the names of its streams.</param>
     public static ISiloBuilder AddDaybookGrainStorage(this ISiloBuilder silo, string name)

@@ -18,13 +18,14 @@ namespace Daybook.Orleans;
 public static class SiloExtensions
 {
     /// <summary>
-    /// Distributes the book's partitions across the silos of the host's cluster (<c>UseOrleans</c>). Any silo accepts any command and
-    /// forwards it to the partition's owner. The book needs a shared store, such as <c>UseBookKeeper</c>. All silos that call this method
-    /// must register the same handlers; other silos get no partitions.
+    /// Runs the book on the host's Orleans cluster (<c>UseOrleans</c>), with its partitions distributed across the silos. Any silo accepts
+    /// any command and forwards it to the partition's owner.
     /// </summary>
     /// <remarks>
-    /// Partitions move when silos join or leave. Commands sent during a move are retried with the same id, up to
-    /// <see cref="DaybookOptions.RequestTimeout"/>.
+    /// <para>The book needs a shared store, such as <c>UseBookKeeper</c>. All silos that call this method must register the same handlers;
+    /// other silos get no partitions.</para>
+    /// <para>Partitions move when silos join or leave. Commands sent during a move are retried with the same id, up to
+    /// <see cref="DaybookOptions.RequestTimeout"/>.</para>
     /// </remarks>
     /// <example>
     /// <code>

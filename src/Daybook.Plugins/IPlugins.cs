@@ -1,9 +1,10 @@
 namespace Daybook.Plugins;
 
-/// <summary>
-/// Manages a book's plugins. Each change replaces the handlers in all partitions together. New commands use the new handlers, commands in
-/// flight finish on the old ones, and none fails because of the change. A rejected change has no effect.
-/// </summary>
+/// <summary>Loads, replaces and unloads plugins (assemblies of command handlers) while the book runs.</summary>
+/// <remarks>
+/// Each change replaces the handlers in all partitions together. New commands use the new handlers, commands in flight finish on the old
+/// ones, and none fails because of the change. A rejected change has no effect.
+/// </remarks>
 public interface IPlugins
 {
     /// <summary>The active plugins, ordered by name.</summary>
@@ -32,7 +33,9 @@ public interface IPlugins
     /// it.</exception>
     ValueTask RemoveAsync(string name, CancellationToken cancellationToken = default);
 
-    /// <summary>Releases a plugin's handlers from quarantine, so that they receive commands again.</summary>
+    /// <summary>
+    /// Re-enables a plugin's handlers that were quarantined (blocked after repeated failures), so that they receive commands again.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such plugin.</exception>
     void Release(string name);
 }

@@ -33,7 +33,7 @@ public static class PluginExtensions
         return book;
     }
 
-    /// <summary>The plugins of a book, for programs without a host.</summary>
+    /// <summary>Returns the book's plugin manager, for programs that do not use dependency injection.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it was opened without
     /// <see cref="AddPlugins"/>.</exception>
     public static IPlugins GetPlugins(this Book book)

@@ -21,7 +21,9 @@ public sealed class PluginOptions
     /// </summary>
     public ISet<Type> SharedServices { get; } = new HashSet<Type>();
 
-    /// <summary>The number of failures in a row after which a handler is quarantined. Default 10.</summary>
+    /// <summary>
+    /// The number of failures in a row after which a handler is quarantined, so that it receives no more commands. Default 10.
+    /// </summary>
     public int FailuresBeforeQuarantine { get; set; } = 10;
 
     internal List<string> PublicKeys { get; } = [];

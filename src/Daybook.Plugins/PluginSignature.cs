@@ -4,10 +4,11 @@ using Daybook.Files;
 
 namespace Daybook.Plugins;
 
-/// <summary>
-/// Signs the folder of a plugin. <c>plugin.sha256</c> lists all its files with their hashes, as <c>sha256sum</c> writes them, and
-/// <c>plugin.sha256.sig</c> is the signature of that list: ECDSA over SHA-256, as <c>openssl dgst</c> makes and verifies it.
-/// </summary>
+/// <summary>Signs a plugin's folder, so that the host can verify that its files have not changed.</summary>
+/// <remarks>
+/// <c>plugin.sha256</c> lists all its files with their hashes, as <c>sha256sum</c> writes them, and <c>plugin.sha256.sig</c> is the
+/// signature of that list: ECDSA over SHA-256, as <c>openssl dgst</c> makes and verifies it.
+/// </remarks>
 public static class PluginSignature
 {
     private const int HashLength = 2 * SHA256.HashSizeInBytes;

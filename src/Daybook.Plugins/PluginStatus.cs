@@ -3,7 +3,7 @@ namespace Daybook.Plugins;
 /// <summary>The status of an active plugin.</summary>
 /// <param name="Name">The plugin's name, which is also its folder's name.</param>
 /// <param name="Version">The version in the plugin's manifest.</param>
-/// <param name="Commands">The names of the commands that it handles.</param>
+/// <param name="Commands">The names of the commands that the plugin handles.</param>
 /// <param name="Quarantined">The commands that are blocked because their handler kept failing, each with its last error.</param>
 /// <param name="PreviousVersion">The version that <see cref="IPlugins.RollBackAsync"/> restores, or null if there is none.</param>
 /// <param name="IsReplacedInMemory">Whether a replaced version has not been unloaded from memory yet.</param>

@@ -52,7 +52,10 @@ public static partial class PostgresBuilderExtensions
         return builder.UsePostgresProjections(dataSource.ConnectionString, options => with(options with { DataSource = dataSource }));
     }
 
-    /// <summary>Adds a table projection. A container, if there is one, supplies its constructor's arguments.</summary>
+    /// <summary>
+    /// Adds a projection that maps events to rows of a PostgreSQL table. Its constructor's arguments come from dependency injection, if
+    /// available.
+    /// </summary>
     /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>:
     /// its read models are not in PostgreSQL.</exception>
     public static DaybookBuilder AddTableProjection<TProjection, TRow>(this DaybookBuilder builder)
@@ -63,7 +66,9 @@ public static partial class PostgresBuilderExtensions
         return builder.AddProjectionWriter<TProjection>((sink, projection) => Postgres<TProjection>(sink).Writer<TRow>(projection));
     }
 
-    /// <summary>Adds a raw projection. A container, if there is one, supplies its constructor's arguments.</summary>
+    /// <summary>
+    /// Adds a projection that runs your own SQL. Its constructor's arguments come from dependency injection, if available.
+    /// </summary>
     /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>:
     /// its read models are not in PostgreSQL.</exception>
     public static DaybookBuilder AddRawProjection<TProjection>(this DaybookBuilder builder)
@@ -73,7 +78,10 @@ public static partial class PostgresBuilderExtensions
         return builder.AddProjectionWriter<TProjection>((sink, projection) => Postgres<TProjection>(sink).Writer(projection));
     }
 
-    /// <summary>Adds a projection with schemas of its own. A container, if there is one, supplies its constructor's arguments.</summary>
+    /// <summary>
+    /// Adds a projection that creates and writes its own tables in a dedicated PostgreSQL schema. Its constructor's arguments come from
+    /// dependency injection, if available.
+    /// </summary>
     /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>: its read models are not in
     /// PostgreSQL.</exception>
     public static DaybookBuilder AddSchemaProjection<TProjection>(this DaybookBuilder builder)

@@ -5,13 +5,14 @@ using Npgsql;
 
 namespace Daybook.Postgres;
 
-/// <summary>A transactional outbox for applications that use Npgsql directly. The book may be on any store.</summary>
+/// <summary>A transactional outbox, which saves commands in your own Npgsql transaction and sends them after it commits.</summary>
+/// <remarks>It works wherever the book is stored.</remarks>
 public static class PostgresOutbox
 {
     private const string Name = "postgres";
     private const string DefaultTable = "daybook_outbox";
 
-    /// <summary>The statement that creates the table if it does not exist. Add it to your migrations.</summary>
+    /// <summary>The SQL statement that creates the outbox table if it does not exist. Add it to your migrations.</summary>
     /// <param name="table">The name of the table.</param>
     /// <param name="schema">Its schema, which must exist; null for the search path.</param>
     public static string CreateTableSql(string table = DefaultTable, string? schema = null) => $"""
@@ -21,7 +22,10 @@ public static class PostgresOutbox
         ) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 10000)
         """;
 
-    /// <summary>Sends the commands that <see cref="EnqueueAsync"/> writes. Call it in every process of the book.</summary>
+    /// <summary>
+    /// Adds a background job that sends the commands that <see cref="EnqueueAsync"/> writes to the outbox table. Call it in every process
+    /// of the book.
+    /// </summary>
     /// <param name="builder">The book.</param>
     /// <param name="dataSource">The application's database; null to take it from the container. The book does not dispose it.</param>
     /// <param name="table">The name of the table. No other book may use it.</param>

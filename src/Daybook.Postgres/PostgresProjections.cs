@@ -17,13 +17,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Postgres;
 
-/// <summary>
-/// A projection sink that stores read models in PostgreSQL, with a table for each version of a projection, in a dedicated schema that this
-/// class creates and migrates. Rows, checkpoint and epoch are written in one transaction, and the statement that moves the checkpoint
-/// checks the epoch, so each event is applied exactly once and a former owner cannot write (invariants F2, F8). A crash of the server may
-/// undo the last transactions completely (<see cref="PostgresProjectionOptions.SynchronousCommit"/>); the projection then repeats them.
-/// Versions are kept until an operator drops them. Many nodes can use one schema concurrently.
-/// </summary>
+/// <summary>Stores read models in PostgreSQL, applying each event exactly once.</summary>
+/// <remarks>
+/// Each version of a projection has a table, in a dedicated schema that this class creates and migrates. Rows, checkpoint and epoch are
+/// written in one transaction, and the statement that moves the checkpoint checks the epoch, so each event is applied exactly once and a
+/// former owner cannot write (invariants F2, F8). A crash of the server may undo the last transactions completely
+/// (<see cref="PostgresProjectionOptions.SynchronousCommit"/>); the projection then repeats them. Versions are kept until an operator drops
+/// them. Many nodes can use one schema concurrently.
+/// </remarks>
 public sealed class PostgresProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ILevelAwareSink, IVersionedSink,
         ITenantSink, IEventsTableSink, ILocatedSink, IHasJobs, IAsyncDisposable
@@ -34,7 +35,7 @@ public sealed class PostgresProjections
     private readonly SharedWrites _shared;
     private readonly AsyncLock _sweeping;
 
-    /// <summary>Creates the sink. On first use, it connects and creates or migrates the schema.</summary>
+    /// <summary>Creates the PostgreSQL store for read models. On first use, it connects and creates or migrates the schema.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public PostgresProjections(PostgresProjectionOptions options)
     {
@@ -100,13 +101,13 @@ public sealed class PostgresProjections
     public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => new PostgresReadModel<TDocument>(Database, (DocumentTarget<TDocument>)Of(projection).Target);
 
-    /// <summary>Creates the writer through which the runner applies a table projection's events.</summary>
+    /// <summary>Creates the writer that Daybook uses to apply events to an <c>ITableProjection</c>'s table.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>, or its row type no key or a property that no column can hold.</exception>
     public IProjectionWriter Writer<TRow>(ITableProjection<TRow> projection)
         where TRow : class => Of(projection, typeof(TRow), id => new TableTarget<TRow>(Database, new BuildKey(id), projection));
 
-    /// <summary>Creates the writer through which the runner applies a raw projection's events.</summary>
+    /// <summary>Creates the writer that Daybook uses to apply events to an <c>IRawProjection</c>'s tables.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     public IProjectionWriter Writer(IRawProjection projection) =>
@@ -117,7 +118,7 @@ public sealed class PostgresProjections
     public IProjectionWriter Writer(IRelationalProjection projection) =>
         Of(projection, typeof(IRelationalProjection), id => new RawTarget(new BuildKey(id), projection, projection.GetType()));
 
-    /// <summary>Creates the writer through which the runner applies a schema projection's events.</summary>
+    /// <summary>Creates the writer that Daybook uses to apply events to an <c>ISchemaProjection</c>'s tables.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     public IProjectionWriter Writer(ISchemaProjection projection) =>
@@ -154,10 +155,8 @@ public sealed class PostgresProjections
         IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken) =>
         StoredVersions.ReadAsync(Database, projections, isBackground, cancellationToken);
 
-    /// <summary>
-    /// Returns the qualified, quoted name of the view of a projection's current build, for use in your own SQL. Raw projections have no
-    /// view.
-    /// </summary>
+    /// <summary>Returns the qualified, quoted name of the view that shows a projection's current rows, for use in your own SQL.</summary>
+    /// <remarks>Raw projections have no view.</remarks>
     /// <exception cref="ArgumentException">The projection has no name.</exception>
     public string ViewOf(ProjectionId projection)
     {
@@ -165,7 +164,10 @@ public sealed class PostgresProjections
         return BuildKey.Qualified(Database.Schema, new BuildKey(projection).LiveView);
     }
 
-    /// <summary>Returns the schema names of a schema projection's first build. Readers use <see cref="ProjectionSchemas.Shown"/>.</summary>
+    /// <summary>
+    /// Returns the names of the PostgreSQL schemas that a projection uses before any rebuild. Query its data through
+    /// <see cref="ProjectionSchemas.Shown"/>.
+    /// </summary>
     /// <param name="projection">The projection.</param>
     /// <param name="schema">The schema of the book, <see cref="PostgresProjectionOptions.Schema"/>.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid

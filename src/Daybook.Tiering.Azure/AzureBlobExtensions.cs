@@ -2,7 +2,7 @@ using Azure.Storage.Blobs;
 
 namespace Daybook.Tiering.Azure;
 
-/// <summary>Adds Azure Blob Storage to <see cref="Under"/>.</summary>
+/// <summary>Adds factory methods to <see cref="Under"/> for storing older events and backups in Azure Blob Storage.</summary>
 public static class AzureBlobExtensions
 {
     extension(Under)

@@ -4,7 +4,8 @@ using Azure.Storage.Blobs.Models;
 
 namespace Daybook.Tiering.Azure;
 
-/// <summary>An under-store in a container of Azure Blob Storage. Each object is one block blob of the same name.</summary>
+/// <summary>Stores older events and backups in an Azure Blob Storage container.</summary>
+/// <remarks>Each object is one block blob of the same name.</remarks>
 /// <param name="container">The container, which must exist, with its credentials, retries and timeouts.</param>
 public sealed class AzureBlobUnderStore(BlobContainerClient container) : ServiceUnderStore
 {

@@ -3,7 +3,7 @@ using Amazon.S3;
 
 namespace Daybook.Tiering.S3;
 
-/// <summary>Adds S3 to <see cref="Under"/>.</summary>
+/// <summary>Adds factory methods to <see cref="Under"/> for storing older events and backups in Amazon S3.</summary>
 public static class S3Extensions
 {
     extension(Under)

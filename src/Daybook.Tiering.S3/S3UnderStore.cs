@@ -6,9 +6,8 @@ using Daybook.Scheduling;
 
 namespace Daybook.Tiering.S3;
 
-/// <summary>
-/// An under-store in a bucket of Amazon S3 or an S3-compatible service. Each object is stored as one S3 object with the same name.
-/// </summary>
+/// <summary>Stores older events and backups in a bucket of Amazon S3 or an S3-compatible service.</summary>
+/// <remarks>Each object is stored as one S3 object with the same name.</remarks>
 /// <param name="client">Makes the requests, with its credentials, retries and timeouts. It belongs to the caller.</param>
 /// <param name="bucket">The bucket, which must exist.</param>
 public sealed class S3UnderStore(IAmazonS3 client, string bucket) : ServiceUnderStore

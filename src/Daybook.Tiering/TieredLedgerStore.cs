@@ -12,11 +12,15 @@ using Daybook.Tiering.Reading;
 namespace Daybook.Tiering;
 
 /// <summary>
-/// A ledger store that offloads closed ledgers to an under-store, and reads them back through memory and disk caches. Writes, recoveries
-/// and reads of other ledgers go directly to the primary store, so tiering cannot delay or fail an acknowledgement.
+/// A ledger store that moves closed ledgers (older parts of the event log) to cheaper storage, and reads them back through memory and disk
+/// caches.
 /// </summary>
-/// <remarks>The coordinator's records state where a ledger is. The caller keeps the ledger store and the coordinator,
-/// and disposes of them after this one.</remarks>
+/// <remarks>
+/// <para>Writes, recoveries and reads of other ledgers go directly to the primary store, so tiering cannot delay or fail an
+/// acknowledgement.</para>
+/// <para>The coordinator's records state where a ledger is. The caller keeps the ledger store and the coordinator, and disposes of them
+/// after this one.</para>
+/// </remarks>
 public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IHasCache, INodeDependency, IAsyncDisposable
 {
     private readonly ILedgerStore _ledgers;
@@ -132,10 +136,11 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
         }
     }
 
-    /// <summary>
-    /// Offloads now, without waiting for the background job. It copies the closed ledgers of the journals that this process writes, and
-    /// deletes ledgers from the primary store once their offload delay has passed.
-    /// </summary>
+    /// <summary>Copies closed ledgers to the cheaper storage now, without waiting for the background job.</summary>
+    /// <remarks>
+    /// It covers the journals that this process writes, and also deletes ledgers from the primary store once their offload delay has
+    /// passed.
+    /// </remarks>
     /// <exception cref="DaybookException">The under-store or the ledger store failed. What was not moved stays where it is.</exception>
     public ValueTask OffloadAsync(CancellationToken cancellationToken = default) => Offloader.WorkAsync(rests: false, cancellationToken);
 
@@ -149,7 +154,7 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
         return hasAdopted;
     }
 
-    /// <summary>Stops moving ledgers. Closes neither the ledger store nor the coordinator.</summary>
+    /// <summary>Stops moving ledgers to the cheaper storage. The wrapped ledger store and coordination store stay open.</summary>
     public ValueTask DisposeAsync() => _jobs.DisposeAsync();
 
     async Task INodeDependency.CheckAsync(ICoordinator records, CancellationToken cancellationToken)

@@ -6,9 +6,9 @@ namespace Daybook.Tiering;
 public static class TieringBuilderExtensions
 {
     /// <summary>
-    /// Moves closed ledgers to cheap storage and reads them from there through memory and a local disk. The ledger store and the
-    /// coordinator may be chosen before or after.
+    /// Enables tiered storage, which moves older events to cheaper storage, such as S3, and reads them back through memory and disk caches.
     /// </summary>
+    /// <remarks>Only closed ledgers are moved. You can call this before or after choosing the ledger store and the coordinator.</remarks>
     /// <param name="builder">The book.</param>
     /// <param name="choose">Chooses the tiers:
     /// <c>t => t.Memory("512 MiB").Disk("cache", "20 GiB").Offload(Under.Folder("/mnt/history"))</c>.</param>

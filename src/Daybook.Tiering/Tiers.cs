@@ -1,6 +1,8 @@
 namespace Daybook.Tiering;
 
-/// <summary>The tiers of a book, chosen in <see cref="TieringBuilderExtensions.WithTiers"/>.</summary>
+/// <summary>
+/// Configures where older events are moved to and how they are cached, in <see cref="TieringBuilderExtensions.WithTiers"/>.
+/// </summary>
 public sealed class Tiers
 {
     private TieringOptions? _options;
@@ -11,7 +13,8 @@ public sealed class Tiers
     internal long? ChosenMemory => _memory;
 
     /// <summary>
-    /// Sets the size of the memory cache for offloaded ledgers. Default: 5% of the book's memory budget, and at most 64 MiB.
+    /// Sets the size of the memory cache for events that were moved to cheaper storage. Default: 5% of the book's memory budget, and at
+    /// most 64 MiB.
     /// </summary>
     /// <param name="size">Such as <c>512 MiB</c>; at least 1 MiB.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the size cannot be parsed.</exception>
@@ -21,7 +24,10 @@ public sealed class Tiers
         return this;
     }
 
-    /// <summary>Caches data from the under-store on a local disk. Without this cache, data evicted from memory is fetched again.</summary>
+    /// <summary>
+    /// Adds a local disk cache for events that were moved to cheaper storage. Without this cache, data evicted from memory is fetched
+    /// again.
+    /// </summary>
     /// <param name="folder">
     /// A folder that only this process uses. A relative path is resolved against the current directory during this call. Its content may be
     /// deleted at any time.
@@ -35,7 +41,8 @@ public sealed class Tiers
         return this;
     }
 
-    /// <summary>Sets the under-store that ledgers are copied to soon after they close.</summary>
+    /// <summary>Sets the cheaper storage, such as a folder or an S3 bucket, that older events are moved to.</summary>
+    /// <remarks>Each ledger is copied there soon after it closes.</remarks>
     /// <param name="under">The under-store, which all processes of the book must share.</param>
     /// <param name="after">How long a ledger stays in the primary store after it is copied, or null for one day.</param>
     public Tiers Offload(IUnderStore under, TimeSpan? after = null)

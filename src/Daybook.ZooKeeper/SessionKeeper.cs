@@ -3,10 +3,11 @@ using Daybook.ZooKeeper.Sessions;
 
 namespace Daybook.ZooKeeper;
 
-/// <summary>
-/// Provides a live ZooKeeper session, and opens a new one after the previous one ends. Ephemeral nodes and watches belong to the
-/// <see cref="ZooKeeperClient"/> that created them, so callers must recreate them with each new client (invariant C4).
-/// </summary>
+/// <summary>Provides a live ZooKeeper session, and opens a new one after the previous one ends.</summary>
+/// <remarks>
+/// Ephemeral nodes and watches belong to the <see cref="ZooKeeperClient"/> that created them, so callers must recreate them with each new
+/// client (invariant C4).
+/// </remarks>
 /// <param name="options">The options for every session.</param>
 public sealed class SessionKeeper(ZooKeeperOptions options) : IAsyncDisposable
 {

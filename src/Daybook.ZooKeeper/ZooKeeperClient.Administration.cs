@@ -23,10 +23,11 @@ public sealed partial class ZooKeeperClient
         return SendAsync(OpCode.SetAcl, path, body => body.Acl(acl).Int(version), static (ref JuteReader r) => r.Stat(), cancellationToken);
     }
 
-    /// <summary>
-    /// Adds credentials to the session, and resends them after every reconnect. If the server rejects them, the session ends
-    /// (<see cref="ZooKeeperState.AuthFailed"/>). It never rejects <c>digest</c> credentials: a wrong password just grants no access.
-    /// </summary>
+    /// <summary>Adds credentials to the session, and resends them after every reconnect.</summary>
+    /// <remarks>
+    /// If the server rejects them, the session ends (<see cref="ZooKeeperState.AuthFailed"/>). It never rejects <c>digest</c> credentials:
+    /// a wrong password just grants no access.
+    /// </remarks>
     /// <exception cref="ZooKeeperException">
     /// <see cref="ZooKeeperError.BadArguments"/>: the credentials are for SASL, which authenticates when connecting. Put them in
     /// <see cref="ZooKeeperOptions.Credentials"/>.

@@ -42,7 +42,8 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
     /// <summary>The session's id, or 0 if the client has only ever been connected in read-only mode.</summary>
     public long SessionId => _session.Id;
 
-    /// <summary>The session timeout that the server granted; all timers follow it.</summary>
+    /// <summary>The session timeout that the server granted, which may differ from the requested one.</summary>
+    /// <remarks>All of the client's timers use this value.</remarks>
     public TimeSpan NegotiatedTimeout => _session.Clock.Timeout;
 
     /// <summary>The current state of the session.</summary>
@@ -52,9 +53,13 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
     public CancellationToken Ended => _session.States.Ended;
 
     /// <summary>
-    /// Whether the session is certainly still alive: by the local monotonic clock, less than 90% of the negotiated timeout has passed since
-    /// the last answered request was sent (invariant F4). False does not mean that the session has expired.
+    /// Whether the server has responded so recently that the session cannot have expired yet. False does not mean that the session has
+    /// expired.
     /// </summary>
+    /// <remarks>
+    /// It is true while less than 90% of the negotiated timeout has passed, by the local monotonic clock, since the last answered request
+    /// was sent (invariant F4).
+    /// </remarks>
     public bool IsSurelyAlive => State is ZooKeeperState.Connected or ZooKeeperState.Suspended && _session.Clock.IsSurelyAlive;
 
     /// <summary>The id (zxid) of the latest transaction that the session has seen.</summary>

@@ -9,8 +9,10 @@ public enum DigestType
     /// <summary>CRC-32, as in zlib. It takes 8 bytes per entry, of which the upper four are zero.</summary>
     Crc32 = 1,
 
-    /// <summary>HMAC-SHA1 keyed by the ledger's password: 20 bytes an entry. The only one that also protects against forgery.
-    /// Java calls it <c>MAC</c>.</summary>
+    /// <summary>
+    /// HMAC-SHA1 keyed by the ledger's password, 20 bytes per entry. It is the only digest type that also detects tampering. Java calls it
+    /// <c>MAC</c>.
+    /// </summary>
     Hmac = 2,
 
     /// <summary>Hardware-accelerated CRC-32C, 4 bytes per entry. Recommended for new ledgers.</summary>

@@ -6,10 +6,10 @@ public enum BookKeeperError
     /// <summary>A read failed on a bookie for a reason that has no more specific code.</summary>
     ReadFailed = -1,
 
-    /// <summary>The entry's digest, or the ledger's digest type, is not the expected one: damaged bytes, or the wrong password.</summary>
+    /// <summary>A checksum did not match: the entry is corrupt, or the password or digest type is wrong.</summary>
     DigestMismatch = -5,
 
-    /// <summary>Fewer bookies are usable than the ledger's quorums need.</summary>
+    /// <summary>Too few bookies (storage servers) are available for the ledger's replication settings.</summary>
     NotEnoughBookies = -6,
 
     /// <summary>The bookie has never seen the ledger.</summary>
@@ -24,7 +24,7 @@ public enum BookKeeperError
     /// <summary>A write failed on a bookie for a reason that has no more specific code. It may still have been stored.</summary>
     WriteFailed = -12,
 
-    /// <summary>No bookie of the write set has the entry.</summary>
+    /// <summary>The entry was not found on any of the bookies that should store it.</summary>
     NoSuchEntry = -13,
 
     /// <summary>An argument is not acceptable; nothing was sent.</summary>
@@ -45,7 +45,7 @@ public enum BookKeeperError
     /// <summary>ZooKeeper holds no metadata of that ledger: it never existed, or was deleted.</summary>
     NoSuchLedgerMetadata = -25,
 
-    /// <summary>A recovering client fenced the ledger; its writer must stop.</summary>
+    /// <summary>The writer can no longer append, because another client has started to recover the ledger.</summary>
     LedgerFenced = -101,
 
     /// <summary>The password is wrong, or the connection is not authenticated.</summary>

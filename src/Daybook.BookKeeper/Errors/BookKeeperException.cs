@@ -21,10 +21,11 @@ public sealed class BookKeeperException : DaybookException
     /// <summary>The BookKeeper error code. <see cref="DaybookException.Code"/> has the equivalent store-independent code.</summary>
     public BookKeeperError Error { get; }
 
-    /// <summary>The ledger concerned, or null.</summary>
+    /// <summary>The id of the affected ledger, or null if there is none.</summary>
     public LedgerId? Ledger { get; }
 
-    /// <summary>The entry concerned, or null; <see cref="EntryId.None"/> where the last entry was asked for.</summary>
+    /// <summary>The id of the affected entry, or null if there is none.</summary>
+    /// <remarks>It is <see cref="EntryId.None"/> if the failed request was for the ledger's last entry.</remarks>
     public EntryId? Entry { get; }
 
     /// <summary>The affected bookie, or null if the error is not specific to one bookie.</summary>

@@ -36,12 +36,12 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
     /// <summary>How long to wait for a bookie's response before also sending the read to the next bookie. Default 2 s.</summary>
     public TimeSpan SpeculativeReadAfter { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long one long poll of a tailing reader waits on a bookie. Default 1 s.</summary>
+    /// <summary>How long a bookie holds a reader's request open while waiting for new entries. Default 1 s.</summary>
     public TimeSpan LongPollTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a writer waits after its last append before it sends the last add confirmed (LAC) explicitly, so that tailing readers see
-    /// the end of a burst. Zero disables this. Default 100 ms.
+    /// How long an idle writer waits before it tells the bookies its last acknowledged entry (the last add confirmed, or LAC), so that
+    /// readers can see the newest entries. Zero disables this. Default 100 ms.
     /// </summary>
     public TimeSpan ExplicitLacAfter { get; init; } = TimeSpan.FromMilliseconds(100);
 
@@ -58,7 +58,9 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
     /// </summary>
     public long MaxPendingAddBytes { get; init; } = 64L * 1024 * 1024;
 
-    /// <summary>How long placement avoids a bookie after a failed write, if other bookies are available. Default 30 s.</summary>
+    /// <summary>
+    /// How long a bookie is not chosen for ledgers after a write to it fails, if other bookies are available. Default 30 s.
+    /// </summary>
     public TimeSpan AvoidFor { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long to try to reach ZooKeeper before an operation on metadata fails. Default 30 s.</summary>
@@ -130,10 +132,8 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
 /// <summary>The versions of BookKeeper's wire protocol.</summary>
 public enum BookieProtocol
 {
-    /// <summary>
-    /// The packed binary protocol, which costs less per message and supports batch reads. Requests that it lacks, such as explicit LACs and
-    /// long polls, use a second connection with v3.
-    /// </summary>
+    /// <summary>Version 2, a compact binary protocol that costs less per message and supports batch reads.</summary>
+    /// <remarks>Requests that it lacks, such as explicit LACs and long polls, use a second connection with v3.</remarks>
     V2 = 2,
 
     /// <summary>The Protobuf protocol. All requests to a bookie share one connection.</summary>

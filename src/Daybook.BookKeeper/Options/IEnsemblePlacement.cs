@@ -6,12 +6,12 @@ namespace Daybook.BookKeeper;
 /// </summary>
 public interface IEnsemblePlacement
 {
-    /// <summary>Chooses the bookies of a new ledger, in the order of the ensemble's positions.</summary>
+    /// <summary>Chooses the ordered list of bookies (storage servers) that will store a new ledger.</summary>
     /// <param name="request">The ensemble size and the candidate bookies.</param>
     /// <returns><see cref="PlacementRequest.Count"/> distinct bookies. Return fewer, or none, if there are not enough.</returns>
     IReadOnlyList<BookieId> ChooseEnsemble(PlacementRequest request);
 
-    /// <summary>Chooses a bookie to replace a member of an ensemble.</summary>
+    /// <summary>Chooses a bookie (storage server) to replace one of those that store a ledger.</summary>
     /// <param name="request">The candidate bookies, which exclude the members of <see cref="PlacementRequest.Ensemble"/>.</param>
     /// <param name="position">The position that is replaced.</param>
     /// <returns>The replacement, or null if no bookie is suitable.</returns>
@@ -19,10 +19,10 @@ public interface IEnsemblePlacement
 }
 
 /// <summary>The quorum sizes and candidate bookies that are passed to an <see cref="IEnsemblePlacement"/>.</summary>
-/// <param name="Count">How many bookies the ensemble has (E).</param>
+/// <param name="Count">The number of bookies that the ledger is spread across (the ensemble size, E).</param>
 /// <param name="WriteQuorum">The number of bookies that each entry is written to (Qw).</param>
 /// <param name="AckQuorum">The number of bookies that must store an entry before it is acknowledged (Qa).</param>
 /// <param name="Candidates">The writable bookies that have not failed recently, in ordinal order of their ids.</param>
-/// <param name="Ensemble">The current ensemble, in order, when a bookie is being replaced. Otherwise empty.</param>
+/// <param name="Ensemble">The bookies that currently store the ledger, in order, when one is being replaced. Otherwise empty.</param>
 public sealed record PlacementRequest(int Count, int WriteQuorum, int AckQuorum, IReadOnlyList<BookieId> Candidates,
     IReadOnlyList<BookieId> Ensemble);

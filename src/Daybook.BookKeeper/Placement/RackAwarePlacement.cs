@@ -3,10 +3,10 @@ using Daybook.Scheduling;
 
 namespace Daybook.BookKeeper;
 
-/// <summary>
-/// A placement policy that spreads each write set (the bookies that store one entry) across racks or other failure domains. Where possible,
-/// adjacent bookies in an ensemble are in different racks, and a replacement comes from the replaced bookie's rack.
-/// </summary>
+/// <summary>A placement policy that spreads the copies of each ledger entry across racks or other failure domains.</summary>
+/// <remarks>
+/// Where possible, adjacent bookies in an ensemble are in different racks, and a replacement comes from the replaced bookie's rack.
+/// </remarks>
 /// <param name="rackOf">Returns a bookie's rack. It is called for every placement, from multiple threads, and should not block.</param>
 public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsemblePlacement
 {
@@ -17,7 +17,9 @@ public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsembl
     internal RackAwarePlacement(Func<BookieId, string> rackOf, Random random)
         : this(rackOf) => _shuffle = new SharedShuffle(random);
 
-    /// <summary>The minimum number of racks in each write set, capped at the write quorum. Default 2.</summary>
+    /// <summary>
+    /// The minimum number of racks that each entry's copies are spread across, capped at the number of copies. Default 2.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int MinRacks
     {

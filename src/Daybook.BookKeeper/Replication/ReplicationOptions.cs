@@ -4,9 +4,10 @@ namespace Daybook.BookKeeper;
 public sealed record ReplicationOptions
 {
     /// <summary>
-    /// Whether to recover open ledgers whose current ensemble includes the lost bookie, which fences their writers. Use it when both the
-    /// bookie and the writers are permanently gone. Default false: a live writer replaces the bookie on its next append. For a repair, it
-    /// recovers open ledgers that were created on too few bookies or are on a bookie that has lost its data.
+    /// Whether to force open ledgers closed so that their entries can be copied, which stops their writers. Use it when both the lost
+    /// bookie and the writers are permanently gone. Default false: a live writer replaces the bookie on its next append.
+    /// <c>ReplicateAsync</c> closes the ledgers that currently write to the lost bookie. <c>RepairAsync</c> closes those that were created
+    /// on too few bookies, or use a bookie that has lost its data.
     /// </summary>
     public bool RecoverOpenLedgers { get; init; }
 }

@@ -3,12 +3,15 @@ namespace Daybook.BookKeeper;
 /// <summary>The result of re-replicating a lost bookie's entries.</summary>
 /// <param name="Lost">The lost bookie.</param>
 /// <param name="Ledgers">The number of ledgers that used the lost bookie.</param>
-/// <param name="Fragments">The number of fragments in which the bookie was replaced.</param>
+/// <param name="Fragments">The number of ledger fragments (ranges of entries) in which the lost bookie was replaced.</param>
 /// <param name="Entries">The number of entries copied.</param>
 /// <param name="LeftToWriters">
-/// Open ledgers whose current ensemble still includes the bookie. See <see cref="ReplicationOptions.RecoverOpenLedgers"/>.
+/// The open ledgers that still use the lost bookie, which their writers are expected to replace. See
+/// <see cref="ReplicationOptions.RecoverOpenLedgers"/>.
 /// </param>
-/// <param name="Failures">The ledgers and fragments that failed and still refer to the bookie. Another run retries them.</param>
+/// <param name="Failures">
+/// The ledgers, or parts of ledgers, that could not be copied and still refer to the lost bookie. Another run retries them.
+/// </param>
 public sealed record ReplicationReport(
     BookieId Lost,
     int Ledgers,
@@ -17,12 +20,12 @@ public sealed record ReplicationReport(
     IReadOnlyList<LedgerId> LeftToWriters,
     IReadOnlyList<ReplicationFailure> Failures)
 {
-    /// <summary>True when no ledger names the lost bookie any more.</summary>
+    /// <summary>Whether the lost bookie has been replaced in every ledger.</summary>
     public bool IsComplete => LeftToWriters is { Count: 0 } && Failures is { Count: 0 };
 }
 
 /// <summary>A ledger or fragment that could not be re-replicated.</summary>
-/// <param name="Ledger">The ledger.</param>
-/// <param name="FirstEntry">The fragment's first entry, or null if the whole ledger failed.</param>
+/// <param name="Ledger">The id of the ledger that could not be copied.</param>
+/// <param name="FirstEntry">The first entry of the range that could not be copied, or null if the whole ledger failed.</param>
 /// <param name="Error">The cause. It names the entry that could not be read, or the bookie that could not be written to.</param>
 public sealed record ReplicationFailure(LedgerId Ledger, EntryId? FirstEntry, BookKeeperException Error);

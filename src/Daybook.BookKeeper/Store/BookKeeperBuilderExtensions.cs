@@ -4,11 +4,12 @@ using Daybook.ZooKeeper;
 namespace Daybook.BookKeeper;
 
 /// <summary>
-/// Extension methods that store a book in BookKeeper and ZooKeeper, so that its ledgers, leases and records survive the loss of a machine.
+/// Extension methods that store a book in Apache BookKeeper and ZooKeeper, so that its data survives the loss of a machine.
 /// </summary>
 public static class BookKeeperBuilderExtensions
 {
-    /// <summary>Keeps the book's ledgers on bookies, and its records and leases in the ZooKeeper of the same cluster.</summary>
+    /// <summary>Stores the book's events in an Apache BookKeeper cluster.</summary>
+    /// <remarks>The book's coordination records and leases are stored in the ZooKeeper that this cluster uses.</remarks>
     /// <param name="builder">The book.</param>
     /// <param name="zooKeeper"><c>host1:2181,host2:2181/chroot</c>.</param>
     /// <param name="ensemble">The number of bookies that a ledger's entries are striped across (E).</param>
@@ -25,7 +26,8 @@ public static class BookKeeperBuilderExtensions
         return builder.UseBookKeeper(new BookKeeperOptions(new ZooKeeperOptions(zooKeeper)), store, root);
     }
 
-    /// <summary>Keeps the book's ledgers on three bookies each, and its records and leases in the ZooKeeper of the same cluster.</summary>
+    /// <summary>Stores the book's events in an Apache BookKeeper cluster, with three copies of each.</summary>
+    /// <remarks>The book's coordination records and leases are stored in the ZooKeeper that this cluster uses.</remarks>
     /// <param name="builder">The book.</param>
     /// <param name="client">How to reach the cluster.</param>
     /// <param name="root">The node of the book's records and leases in ZooKeeper, and the book's name in its ledgers' metadata;
@@ -34,7 +36,8 @@ public static class BookKeeperBuilderExtensions
     public static TBuilder UseBookKeeper<TBuilder>(this TBuilder builder, BookKeeperOptions client, string root = "/daybook")
         where TBuilder : IStorageBuilder => builder.UseBookKeeper(client, new BookKeeperStoreOptions { Book = root }, root);
 
-    /// <summary>Keeps the book's ledgers on bookies, and its records and leases in the ZooKeeper of the same cluster.</summary>
+    /// <summary>Stores the book's events in an Apache BookKeeper cluster.</summary>
+    /// <remarks>The book's coordination records and leases are stored in the ZooKeeper that this cluster uses.</remarks>
     /// <param name="builder">The book.</param>
     /// <param name="client">How to reach the cluster.</param>
     /// <param name="store">How ledgers are replicated and named.</param>

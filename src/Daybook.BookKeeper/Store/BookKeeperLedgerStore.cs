@@ -6,13 +6,11 @@ using Daybook.Ledgers;
 
 namespace Daybook.BookKeeper.Store;
 
-/// <summary>
-/// A ledger store on BookKeeper, for books that must survive the loss of a machine. It passes the same compliance suite as the embedded
-/// store.
-/// </summary>
+/// <summary>Stores ledgers (append-only logs) in Apache BookKeeper, so that they survive the loss of a machine.</summary>
 /// <remarks>
-/// An append is acknowledged when the ack quorum of bookies has it on disk. Errors follow <see cref="ILedgerStore"/>, and their messages
-/// name the ledger, entry and bookie.
+/// <para>It passes the same compliance suite as the embedded store.</para>
+/// <para>An append is acknowledged when the ack quorum of bookies has it on disk. Errors follow <see cref="ILedgerStore"/>, and their
+/// messages name the ledger, entry and bookie.</para>
 /// </remarks>
 public sealed partial class BookKeeperLedgerStore
     : ILedgerStore, IReplicatedLedgers, ICopyChecker, ISharedLedgerIds, INamedLedgers, IAsyncDisposable

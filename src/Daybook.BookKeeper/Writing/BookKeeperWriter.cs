@@ -4,14 +4,12 @@ using Daybook.Ledgers;
 
 namespace Daybook.BookKeeper;
 
-/// <summary>
-/// The only writer of an open ledger. It sends each entry to its write quorum immediately, and acknowledges entries in order once the ack
-/// quorum has them (invariants L2, L3). It replaces a failed bookie. If there is no replacement, it continues as long as every entry
-/// reaches its ack quorum.
-/// </summary>
+/// <summary>Appends entries to a BookKeeper ledger. Each ledger has only one writer.</summary>
 /// <remarks>
-/// A failed append makes the writer unusable. Recover the ledger, read it to see which in-doubt entries were stored, and continue in a new
-/// ledger (L14, L15).
+/// <para>It sends each entry to its write quorum immediately, and acknowledges entries in order once the ack quorum has them (invariants
+/// L2, L3). It replaces a failed bookie. If there is no replacement, it continues as long as every entry reaches its ack quorum.</para>
+/// <para>A failed append makes the writer unusable. Recover the ledger, read it to see which in-doubt entries were stored, and continue in
+/// a new ledger (L14, L15).</para>
 /// </remarks>
 public sealed class BookKeeperWriter : ILedgerWriter
 {

@@ -8,8 +8,8 @@ using Daybook.Scheduling;
 namespace Daybook.Embedded.Coordination;
 
 /// <summary>
-/// A coordination store that keeps records and leases in a folder, for one process at a time. Every write is durable when it returns, and
-/// atomic even if the process is killed.
+/// Stores a book's metadata and leases (ownership locks) in a local folder, for one process at a time. Every write is durable when it
+/// returns, and atomic even if the process is killed.
 /// </summary>
 /// <remarks>
 /// All records are in one file. A failed write leaves its content unknown, so the coordinator rereads and rewrites it before the next
@@ -30,7 +30,7 @@ public sealed partial class LocalCoordinator
         _location = folder.Files is Daybook.Files.PhysicalFileSystem ? FolderIdentity.Of(folder) : "";
     }
 
-    /// <summary>Opens the coordinator in a folder, creating it if need be.</summary>
+    /// <summary>Opens the metadata store in a folder, which is created if missing.</summary>
     /// <param name="folder">A folder that only this coordinator uses.</param>
     /// <param name="files">The file system, or null for the local one.</param>
     /// <param name="scheduler">The scheduler for its work, or null for the thread pool.</param>

@@ -20,7 +20,8 @@ public sealed record SqliteProjectionOptions
     public TimeSpan BusyTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The maximum number of batches, from any projections and partitions, in one transaction. It must be at least 1. Default 64.
+    /// The maximum number of event batches that are committed in one SQLite transaction, across all projections and partitions. It must be
+    /// at least 1. Default 64.
     /// </summary>
     public int MaxGroup { get; init; } = 64;
 

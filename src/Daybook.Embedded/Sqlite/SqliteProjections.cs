@@ -7,13 +7,12 @@ using Microsoft.Data.Sqlite;
 
 namespace Daybook.Embedded.Sqlite;
 
-/// <summary>
-/// A projection sink that stores read models in one SQLite file, with checkpoints and a document table for each version of a projection.
-/// </summary>
+/// <summary>Stores read models in one SQLite file.</summary>
 /// <remarks>
-/// Rows, checkpoint and epoch are written in one transaction, so each event is applied exactly once and a former owner cannot write
+/// <para>Each version of a projection has its own checkpoints and document table.</para>
+/// <para>Rows, checkpoint and epoch are written in one transaction, so each event is applied exactly once and a former owner cannot write
 /// (invariants F2, F8). A power failure may lose the latest transactions, whose events are then applied again. A higher version of a
-/// projection fills new tables from the first event, and the old tables are dropped when it has caught up.
+/// projection fills new tables from the first event, and the old tables are dropped when it has caught up.</para>
 /// </remarks>
 public sealed class SqliteProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IPurgingStore, ITenantSink,
@@ -23,7 +22,7 @@ public sealed class SqliteProjections
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<ProjectionId, string> _missing = new();
 
-    /// <summary>Creates the sink. The file is opened on first use.</summary>
+    /// <summary>Creates the SQLite store for read models. The file is opened on first use.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public SqliteProjections(SqliteProjectionOptions options)
     {

@@ -9,13 +9,11 @@ using Daybook.Scheduling;
 
 namespace Daybook.Embedded.Store;
 
-/// <summary>
-/// A ledger store in a local folder, for one process at a time. All ledgers share one log, and concurrent appends share one disk flush (see
-/// docs/internals/ledger-format.md).
-/// </summary>
+/// <summary>Stores ledgers (append-only logs) in a local folder, for one process at a time.</summary>
 /// <remarks>
-/// The store stops after a failed write or flush. Operations in flight fail with <see cref="InDoubtException"/>, and later changes with
-/// <see cref="ErrorCode.StoreFailed"/>. Reopen the folder to find out what was stored. Acknowledged entries stay readable.
+/// <para>All ledgers share one log, and concurrent appends share one disk flush (see docs/internals/ledger-format.md).</para>
+/// <para>The store stops after a failed write or flush. Operations in flight fail with <see cref="InDoubtException"/>, and later changes
+/// with <see cref="ErrorCode.StoreFailed"/>. Reopen the folder to find out what was stored. Acknowledged entries stay readable.</para>
 /// </remarks>
 public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IAsyncDisposable
 {

@@ -15,8 +15,8 @@ public sealed record EmbeddedLedgerStoreOptions
     public int MaxEntryBytes { get; init; } = 8 * 1024 * 1024;
 
     /// <summary>
-    /// The fraction of live data below which a sealed segment is compacted, from 0 to less than 1. Zero disables compaction. A segment
-    /// without live data is always deleted. Default 0.5.
+    /// A full log file is compacted when the fraction of its data still in use falls below this value, from 0 to less than 1. Zero disables
+    /// compaction. A file with no data in use is always deleted. Default 0.5.
     /// </summary>
     public double CompactBelow { get; init; } = 0.5;
 

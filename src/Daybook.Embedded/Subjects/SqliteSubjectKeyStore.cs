@@ -7,10 +7,11 @@ using SQLitePCL;
 
 namespace Daybook.Embedded.Subjects;
 
-/// <summary>
-/// Stores data subjects' keys in a SQLite file. An erased key is overwritten, and SQLite's journal is removed, before the call returns.
-/// Copies of the file still contain the key, so delete them within your erasure deadline.
-/// </summary>
+/// <summary>Stores the encryption keys for personal data in a SQLite file.</summary>
+/// <remarks>
+/// An erased key is overwritten, and SQLite's journal is removed, before the call returns. Copies of the file still contain the key, so
+/// delete them within your erasure deadline.
+/// </remarks>
 /// <param name="path">The file's path. The file and its folder are created when the first key is stored.</param>
 public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
 {

@@ -7,10 +7,17 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Daybook.EntityFrameworkCore;
 
-/// <summary>Extension methods for a transactional outbox in an EF Core context. The book may be on any store.</summary>
+/// <summary>
+/// Extension methods for a transactional outbox, which saves commands in the same transaction as your EF Core entities and sends them
+/// afterwards.
+/// </summary>
+/// <remarks>It works wherever the book is stored.</remarks>
 public static class OutboxExtensions
 {
-    /// <summary>Sends the commands that a context queues. Call it inside <c>AddDaybook</c>, in every process of the book.</summary>
+    /// <summary>
+    /// Adds a background job that sends the commands queued in a <c>DbContext</c>'s outbox table. Call it inside <c>AddDaybook</c>, in
+    /// every process of the book.
+    /// </summary>
     /// <typeparam name="TContext">A context in the host's container. The relay creates it outside any request.</typeparam>
     public static DaybookBuilder AddOutbox<TContext>(this DaybookBuilder builder)
         where TContext : DbContext

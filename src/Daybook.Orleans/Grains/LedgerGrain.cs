@@ -8,11 +8,10 @@ using Orleans.Storage;
 
 namespace Daybook.Orleans;
 
-/// <summary>
-/// A grain whose state is an aggregate of the book. The grain's key is that of the aggregate, as text (<see cref="LedgerGrain.KeyOf"/>). It
-/// needs silos whose book was added with <see cref="SiloExtensions.OnSilos"/>, and runs on the silo that owns the aggregate's partition.
-/// </summary>
+/// <summary>The base class for an Orleans grain whose state is an event-sourced Daybook aggregate.</summary>
 /// <remarks>
+/// <para>The grain's key is the aggregate's key as text (<see cref="LedgerGrain.KeyOf"/>). It needs silos whose book was added with
+/// <see cref="SiloExtensions.OnSilos"/>, and runs on the silo that owns the aggregate's partition.</para>
 /// <para>Each call begins with the current state: it includes everything that was acknowledged before the call, by any process. If a call
 /// sends a command to the book, <see cref="RefreshAsync"/> brings the state up to date.</para>
 /// <para>In a grain that interleaves calls, read <see cref="State"/> and raise events without an <c>await</c> in between.</para>

@@ -15,20 +15,20 @@ public static class ClusteringExtensions
 {
     private static readonly TimeSpan s_gatewayRefresh = TimeSpan.FromSeconds(1);
 
-    /// <summary>Joins the cluster that <c>ClusterOptions.ClusterId</c> names, in ZooKeeper, with the default options.</summary>
+    /// <summary>Configures the silo to use ZooKeeper for Orleans cluster membership, with default options.</summary>
+    /// <remarks>The silo joins the cluster set in <c>ClusterOptions.ClusterId</c>.</remarks>
     /// <param name="silo">The silo.</param>
     /// <param name="connectString"><c>host1:2181,host2:2181/chroot</c>.</param>
     public static ISiloBuilder UseDaybookClustering(this ISiloBuilder silo, string connectString) =>
         silo.UseDaybookClustering(new ZooKeeperOptions(connectString));
 
-    /// <summary>
-    /// Joins the cluster that <c>ClusterOptions.ClusterId</c> names, in ZooKeeper. Every silo learns of a change as soon as ZooKeeper
-    /// reports it. If a silo's session ends without a clean shutdown, including because it cannot reach ZooKeeper, the other silos declare
-    /// it dead a few seconds later.
-    /// </summary>
+    /// <summary>Configures the silo to use ZooKeeper for Orleans cluster membership.</summary>
     /// <remarks>
-    /// The silo's session comes from the service <see cref="SessionKeeper"/>. Code that must stop with the session registers with the
-    /// session's <see cref="ZooKeeperClient.Ended"/>, which is cancelled even if no server can report the expiry.
+    /// <para>The silo joins the cluster set in <c>ClusterOptions.ClusterId</c>. Every silo learns of a change as soon as ZooKeeper reports
+    /// it. If a silo's session ends without a clean shutdown, including because it cannot reach ZooKeeper, the other silos declare it dead
+    /// a few seconds later.</para>
+    /// <para>The silo's session comes from the service <see cref="SessionKeeper"/>. Code that must stop with the session registers with the
+    /// session's <see cref="ZooKeeperClient.Ended"/>, which is cancelled even if no server can report the expiry.</para>
     /// </remarks>
     /// <param name="silo">The silo. It does not start while no server answers.</param>
     /// <param name="options">
@@ -48,18 +48,19 @@ public static class ClusteringExtensions
         return silo;
     }
 
-    /// <summary>Finds the gateways of the cluster that <c>ClusterOptions.ClusterId</c> names, in ZooKeeper,
-    /// with the default options.</summary>
+    /// <summary>Configures the Orleans client to find silos through ZooKeeper, with default options.</summary>
+    /// <remarks>The client uses the gateways of the cluster set in <c>ClusterOptions.ClusterId</c>.</remarks>
     /// <param name="client">The client.</param>
     /// <param name="connectString"><c>host1:2181,host2:2181/chroot</c>.</param>
     public static IClientBuilder UseDaybookClustering(this IClientBuilder client, string connectString) =>
         client.UseDaybookClustering(new ZooKeeperOptions(connectString));
 
-    /// <summary>
-    /// Finds the gateways of the cluster that <c>ClusterOptions.ClusterId</c> names, in ZooKeeper. The list is kept current in memory, and
-    /// the client looks at it every second (<c>GatewayOptions.GatewayListRefreshPeriod</c>). While ZooKeeper cannot be reached,
-    /// the last list stays.
-    /// </summary>
+    /// <summary>Configures the Orleans client to find silos through ZooKeeper.</summary>
+    /// <remarks>
+    /// The client lists the gateways of the cluster set in <c>ClusterOptions.ClusterId</c>. The list is kept current in memory, and the
+    /// client looks at it every second (<c>GatewayOptions.GatewayListRefreshPeriod</c>). While ZooKeeper cannot be reached, the last list
+    /// stays.
+    /// </remarks>
     /// <param name="client">The client. It does not start while no server answers.</param>
     /// <param name="options">How to reach ZooKeeper. The client's logging replaces the logging in these options.</param>
     public static IClientBuilder UseDaybookClustering(this IClientBuilder client, ZooKeeperOptions options)

@@ -4,14 +4,14 @@ namespace Daybook.Orleans;
 public sealed class GrainStreamOptions
 {
     /// <summary>
-    /// Whether each state and event is compared with what the grain storage serializer reads back, so that a call fails instead of losing
-    /// a member. Default true. False only checks that it can be read.
+    /// Whether to check that each grain state and event is unchanged after a serialization round trip, so that a write fails instead of
+    /// silently losing data. Default true. If false, the value only has to deserialize.
     /// </summary>
     public bool ComparesValues { get; set; } = true;
 
     /// <summary>
-    /// The generation number of <c>JournaledGrain</c> snapshots. Snapshots from another generation are ignored. Change it after a change to
-    /// how events are applied that Daybook cannot detect, such as one in configuration. Default 0.
+    /// A number that you change to invalidate all <c>JournaledGrain</c> snapshots. Change it when grains apply events differently for a
+    /// reason that Daybook cannot detect, such as a new configuration value. Default 0.
     /// </summary>
     public int SnapshotGeneration { get; set; }
 }

@@ -6,11 +6,11 @@ using Orleans.Providers;
 
 namespace Daybook.Orleans;
 
-/// <summary>
-/// Names the streams of grains: <c>grain.TYPE/KEY</c> for the events of a <c>JournaledGrain</c>, and <c>grain-state/TYPE/KEY/NAME</c> for a
-/// persistent state, followed by <c>/PROVIDER</c> unless its provider is the default one. A name that would be too long is shortened, and
-/// ends with <c>#</c> and a hash.
-/// </summary>
+/// <summary>Provides the names of the streams that store the events and state of Orleans grains.</summary>
+/// <remarks>
+/// A <c>JournaledGrain</c> uses <c>grain.TYPE/KEY</c>. A persistent state uses <c>grain-state/TYPE/KEY/NAME</c>, followed by
+/// <c>/PROVIDER</c> unless its provider is the default one. A name that would be too long is shortened, and ends with <c>#</c> and a hash.
+/// </remarks>
 public static class GrainStreams
 {
     private const string LogPrefix = "grain.";
@@ -19,16 +19,16 @@ public static class GrainStreams
     private const int HeaderLength = 4000;
     private const int KeptLength = 160;
 
-    /// <summary>The stream with the events of a <c>JournaledGrain</c>.</summary>
+    /// <summary>Returns the stream that stores a <c>JournaledGrain</c>'s events.</summary>
     public static StreamId LogOf(GrainId grain) => Fit(LogPrefix + PathOf(grain));
 
-    /// <summary>The stream with the versions of a persistent state in the default storage provider.</summary>
+    /// <summary>Returns the stream that records each write of a grain's persistent state, for the default storage provider.</summary>
     /// <param name="grain">The grain.</param>
     /// <param name="stateName">The name in its <c>[PersistentState]</c> attribute.</param>
     public static StreamId StateOf(GrainId grain, string stateName) =>
         StateOf(grain, stateName, ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
 
-    /// <summary>The stream with the versions of a persistent state in a named storage provider.</summary>
+    /// <summary>Returns the stream that records each write of a grain's persistent state, for a named storage provider.</summary>
     /// <param name="grain">The grain.</param>
     /// <param name="stateName">The name in its <c>[PersistentState]</c> attribute.</param>
     /// <param name="providerName">The name under which the provider was added.</param>
@@ -41,7 +41,7 @@ public static class GrainStreams
             : $"{name}/{Escape(Encoding.UTF8.GetBytes(providerName), asciiOnly: false)}");
     }
 
-    /// <summary>The grain that has raised an event or written a state; null for an event of any other stream.</summary>
+    /// <summary>Returns the id of the grain that an event came from, or null if the event is not from a grain's stream.</summary>
     public static GrainId? GrainOf(RecordedEvent recorded)
     {
         ArgumentNullException.ThrowIfNull(recorded);

@@ -13,23 +13,27 @@ public sealed record StoredGrainState([property: JsonConverter(typeof(EmbeddedJs
 {
     internal const string Category = "grain-state";
 
-    /// <summary>The state after its first write.</summary>
+    /// <summary>Creates the stored state from the grain's first write.</summary>
     public static StoredGrainState Create(GrainStateWritten written) => new(written.Data);
 
-    /// <summary>The state after a later write.</summary>
+    /// <summary>Returns the stored state after the grain has written a new value.</summary>
     public StoredGrainState Apply(GrainStateWritten written) => this with { Data = written.Data };
 
-    /// <summary>The state after it is cleared.</summary>
+    /// <summary>Returns the stored state after the grain has cleared it.</summary>
     public StoredGrainState Apply(GrainStateCleared cleared) => this with { Data = null };
 }
 
-/// <summary>A grain has called <c>WriteStateAsync</c>. <see cref="GrainStreams.GrainOf"/> tells which one.</summary>
-/// <param name="Name">The name of the state.</param>
+/// <summary>
+/// The event recorded when a grain calls <c>WriteStateAsync</c>. Use <see cref="GrainStreams.GrainOf"/> to get the grain's id.
+/// </summary>
+/// <param name="Name">The name of the grain's persistent state.</param>
 /// <param name="Data">The whole state. Read it with Orleans' <c>IGrainStorageSerializer</c>.</param>
 [EventType("orleans.state-written.v1")]
 public sealed record GrainStateWritten(string Name, [property: JsonConverter(typeof(EmbeddedJsonConverter))] byte[] Data);
 
-/// <summary>A grain has called <c>ClearStateAsync</c>. <see cref="GrainStreams.GrainOf"/> tells which one.</summary>
-/// <param name="Name">The name of the state.</param>
+/// <summary>
+/// The event recorded when a grain calls <c>ClearStateAsync</c>. Use <see cref="GrainStreams.GrainOf"/> to get the grain's id.
+/// </summary>
+/// <param name="Name">The name of the grain's persistent state.</param>
 [EventType("orleans.state-cleared.v1")]
 public sealed record GrainStateCleared(string Name);

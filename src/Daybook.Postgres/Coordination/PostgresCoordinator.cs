@@ -4,7 +4,9 @@ using Daybook.Postgres.Store;
 
 namespace Daybook.Postgres.Coordination;
 
-/// <summary>Coordination records and leases in PostgreSQL. It uses no session state, so it works through PgBouncer.</summary>
+/// <summary>
+/// Stores a book's metadata and leases (ownership locks) in PostgreSQL. It uses no session state, so it works through PgBouncer.
+/// </summary>
 public sealed class PostgresCoordinator
     : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IStoppableStore, IHasJobs, IAsyncDisposable
 {

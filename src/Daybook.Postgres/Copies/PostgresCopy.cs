@@ -8,12 +8,14 @@ public static class PostgresCopy
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>
-    /// Turns a copied database into a separate book, for example for staging. It gets a new id and at least level 0.3.0, and keeps the read
-    /// models in the database. It reads the ledgers that the original has offloaded, but never deletes them. Its reactions, outlets and
-    /// timers stay off until <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. A copy that is stopped as after a failover resumes.
-    /// </summary>
-    /// <remarks>A fresh copy has the sessions of the original's processes, so this may wait for one lease time.</remarks>
+    /// <summary>Turns a copy of a book's database into an independent book, for example for staging.</summary>
+    /// <remarks>
+    /// <para>The copy gets a new id, needs Daybook 0.3.0 or later, and keeps the read models in the database. It reads the ledgers that the
+    /// original has offloaded, but never deletes them. Its reactions, outlets and timers stay off until
+    /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. If Daybook had stopped the copy because it looked like a database
+    /// failover, the copy accepts writes again.</para>
+    /// <para>A fresh copy has the sessions of the original's processes, so this may wait for one lease time.</para>
+    /// </remarks>
     /// <param name="options">The copy. Daybook cannot check that it is not the original.</param>
     /// <param name="cancellationToken">Cancels the operation. Call the method again to finish it.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>: the book is running.

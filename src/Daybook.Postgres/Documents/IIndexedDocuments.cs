@@ -3,16 +3,18 @@ using Daybook.Projections;
 
 namespace Daybook.Postgres.Queries;
 
-/// <summary>
-/// Declares indexes of one property each. <see cref="IIndexedProjection{TDocument}"/> also offers several properties and directions, and
-/// needs no reference to this package.
-/// </summary>
+/// <summary>Lets a document projection declare single-property indexes.</summary>
+/// <remarks>
+/// <see cref="IIndexedProjection{TDocument}"/> also supports composite indexes and sort directions, and needs no reference to this package.
+/// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public interface IIndexedDocuments<TDocument> : IIndexedProjection<TDocument>
     where TDocument : class
 {
-    /// <summary>The properties, such as <c>b => b.Currency</c> or <c>o => o.Address.City</c>. Times are indexed newest first. Lists and
-    /// objects are indexed in PostgreSQL only, for <see cref="PostgresQuery{TDocument}"/>.</summary>
+    /// <summary>The document properties to index, such as <c>b => b.Currency</c> or <c>o => o.Address.City</c>.</summary>
+    /// <remarks>
+    /// Times are indexed newest first. Lists and objects are indexed in PostgreSQL only, for <see cref="PostgresQuery{TDocument}"/>.
+    /// </remarks>
     IEnumerable<Expression<Func<TDocument, object?>>> Indexed { get; }
 
     /// <inheritdoc/>

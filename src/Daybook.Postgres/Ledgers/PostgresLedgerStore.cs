@@ -5,10 +5,11 @@ using Daybook.Postgres.Store;
 
 namespace Daybook.Postgres.Ledgers;
 
-/// <summary>
-/// Ledgers in a PostgreSQL database, which any number of processes can share. The appends of one instance are committed in groups, in one
-/// order across all of its ledgers. When a group fails, all open writers of the instance end; dispose them, and create new ledgers.
-/// </summary>
+/// <summary>Stores ledgers (append-only logs) in a PostgreSQL database, which any number of processes can share.</summary>
+/// <remarks>
+/// The appends of one instance are committed in groups, in one order across all of its ledgers. When a group fails, all open writers of the
+/// instance end; dispose them, and create new ledgers.
+/// </remarks>
 public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgingStore, IHasJobs, IAsyncDisposable
 {
     internal const int EntryLimit = 16 * 1024 * 1024;

@@ -4,17 +4,21 @@ using Npgsql;
 namespace Daybook.Postgres.Operations;
 
 /// <summary>
-/// Manages projections in PostgreSQL from outside the book's processes, as the <c>daybook projections</c> commands do. Requests go through
-/// the database, and the nodes that run the projections act on them within about a second.
+/// Inspects, rebuilds and repairs projections in PostgreSQL from a separate process, as the <c>daybook projections</c> commands do.
 /// </summary>
 /// <param name="options">The connection string and the schema; the other options are ignored. Nothing is created or migrated.</param>
 /// <param name="output">Receives human-readable reports.</param>
 /// <param name="time">The clock; the system's by default.</param>
-/// <remarks>Each throws a <see cref="DaybookException"/> that names what to do: the database cannot be reached, no projection has that
-/// name, or the operation is not possible now. Cancelling ends the waiting; an order already placed is still carried out.</remarks>
+/// <remarks>
+/// <para>Requests go through the database, and the nodes that run the projections act on them within about a second.</para>
+/// <para>Each throws a <see cref="DaybookException"/> that names what to do: the database cannot be reached, no projection has that name,
+/// or the operation is not possible now. Cancelling ends the waiting; an order already placed is still carried out.</para>
+/// </remarks>
 public sealed class ProjectionOperations(PostgresProjectionOptions options, TextWriter output, TimeProvider? time = null)
 {
-    /// <summary>Writes the state and progress of projections to the output, including which are parked and why.</summary>
+    /// <summary>
+    /// Writes the state and progress of projections to the output, including which have stopped at a failed event and why.
+    /// </summary>
     /// <param name="projection">One projection; null for all, and for all reactions.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public Task StatusAsync(string? projection = null, CancellationToken cancellationToken = default) =>
@@ -31,7 +35,7 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         return runs;
     }
 
-    /// <summary>Rebuilds a projection in a new build, and switches readers to it once it has caught up.</summary>
+    /// <summary>Rebuilds a projection's data as a new copy (a build), and switches queries to that copy once it has caught up.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="version">The version, or null for the current one.</param>
     /// <param name="manual">Whether to leave the switch to <see cref="SwitchAsync"/>.</param>
@@ -41,7 +45,7 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         string projection, int? version = null, bool manual = false, bool waits = true, CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Rebuilding.RunAsync(context, projection, version, manual, waits, cancellationToken));
 
-    /// <summary>Switches readers to a build that has caught up.</summary>
+    /// <summary>Switches queries to another build (copy of the projection's data) that has caught up with the events.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="version">The build's version, or null for the current one.</param>
     /// <param name="build">Its number; null for the newest one that is being filled.</param>
@@ -51,14 +55,14 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Switching.SwitchAsync(context, projection, version, build, behind, cancellationToken));
 
-    /// <summary>Switches readers back to the previous build.</summary>
+    /// <summary>Switches queries back to the previous build (copy of the projection's data).</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="behind">As for <see cref="SwitchAsync"/>.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public Task BackAsync(string projection, bool behind = false, CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Switching.BackAsync(context, projection, behind, cancellationToken));
 
-    /// <summary>Drops a build, or a whole version, that readers do not currently use.</summary>
+    /// <summary>Deletes an unused build (copy of the projection's data), or a whole unused version of the projection.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="version">The version, or null for the current one.</param>
     /// <param name="build">The build, or null for the whole version. A version or a build is required.</param>
@@ -66,7 +70,7 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
     public Task DropAsync(string projection, int? version = null, int? build = null, CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Dropping.RunAsync(context, projection, version, build, cancellationToken));
 
-    /// <summary>Folds the journal again, compares the rows, and reports the first one that differs.</summary>
+    /// <summary>Checks a projection by recomputing its rows from the events, and reports the first stored row that differs.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="version">The build's version, or null for the current one.</param>
     /// <param name="build">Its number; null for the one that readers of the version see.</param>
@@ -83,7 +87,7 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         return isSound;
     }
 
-    /// <summary>Skips the event that a projection is parked at or a reaction is retrying, and continues.</summary>
+    /// <summary>Skips the failed event that is blocking a projection or reaction, so that it continues with the next event.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="position">The event, as the status shows it.</param>
     /// <param name="build">One build; null for all that are parked there.</param>
@@ -91,7 +95,7 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
     public Task SkipAsync(string projection, Position position, int? build = null, CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Unparking.SkipAsync(context, projection, position, build, cancellationToken));
 
-    /// <summary>Retries the event that a projection is parked at.</summary>
+    /// <summary>Retries the failed event that is blocking a projection.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="partition">One partition; null for all where it is parked.</param>
     /// <param name="build">One build; null for all that are parked.</param>

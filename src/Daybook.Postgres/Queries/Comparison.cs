@@ -1,7 +1,10 @@
 namespace Daybook.Postgres.Queries;
 
-/// <summary>How a property is compared with a value: numbers as numbers, times as moments, everything else as text by Unicode code point. A
-/// <see cref="TimeSpan"/> or <see cref="Version"/> can only be compared for equality, because its text sorts in another order.</summary>
+/// <summary>The operators for comparing a document property with a value in a query.</summary>
+/// <remarks>
+/// Numbers are compared numerically, times chronologically, and everything else as text by Unicode code point. A <see cref="TimeSpan"/> or
+/// <see cref="Version"/> can only be compared for equality, because its text sorts in another order.
+/// </remarks>
 public enum Comparison
 {
     /// <summary>Equal; null equals null and a missing property.</summary>

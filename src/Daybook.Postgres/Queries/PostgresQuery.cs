@@ -7,9 +7,12 @@ using Npgsql;
 namespace Daybook.Postgres.Queries;
 
 /// <summary>
-/// A query over the documents of a projection, by their properties. It is immutable: each method returns a new query. Enumerating it runs
-/// one statement, which sees one moment. Documents come in key order unless <see cref="OrderBy"/> sets another.
+/// A query that filters and sorts a projection's documents in PostgreSQL. It is immutable: each method returns a new query.
 /// </summary>
+/// <remarks>
+/// Enumerating it runs one statement, which sees a consistent snapshot. Documents come in key order unless <see cref="OrderBy"/> sets
+/// another.
+/// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<string, TDocument>>
     where TDocument : class
@@ -47,14 +50,15 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
     }
 
     /// <summary>
-    /// Keeps the documents that meet a condition in SQL over the columns <c>key</c> and <c>document</c>: <c>$"document->'Tags' ?
-    /// {tag}"</c>. Interpolated values become parameters, never statement text. Enums are sent in their document form, times as moments.
+    /// Filters the documents by a SQL condition on the columns <c>key</c> and <c>document</c>, such as <c>$"document->'Tags' ? {tag}"</c>.
+    /// Interpolated values become parameters, never statement text.
     /// </summary>
+    /// <remarks>Enums are sent as they are stored in documents, and times as timestamps.</remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the server cannot store a value.</exception>
     public PostgresQuery<TDocument> Where(FormattableString condition) =>
         new(this) { Conditions = Conditions.Add(QueryCondition.Of(condition, _model.Json)) };
 
-    /// <summary>Orders by a property; documents with the same value by key. Null comes last, or first when descending.</summary>
+    /// <summary>Sorts the documents by a property, and then by key. Null comes last, or first when descending.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property is not serialized, or the text of its
     /// values does not sort as they do (<see cref="TimeSpan"/>, <see cref="Version"/>).</exception>
     public PostgresQuery<TDocument> OrderBy<TValue>(Expression<Func<TDocument, TValue>> property, bool descending = false)

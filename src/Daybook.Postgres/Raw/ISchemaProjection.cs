@@ -4,26 +4,32 @@ using Npgsql;
 namespace Daybook.Postgres.Raw;
 
 /// <summary>
-/// A read model written with your own statements or by another library, inside the transaction that moves the checkpoint, like an
-/// <see cref="IRawProjection"/>. Daybook makes a schema for each of its builds, so it is rebuilt, verified and dropped as documents and
-/// tables are. Mark the class with <see cref="ProjectionAttribute"/>.
+/// A projection that writes its own tables, with SQL or another library, in a PostgreSQL schema that Daybook manages. Mark the class with
+/// <see cref="ProjectionAttribute"/>.
 /// </summary>
+/// <remarks>
+/// Like an <see cref="IRawProjection"/>, it runs in the transaction that advances the checkpoint. Each build gets a separate schema, so
+/// Daybook can rebuild, verify and drop it like a document or table projection.
+/// </remarks>
 public interface ISchemaProjection
 {
-    /// <summary>The types whose properties are stored. When these change, the version of the projection must change.</summary>
+    /// <summary>The .NET types that the projection stores. If their properties change, give the projection a new version.</summary>
     IReadOnlyCollection<Type> Stored { get; }
 
-    /// <summary>Creates the tables of a build in <see cref="ProjectionSchemas.Build"/>, in the transaction that records the
-    /// build.</summary>
+    /// <summary>
+    /// Creates the projection's tables in the schema <see cref="ProjectionSchemas.Build"/>, on the first start and for each rebuild.
+    /// </summary>
+    /// <remarks>It runs in the transaction that records the build.</remarks>
     /// <param name="connection">The connection, in that transaction.</param>
     /// <param name="schemas">The schemas, which exist.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     ValueTask CreateAsync(NpgsqlConnection connection, ProjectionSchemas schemas, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Returns a SQL query for all of a build's data, with the columns <c>key text</c> (unique) and <c>document jsonb</c>. It is used to
-    /// compare builds, so leave out values that differ between them, such as the time of writing.
+    /// Returns a SQL query that selects all of the projection's data, as the columns <c>key text</c> (unique) and <c>document jsonb</c>.
+    /// Daybook uses it to compare the data with a rebuilt copy.
     /// </summary>
+    /// <remarks>Leave out values that differ between builds, such as the time of writing.</remarks>
     string RowsOf(ProjectionSchemas schemas);
 
     /// <inheritdoc cref="IRawProjection.ApplyAsync" path="/summary|/remarks"/>

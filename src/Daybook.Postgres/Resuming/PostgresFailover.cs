@@ -4,16 +4,22 @@ namespace Daybook.Postgres.Store;
 public static class PostgresFailover
 {
     /// <summary>
-    /// Resumes the book with the data that the server has, accepting any loss. As after a restore, the book gets a new id, so that
-    /// positions and external read models from before the loss are rejected instead of misread. Restart the book's processes afterwards.
+    /// Resumes a book that stopped after a database failover, accepting that recent commits may be lost. Restart the book's processes
+    /// afterwards.
     /// </summary>
+    /// <remarks>
+    /// As after a restore, the book gets a new id, so that positions and external read models from before the loss are rejected instead of
+    /// misread.
+    /// </remarks>
     /// <returns>False if the book was not stopped; nothing is changed then.</returns>
     /// <exception cref="DaybookException">There is no book, or the server cannot be written to.</exception>
     public static Task<bool> AcceptLossAsync(PostgresOptions options, CancellationToken cancellationToken = default) =>
         ResumeAsync(options, onlyIfStopped: true, AcceptAsync, cancellationToken);
 
-    /// <summary>Declares that the server has every acknowledged commit, as after an upgrade. Running processes continue by
-    /// themselves.</summary>
+    /// <summary>
+    /// Resumes a book that stopped because of possible data loss, by confirming that the database has every acknowledged commit.
+    /// </summary>
+    /// <remarks>Use it after a PostgreSQL upgrade, for example. Running processes continue by themselves.</remarks>
     /// <returns>False if the book was not stopped; nothing is changed then.</returns>
     /// <exception cref="DaybookException">A process has found a commit missing, there is no book, or the server cannot be written
     /// to.</exception>

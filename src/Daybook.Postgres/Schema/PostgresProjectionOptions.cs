@@ -8,17 +8,18 @@ using Npgsql;
 
 namespace Daybook.Postgres;
 
-/// <summary>Where and how read models are kept in PostgreSQL, set by <c>UsePostgresProjections</c>.
-/// Copied when the sink is made.</summary>
+/// <summary>
+/// Options for storing read models in PostgreSQL, set by <c>UsePostgresProjections</c>. They are copied when the store is created.
+/// </summary>
 public sealed record PostgresProjectionOptions
 {
     /// <summary>The greatest length of a schema's name.</summary>
     public const int MaxSchemaLength = SchemaName.MaxLength;
 
     /// <summary>
-    /// The smallest allowed <c>Maximum Pool Size</c>: one connection always listens for orders, and one reads and writes. With few
-    /// connections, projections and readers wait for each other; a book uses one for each busy pair of projection and partition,
-    /// and by default at most 17 for all of them.
+    /// The smallest <c>Maximum Pool Size</c> allowed in the connection string: one connection listens for operator requests, and one reads
+    /// and writes. A small pool makes projections and queries wait for each other. A projection uses one connection per busy partition,
+    /// and by default all projections together use at most 17.
     /// </summary>
     public const int MinPoolSize = 2;
 
@@ -26,14 +27,16 @@ public sealed record PostgresProjectionOptions
     /// <see cref="ToString"/>.</summary>
     public required string ConnectionString { get; init; }
 
-    /// <summary>The application's data source. If set, it supplies the connections, and <see cref="ConnectionString"/> only describes it.
-    /// The sink does not dispose of it. Default null.</summary>
+    /// <summary>
+    /// The application's data source. If set, it supplies the connections, and <see cref="ConnectionString"/> only describes it. Daybook
+    /// does not dispose of it. Default null.
+    /// </summary>
     public NpgsqlDataSource? DataSource { get; init; }
 
     /// <summary>
-    /// The schema that holds everything, one per book. Letters a-z, digits and underscores, starting with a letter, at most
-    /// <see cref="MaxSchemaLength"/>; reserved words of SQL are allowed. Created if it does not exist and the user has the right. Default
-    /// <c>daybook</c>.
+    /// The PostgreSQL schema for the read models; each book needs its own. Letters a-z, digits and underscores, starting with a letter, at
+    /// most <see cref="MaxSchemaLength"/>; reserved words of SQL are allowed. Created if it does not exist and the user has the right.
+    /// Default <c>daybook</c>.
     /// </summary>
     public string Schema { get; init; } = "daybook";
 
@@ -44,8 +47,8 @@ public sealed record PostgresProjectionOptions
     public JsonSerializerOptions Json { get; init; } = JsonSerializerOptions.Default;
 
     /// <summary>
-    /// Whether each transaction waits for its commit to be flushed to disk. If false, a crash of the server may undo the last transactions,
-    /// rows and checkpoints together, and they are repeated from the journal; claims and flushes always wait. Default false.
+    /// Whether each transaction waits for its commit to be flushed to disk. If false, a server crash may undo the latest read model updates
+    /// and their checkpoints, and Daybook applies those events again. Ownership changes and explicit flushes always wait. Default false.
     /// </summary>
     public bool SynchronousCommit { get; init; }
 
@@ -60,7 +63,9 @@ public sealed record PostgresProjectionOptions
     /// </summary>
     public double RebuildShare { get; init; } = 0.25;
 
-    /// <summary>The scheduler for continuations and the supervision of builds. Default: the thread pool, or the book's scheduler.</summary>
+    /// <summary>
+    /// The scheduler that runs continuations and monitors projection rebuilds. Default: the thread pool, or the book's scheduler.
+    /// </summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <summary>The pool of the book that these read models are stored with; null if they have their own.</summary>

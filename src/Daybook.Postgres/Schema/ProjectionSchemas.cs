@@ -1,10 +1,14 @@
 namespace Daybook.Postgres;
 
-/// <summary>The schemas that a build uses.</summary>
-/// <param name="Book">The schema of the book, which all its projections share: the place for functions that both indexes and readers call.
-/// Not quoted.</param>
-/// <param name="Build">Holds the tables of this build alone. Needs no quotes.</param>
+/// <summary>The names of the PostgreSQL schemas that a projection writes to and is queried through.</summary>
+/// <param name="Book">
+/// The unquoted name of the schema that all of the book's projections share. Put SQL functions here if both indexes and queries call them.
+/// </param>
+/// <param name="Build">
+/// The name of the schema that holds the projection's tables. Each rebuild gets a new schema. The name needs no quotes.
+/// </param>
 /// <param name="Shown">
-/// The schema that readers of this version use. It has a view with the same name for each table of the current build. Needs no quotes.
+/// The name of the schema to query for this version of the projection. It has a view for each current table, named like the table. The name
+/// needs no quotes.
 /// </param>
 public sealed record ProjectionSchemas(string Book, string Build, string Shown);

@@ -30,16 +30,21 @@ public sealed record PostgresOptions
     /// Default true.</summary>
     public bool MigratesSchema { get; init; } = true;
 
-    /// <summary>How long a lease outlives a process that has crashed or lost its connection, and how long its transactions may block
-    /// others; from 1 second to 10 minutes. Default 5 s.</summary>
+    /// <summary>
+    /// How long a crashed or disconnected process keeps its partitions before another process can take over. It also limits how long that
+    /// process's transactions can block others. From 1 second to 10 minutes. Default 5 s.
+    /// </summary>
     public TimeSpan LeaseTime { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a statement may take. A write that takes longer is in doubt. From 100 milliseconds to 1 hour. Default
-    /// 15 s.</summary>
+    /// <summary>
+    /// How long a statement may take. A write that times out may or may not have committed. From 100 milliseconds to 1 hour. Default 15 s.
+    /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Declares that every standby that can be promoted has all acknowledged commits, so that the book continues after a failover
-    /// even if none of its processes can confirm that. Default false.</summary>
+    /// <summary>
+    /// Whether to assume that a PostgreSQL failover loses no data, so that the book continues even when it cannot verify this. Set it only
+    /// if every standby that can be promoted has all acknowledged commits. Default false.
+    /// </summary>
     public bool SynchronousFailover { get; init; }
 
     /// <summary>Whether a server with <c>fsync=off</c> is rejected. Set it to false only for disposable test servers. Default

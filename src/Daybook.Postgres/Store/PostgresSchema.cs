@@ -9,13 +9,13 @@ public static class PostgresSchema
 {
     private static readonly Func<SchemaName, string>[] s_formats = [StoreTables.Format1];
 
-    /// <summary>The format of the store that this version writes.</summary>
+    /// <summary>The version number of the database layout that this release of Daybook writes.</summary>
     public static int Format => s_formats.Length;
 
     /// <summary>
-    /// Returns a script that brings a database to the current format. It skips what is already there, so it can run before every deploy.
-    /// The tables of read models and keys are not part of it: the application creates them in their schemas.
+    /// Returns a SQL script that creates or upgrades Daybook's tables. It skips what is already there, so it can run before every deploy.
     /// </summary>
+    /// <remarks>It omits the tables for read models and encryption keys, which the application creates in their schemas.</remarks>
     /// <param name="schema">The value of <see cref="PostgresOptions.Schema"/>.</param>
     /// <param name="role">The application's role, which the script grants what it needs; null if that role runs the script.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a name is not valid.</exception>

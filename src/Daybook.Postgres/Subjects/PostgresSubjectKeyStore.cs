@@ -8,7 +8,7 @@ using Npgsql;
 
 namespace Daybook.Postgres.Subjects;
 
-/// <summary>Stores data subjects' keys in a PostgreSQL table that all processes of a cluster share.</summary>
+/// <summary>Stores the encryption keys for personal data in a PostgreSQL table that all processes of a cluster share.</summary>
 /// <param name="connectionString">The Npgsql connection string. The role needs the right to create the schema, or to create tables in it
 /// if it exists.</param>
 /// <param name="schema">The schema; one per book.</param>
@@ -49,7 +49,9 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
 
     private string Select => $"select subject, key, forgotten_at from {Table}";
 
-    /// <summary>Keeps the keys in the database of the application's data source, which the store does not dispose of.</summary>
+    /// <summary>
+    /// Creates a key store that connects through the application's data source. The store does not dispose of the data source.
+    /// </summary>
     /// <param name="dataSource">Supplies the connections.</param>
     /// <param name="schema">The schema; one per book.</param>
     public static PostgresSubjectKeyStore Create(NpgsqlDataSource dataSource, string schema = "daybook_keys")

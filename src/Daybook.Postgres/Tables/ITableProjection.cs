@@ -3,15 +3,16 @@ using Daybook.Projections;
 namespace Daybook.Postgres.Tables;
 
 /// <summary>
-/// A read model in its own table: it returns the rows that each event changes. The changes of a batch are merged by key and written with
-/// one statement for each kind of change, in the transaction that moves the checkpoint; no row is read first. Mark the class with
+/// A projection that maps each event to inserts, updates and deletes in one PostgreSQL table. Mark the class with
 /// <see cref="ProjectionAttribute"/>.
 /// </summary>
 /// <remarks>
-/// The table is <c>projection_NAME_vVERSION</c>. Its columns are the public properties of <typeparamref name="TRow"/> in snake case; those
-/// with <see cref="System.ComponentModel.DataAnnotations.KeyAttribute"/> are its key. Take the key from the stream for one row per
-/// stream, from the event for rows that several streams share, from the position's partition for one row per partition. When a tenant
-/// is deleted, so are the rows that only its events have changed.
+/// <para>The changes of a batch are merged by key and written with one statement for each kind of change, in the transaction that moves the
+/// checkpoint; no row is read first.</para>
+/// <para>The table is <c>projection_NAME_vVERSION</c>. Its columns are the public properties of <typeparamref name="TRow"/> in snake case;
+/// those with <see cref="System.ComponentModel.DataAnnotations.KeyAttribute"/> are its key. Take the key from the stream for one row per
+/// stream, from the event for rows that several streams share, from the position's partition for one row per partition. When a tenant is
+/// deleted, so are the rows that only its events have changed.</para>
 /// </remarks>
 /// <typeparam name="TRow">A plain record of strings, numbers, booleans, <see cref="Guid"/>, <see cref="DateOnly"/>,
 /// <see cref="DateTimeOffset"/> (stored in UTC), or their nullable forms.</typeparam>
@@ -40,14 +41,17 @@ public enum RowChangeKind
     /// <summary>Inserts or replaces the row.</summary>
     Set,
 
-    /// <summary>Adds the numbers to those of the existing row and replaces its other columns; inserts the row when there is none.</summary>
+    /// <summary>
+    /// Increments the existing row's numeric columns by the given values, and replaces its other columns. Inserts the row if it does not
+    /// exist.
+    /// </summary>
     Add,
 
     /// <summary>Deletes the row if it exists.</summary>
     Delete,
 }
 
-/// <summary>Creates changes with the row type inferred.</summary>
+/// <summary>Factory methods for the row changes that a table projection returns. They infer the row type.</summary>
 public static class RowChange
 {
     /// <inheritdoc cref="RowChangeKind.Set"/>

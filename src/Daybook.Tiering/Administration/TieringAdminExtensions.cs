@@ -1,6 +1,8 @@
 namespace Daybook.Tiering;
 
-/// <summary>Adds backup, promotion and repartitioning to <c>book.Admin</c>.</summary>
+/// <summary>
+/// Extension methods on <c>book.Admin</c> that back up a book, move it to different storage, or change its number of partitions.
+/// </summary>
 public static class TieringAdminExtensions
 {
     /// <inheritdoc cref="BackupExtensions.BackUpAsync"/>

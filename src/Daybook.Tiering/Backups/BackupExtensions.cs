@@ -36,10 +36,8 @@ public static class BackupExtensions
         return await backup.RunAsync(under, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Restores a backup as a new book, in the builder's ledger store and coordinator. Open the book afterwards. It has a new id, so
-    /// positions from the original are rejected and read models are rebuilt.
-    /// </summary>
+    /// <summary>Restores a backup as a new book, in the storage that the builder is configured with. Open the book afterwards.</summary>
+    /// <remarks>It has a new id, so positions from the original are rejected and read models are rebuilt.</remarks>
     /// <param name="builder">The new book.</param>
     /// <param name="under">Where the backup is.</param>
     /// <param name="options">The backup and the point to restore to, or null for the whole latest backup.</param>

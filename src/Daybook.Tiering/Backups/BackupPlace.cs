@@ -3,7 +3,7 @@ using Daybook.Tiering.Copies;
 
 namespace Daybook.Tiering;
 
-/// <summary>Lists, verifies and deletes the backups in an under-store.</summary>
+/// <summary>Lists, verifies and deletes the backups in a folder or in object storage.</summary>
 /// <param name="under">The under-store.</param>
 public sealed class BackupPlace(IUnderStore under)
 {
@@ -15,9 +15,8 @@ public sealed class BackupPlace(IUnderStore under)
         [.. from backup in await _objects.ReadAllAsync(cancellationToken).ConfigureAwait(false)
             select new Backup(backup.Name, backup.Manifest.Taken, backup.Manifest.Position)];
 
-    /// <summary>
-    /// Lists the names of backups that are in progress or were interrupted. While one exists, no backed-up ledgers are deleted.
-    /// </summary>
+    /// <summary>Lists the names of backups that are in progress or were interrupted.</summary>
+    /// <remarks>While one exists, no backed-up ledgers are deleted.</remarks>
     public async ValueTask<IReadOnlyList<string>> UnfinishedAsync(CancellationToken cancellationToken = default) =>
         [.. from backup in await _objects.ListAsync(cancellationToken).ConfigureAwait(false) where !backup.IsWhole select backup.Name];
 
@@ -65,8 +64,8 @@ public sealed class BackupPlace(IUnderStore under)
         return found;
     }
 
-    /// <summary>Deletes a backup, and the ledgers that no other one needs. While a backup is being made,
-    /// ledgers stay until the next call.</summary>
+    /// <summary>Deletes a backup, and the data that no other backup needs.</summary>
+    /// <remarks>If another backup is in progress, the data is kept until the next call.</remarks>
     /// <param name="name">The backup's name. An interrupted backup can also be deleted.</param>
     /// <param name="cancellationToken">Cancels the operation. Call the method again to finish it.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchObject"/>: there is no such backup.

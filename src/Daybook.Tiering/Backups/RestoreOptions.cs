@@ -15,15 +15,16 @@ public sealed record RestoreOptions
     public DateTimeOffset? Time { get; init; }
 
     /// <summary>
-    /// Whether to create a clone, which reads the backup's ledgers in place instead of copying them, and is ready almost immediately. Open
-    /// it with <see cref="TieringBuilderExtensions.WithTiers"/> and the same under-store, and keep the backup for as long as the clone.
-    /// Default false.
+    /// Whether the restored book reads the backup's data in place instead of copying it, which makes the restore almost instant. Open such
+    /// a clone with <see cref="TieringBuilderExtensions.WithTiers"/> pointing to the backup's storage, and keep the backup for as long as
+    /// the clone. Default false.
     /// </summary>
     public bool SharesLedgers { get; init; }
 
     /// <summary>
-    /// Whether the new book's reactions, outlets and timers stay off until <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. A
-    /// book at level 0.2.0 is raised to 0.3.0 for that; any other keeps its level. Default false.
+    /// Whether the restored book's side effects (reactions, message publishing and timers) stay off until
+    /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. If true, a book that was still compatible with Daybook 0.2.0 then needs
+    /// 0.3.0 or later. Default false.
     /// </summary>
     public bool SideEffectsOff { get; init; }
 

@@ -12,10 +12,10 @@ namespace Daybook.Tiering;
 /// </summary>
 public sealed record TieringOptions
 {
-    /// <summary>The under-store that closed ledgers are offloaded to. Required.</summary>
+    /// <summary>The cheaper storage, such as a folder or an S3 bucket, that closed ledgers are moved to. Required.</summary>
     public required IUnderStore UnderStore { get; init; }
 
-    /// <summary>How long a ledger stays in the primary store after it is copied to the under-store. Default 1 d.</summary>
+    /// <summary>How long a ledger stays in the primary store after it is copied to the cheaper storage. Default 1 d.</summary>
     public TimeSpan OffloadAfter { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>How long the background waits before it looks for ledgers again.</summary>
@@ -25,7 +25,8 @@ public sealed record TieringOptions
     public long MemoryBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>
-    /// A folder on a fast disk that caches data read from the under-store. Each process needs its own. Default null: no disk cache.
+    /// A folder on a fast disk that caches data read from the cheaper storage (<c>UnderStore</c>). Each process needs its own. Default
+    /// null: no disk cache.
     /// </summary>
     public string? DiskFolder { get; init; }
 

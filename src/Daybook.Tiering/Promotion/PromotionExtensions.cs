@@ -5,7 +5,7 @@ using Daybook.Tiering.Progress;
 
 namespace Daybook.Tiering;
 
-/// <summary>Moves books to larger stores.</summary>
+/// <summary>Extension methods that move a book to different storage, such as from a local folder to PostgreSQL or BookKeeper.</summary>
 public static class PromotionExtensions
 {
     /// <summary>

@@ -8,7 +8,7 @@ using Daybook.Tiering.Progress;
 
 namespace Daybook.Tiering;
 
-/// <summary>Changes the partition count or the placement rule of a book.</summary>
+/// <summary>Extension methods that change a book's number of partitions, or how its streams are assigned to them.</summary>
 public static class RepartitionExtensions
 {
     /// <summary>

@@ -5,10 +5,10 @@ using Daybook.Scheduling;
 
 namespace Daybook.Tiering;
 
-/// <summary>
-/// An under-store in a folder: a larger disk, or a share that all processes of the book mount. Each object is one file,
-/// whose name has <c>+</c> for each slash.
-/// </summary>
+/// <summary>Stores older events and backups in a folder, such as on a larger disk or a network share.</summary>
+/// <remarks>
+/// All processes of the book must have access to the folder. Each object is one file, whose name has <c>+</c> for each slash.
+/// </remarks>
 /// <param name="folder">
 /// The folder, which is created on the first write. A relative path is resolved against the current directory immediately.
 /// </param>

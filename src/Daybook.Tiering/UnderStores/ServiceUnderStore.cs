@@ -4,16 +4,17 @@ using Daybook.Coordination;
 
 namespace Daybook.Tiering;
 
-/// <summary>
-/// The base class for under-stores in a network service. It validates arguments, applies timeouts, compares content when a name is taken,
-/// and formats errors. Derived classes make individual requests and leave retries to their client library.
-/// </summary>
+/// <summary>The base class for storing older events and backups in an object storage service, such as S3.</summary>
+/// <remarks>
+/// It validates arguments, applies timeouts, compares content when a name is taken, and formats errors. Derived classes make individual
+/// requests and leave retries to their client library.
+/// </remarks>
 public abstract class ServiceUnderStore : IUnderStore
 {
-    /// <summary>How long a call may take, with all attempts of the client library. Default 100 seconds.</summary>
+    /// <summary>The time limit for a call to the storage service, including the client library's retries. Default 100 seconds.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(100);
 
-    /// <summary>The clock of <see cref="Timeout"/>; the system's by default.</summary>
+    /// <summary>The time provider that measures <see cref="Timeout"/>. Default: the system clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <inheritdoc/>

@@ -5,7 +5,9 @@ namespace Daybook.Tiering;
 /// </summary>
 public static class Under
 {
-    /// <summary>Creates an under-store in a folder, such as a larger disk or a share that all processes of the book mount.</summary>
+    /// <summary>
+    /// Creates storage for older events and backups in a folder, such as on a larger disk or a share that all processes of the book mount.
+    /// </summary>
     /// <param name="folder">
     /// The folder, which is created on the first write. A relative path is resolved against the current directory immediately.
     /// </param>
@@ -15,8 +17,8 @@ public static class Under
         return new FolderUnderStore(folder);
     }
 
-    /// <summary>Encrypts the objects of an under-store by AES-GCM. Their names stay readable,
-    /// and what tiers keep in memory and on a local disk is not encrypted.</summary>
+    /// <summary>Wraps the storage for older events and backups, so that its objects are encrypted with AES-GCM.</summary>
+    /// <remarks>Object names, the memory cache and the local disk cache are not encrypted.</remarks>
     /// <param name="store">Where the encrypted objects go. Those that are there already must be encrypted, too.</param>
     /// <param name="keys">The keys, such as a <see cref="KeyRing"/>. Without them nothing can be read again.</param>
     public static IUnderStore Encrypted(IUnderStore store, IKeyProvider keys)

@@ -97,18 +97,19 @@ public sealed partial record ZooKeeperOptions(string ConnectString)
 
 /// <summary>Credentials that authenticate a ZooKeeper session.</summary>
 /// <param name="Scheme">The authentication scheme, such as <c>digest</c>.</param>
-/// <param name="Value">For <c>digest</c> and <c>sasl</c>, <c>user:password</c> in UTF-8.</param>
+/// <param name="Value">The credential bytes. For the <c>digest</c> and <c>sasl</c> schemes, they are <c>user:password</c> in UTF-8.</param>
 public sealed record ZooKeeperCredentials(string Scheme, ReadOnlyMemory<byte> Value)
 {
-    /// <summary>A user and password for the scheme <c>digest</c>.</summary>
+    /// <summary>Creates user name and password credentials for ZooKeeper's <c>digest</c> authentication scheme.</summary>
     public static ZooKeeperCredentials Digest(string user, string password) =>
         new("digest", System.Text.Encoding.UTF8.GetBytes($"{user}:{password}"));
 
-    /// <summary>
-    /// Creates SASL DIGEST-MD5 credentials for a user in the server's JAAS file. Client and server prove to each other that they know the
-    /// password. A wrong password ends the session (<see cref="ZooKeeperState.AuthFailed"/>). Without TLS, an eavesdropper can guess weak
-    /// passwords. ZooKeeper 3.9 needs <c>fips-mode=false</c> for it.
-    /// </summary>
+    /// <summary>Creates user name and password credentials for SASL DIGEST-MD5 authentication.</summary>
+    /// <remarks>
+    /// The user must be in the server's JAAS file. Client and server prove to each other that they know the password. A wrong password ends
+    /// the session (<see cref="ZooKeeperState.AuthFailed"/>). Without TLS, an eavesdropper can guess weak passwords. ZooKeeper 3.9 needs
+    /// <c>fips-mode=false</c> for it.
+    /// </remarks>
     public static ZooKeeperCredentials Sasl(string user, string password) =>
         new(SaslScheme, System.Text.Encoding.UTF8.GetBytes($"{user}:{password}"));
 

@@ -6,15 +6,15 @@ using Daybook.ZooKeeper.Wire;
 namespace Daybook.ZooKeeper.Coordination;
 
 /// <summary>
-/// A coordination store that keeps records and leases in ZooKeeper, shared by all processes that use the same root. It uses the root's
-/// children <c>records</c>, <c>leases</c> and <c>epochs</c>, and leaves other nodes alone.
+/// Stores a book's metadata and leases (ownership locks) in ZooKeeper, shared by all processes that use the same root path.
 /// </summary>
 /// <remarks>
-/// The coordinator recovers from lost connections and expired sessions. If no server is reachable, a call waits until the session ends (4/3
-/// of the session timeout), and then for <see cref="ZooKeeperOptions.ConnectTimeout"/>. It then fails with
+/// <para>It uses the root's children <c>records</c>, <c>leases</c> and <c>epochs</c>, and leaves other nodes alone.</para>
+/// <para>The coordinator recovers from lost connections and expired sessions. If no server is reachable, a call waits until the session
+/// ends (4/3 of the session timeout), and then for <see cref="ZooKeeperOptions.ConnectTimeout"/>. It then fails with
 /// <see cref="ErrorCode.Unavailable"/>, or with <see cref="InDoubtException"/> for a write that may have taken effect. A cancelled write
 /// may also have taken effect. A read sees every write acknowledged to any client before it (invariant C8), but base decisions on
-/// conditional writes.
+/// conditional writes.</para>
 /// </remarks>
 public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordList, IAsyncDisposable
 {

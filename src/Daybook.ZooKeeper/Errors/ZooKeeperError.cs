@@ -60,7 +60,7 @@ public enum ZooKeeperError
     /// <summary>The server is read-only.</summary>
     NotReadOnly = -119,
 
-    /// <summary>A local session cannot make ephemeral nodes.</summary>
+    /// <summary>An ephemeral node cannot be created in a local session, which is a session known to only one server.</summary>
     EphemeralOnLocalSession = -120,
 
     /// <summary>There is no such watch.</summary>
@@ -69,7 +69,7 @@ public enum ZooKeeperError
     /// <summary>The server abandoned the request.</summary>
     RequestTimeout = -122,
 
-    /// <summary>The ensemble cannot be reconfigured.</summary>
+    /// <summary>Dynamic reconfiguration of the ZooKeeper cluster is disabled.</summary>
     ReconfigDisabled = -123,
 
     /// <summary>The server requires SASL authentication.</summary>

@@ -15,13 +15,11 @@ public class ZooKeeperException : Exception
     /// <summary>The ZooKeeper error code.</summary>
     public ZooKeeperError Error { get; }
 
-    /// <summary>The affected node's path, without the chroot, or null if there is none.</summary>
+    /// <summary>The affected node's path, relative to any root path in the connection string, or null if there is none.</summary>
     public string? Path { get; }
 
-    /// <summary>
-    /// Whether the request was sent but got no response, so a write may have taken effect. Read the node and compare its contents to find
-    /// out (invariant C2).
-    /// </summary>
+    /// <summary>Whether the request was sent but got no response, so a write may have taken effect.</summary>
+    /// <remarks>Read the node and compare its contents to find out (invariant C2).</remarks>
     public bool IsOutcomeUnknown { get; }
 
     /// <summary>True when the same request may succeed later in the same session.</summary>

@@ -1,18 +1,18 @@
 namespace Daybook.ZooKeeper;
 
 /// <summary>A node's metadata (ZooKeeper's <c>Stat</c>).</summary>
-/// <param name="CreatedZxid">The transaction that created it: grows with every write to the cluster,
-/// so it serves as a fencing token.</param>
-/// <param name="ModifiedZxid">The transaction that last set its data.</param>
-/// <param name="Created">When it was created, by the server's clock.</param>
-/// <param name="Modified">When its data was last set, by the server's clock.</param>
-/// <param name="Version">Counts the changes of its data, from 0.</param>
-/// <param name="ChildVersion">Counts the changes of its list of children.</param>
-/// <param name="AclVersion">Counts the changes of its access list.</param>
+/// <remarks>Transaction ids grow with every write to the cluster, so <c>CreatedZxid</c> can serve as a fencing token.</remarks>
+/// <param name="CreatedZxid">The id (zxid) of the transaction that created the node.</param>
+/// <param name="ModifiedZxid">The id (zxid) of the transaction that last set the node's data.</param>
+/// <param name="Created">When the node was created, by the server's clock.</param>
+/// <param name="Modified">When the node's data was last set, by the server's clock.</param>
+/// <param name="Version">The number of changes to the node's data, starting at 0.</param>
+/// <param name="ChildVersion">The number of changes to the node's list of children.</param>
+/// <param name="AclVersion">The number of changes to the node's access control list.</param>
 /// <param name="EphemeralOwner">The id of the session that owns an ephemeral node, or 0 for a persistent node.</param>
-/// <param name="DataLength">Bytes of data.</param>
-/// <param name="ChildCount">Number of children.</param>
-/// <param name="ChildrenZxid">The transaction that last added or removed a child.</param>
+/// <param name="DataLength">The size of the node's data, in bytes.</param>
+/// <param name="ChildCount">The number of children that the node has.</param>
+/// <param name="ChildrenZxid">The id (zxid) of the transaction that last added or removed a child of the node.</param>
 public sealed record NodeStat(
     long CreatedZxid, long ModifiedZxid, DateTimeOffset Created, DateTimeOffset Modified, int Version, int ChildVersion, int AclVersion,
     long EphemeralOwner, int DataLength, int ChildCount, long ChildrenZxid);
@@ -39,5 +39,5 @@ public sealed record NodeAcl(IReadOnlyList<ZooKeeperAcl> Entries, NodeStat Stat)
 
 /// <summary>An identity that the server associates with this session.</summary>
 /// <param name="Scheme">The authentication scheme, such as <c>ip</c> or <c>digest</c>.</param>
-/// <param name="User">The name under that scheme.</param>
+/// <param name="User">The name that the session is authenticated as, such as a user name or an IP address.</param>
 public sealed record ZooKeeperIdentity(string Scheme, string User);

@@ -19,17 +19,20 @@ public enum ZooKeeperPermissions
     /// <summary>Delete children.</summary>
     Delete = 8,
 
-    /// <summary>Set the access list.</summary>
+    /// <summary>Permission to change the node's access control list.</summary>
     Admin = 16,
 
     /// <summary>All permissions.</summary>
     All = 31,
 }
 
-/// <summary>One entry of an access list.</summary>
-/// <param name="Permissions">What is allowed.</param>
-/// <param name="Scheme"><c>world</c>, <c>auth</c>, <c>digest</c>, <c>ip</c>, <c>x509</c> or <c>sasl</c>.</param>
-/// <param name="Id">The identity, in the form of the scheme.</param>
+/// <summary>An entry in a node's access control list (ACL), which grants permissions to a user or address.</summary>
+/// <param name="Permissions">The permissions that this entry grants.</param>
+/// <param name="Scheme">The authentication scheme: <c>world</c>, <c>auth</c>, <c>digest</c>, <c>ip</c>, <c>x509</c> or <c>sasl</c>.</param>
+/// <param name="Id">
+/// Who gets the permissions, such as a user name for the <c>sasl</c> scheme, an IP address for <c>ip</c>, or <c>anyone</c> for
+/// <c>world</c>.
+/// </param>
 public sealed record ZooKeeperAcl(ZooKeeperPermissions Permissions, string Scheme, string Id)
 {
     /// <summary>An access control list that grants everyone all permissions. It is the default for new nodes.</summary>
@@ -38,9 +41,8 @@ public sealed record ZooKeeperAcl(ZooKeeperPermissions Permissions, string Schem
     /// <summary>An access control list that grants everyone read permission.</summary>
     public static IReadOnlyList<ZooKeeperAcl> ReadOnly { get; } = [new(ZooKeeperPermissions.Read, "world", "anyone")];
 
-    /// <summary>
-    /// All permissions for each identity of this session, including the subject of its TLS client certificate, and none for others.
-    /// </summary>
+    /// <summary>An access control list that grants all permissions to the user who creates the node, and none to others.</summary>
+    /// <remarks>It covers each identity of the session, including the subject of its TLS client certificate.</remarks>
     public static IReadOnlyList<ZooKeeperAcl> Creator { get; } = [new(ZooKeeperPermissions.All, "auth", "")];
 
     /// <exception cref="ZooKeeperException"><see cref="ZooKeeperError.BadArguments"/>: an entry, or a part of one, is missing.</exception>

@@ -24,9 +24,9 @@ public abstract record ZooKeeperOperation(string Path)
 
     /// <summary>Creates a node.</summary>
     /// <param name="Path">Its path.</param>
-    /// <param name="Data">Its data.</param>
-    /// <param name="Mode">How long it lives and whether it is numbered.</param>
-    /// <param name="Acl">The permissions of each identity; null for <see cref="ZooKeeperOptions.Acl"/>.</param>
+    /// <param name="Data">The new node's data.</param>
+    /// <param name="Mode">The new node's lifetime, and whether a sequence number is appended to its name.</param>
+    /// <param name="Acl">The new node's access control list, or null to use <see cref="ZooKeeperOptions.Acl"/>.</param>
     /// <param name="TimeToLive">The node's time to live, for the modes that have one.</param>
     public sealed record Create(
         string Path, ReadOnlyMemory<byte> Data = default, CreateMode Mode = CreateMode.Persistent, IReadOnlyList<ZooKeeperAcl>? Acl = null,
@@ -65,7 +65,7 @@ public abstract record ZooKeeperOperation(string Path)
     }
 
     /// <summary>Deletes a node.</summary>
-    /// <param name="Path">The node.</param>
+    /// <param name="Path">The node's path.</param>
     /// <param name="Version">The expected data version, or -1 for any version.</param>
     public sealed record Delete(string Path, int Version = -1) : ZooKeeperOperation(Path)
     {
@@ -75,8 +75,8 @@ public abstract record ZooKeeperOperation(string Path)
     }
 
     /// <summary>Sets a node's data.</summary>
-    /// <param name="Path">The node.</param>
-    /// <param name="Data">The data.</param>
+    /// <param name="Path">The node's path.</param>
+    /// <param name="Data">The node's new data.</param>
     /// <param name="Version">The expected data version, or -1 for any version.</param>
     public sealed record Set(string Path, ReadOnlyMemory<byte> Data, int Version = -1) : ZooKeeperOperation(Path)
     {
@@ -86,7 +86,7 @@ public abstract record ZooKeeperOperation(string Path)
     }
 
     /// <summary>Fails the multi request unless a node exists and has the expected data version.</summary>
-    /// <param name="Path">The node.</param>
+    /// <param name="Path">The node's path.</param>
     /// <param name="Version">The expected data version, or -1 to check only that the node exists.</param>
     public sealed record Require(string Path, int Version = -1) : ZooKeeperOperation(Path)
     {
@@ -96,7 +96,7 @@ public abstract record ZooKeeperOperation(string Path)
     }
 
     /// <summary>Reads a node's data.</summary>
-    /// <param name="Path">The node.</param>
+    /// <param name="Path">The node's path.</param>
     public sealed record GetData(string Path) : ZooKeeperOperation(Path)
     {
         internal override OpCode Code => OpCode.GetData;
@@ -105,7 +105,7 @@ public abstract record ZooKeeperOperation(string Path)
     }
 
     /// <summary>Reads the names of a node's children.</summary>
-    /// <param name="Path">The node.</param>
+    /// <param name="Path">The node's path.</param>
     public sealed record GetChildren(string Path) : ZooKeeperOperation(Path)
     {
         internal override OpCode Code => OpCode.GetChildren;

@@ -7,7 +7,8 @@ public sealed record ZooKeeperResult(ZooKeeperError Error)
     /// <summary>The path of the node created, with its number if it is sequential; null for other operations.</summary>
     public string? CreatedPath { get; init; }
 
-    /// <summary>The node's metadata after a set, or after a create if the server returns it (3.8 does not). Otherwise null.</summary>
+    /// <summary>The node's metadata after a set or create operation; null for other operations.</summary>
+    /// <remarks>It is also null after a create if the server does not return it, as in ZooKeeper 3.8.</remarks>
     public NodeStat? Stat { get; init; }
 
     /// <summary>The data read; null for other operations.</summary>

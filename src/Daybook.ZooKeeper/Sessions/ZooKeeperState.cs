@@ -12,9 +12,8 @@ public enum ZooKeeperState
     /// <summary>Connected to a server that has lost its quorum and serves reads only.</summary>
     ConnectedReadOnly,
 
-    /// <summary>
-    /// The connection is lost, and requests wait. Work that depends on the session should pause until it reconnects (invariant F5).
-    /// </summary>
+    /// <summary>The connection is lost, and requests wait until the client reconnects.</summary>
+    /// <remarks>Work that depends on the session should pause until it reconnects (invariant F5).</remarks>
     Suspended,
 
     /// <summary>

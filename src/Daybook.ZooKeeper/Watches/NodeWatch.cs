@@ -26,10 +26,8 @@ public sealed class NodeWatch : IAsyncEnumerable<WatchEvent>, IAsyncDisposable
     /// <summary>Whether the node's descendants are also watched.</summary>
     public bool IsRecursive { get; }
 
-    /// <summary>
-    /// Reads a buffered event without waiting. A change's event is available before any read that shows the change completes (invariant
-    /// C5).
-    /// </summary>
+    /// <summary>Reads the next buffered change event, if there is one, without waiting.</summary>
+    /// <remarks>A change's event is available before any read that shows the change completes (invariant C5).</remarks>
     public bool TryRead([NotNullWhen(true)] out WatchEvent? change) => _events.TryDequeue(out change);
 
     /// <inheritdoc/>

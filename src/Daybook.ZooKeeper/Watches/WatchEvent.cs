@@ -14,19 +14,18 @@ public enum WatchEventType
     /// <summary>The node's data were set.</summary>
     DataChanged = 3,
 
-    /// <summary>The node got or lost a child. Not reported by a recursive watch, which sees the child itself.</summary>
+    /// <summary>A child of the node was added or removed.</summary>
+    /// <remarks>A recursive watch reports the child's creation or deletion instead.</remarks>
     ChildrenChanged = 4,
 
-    /// <summary>
-    /// The client has reconnected within the same session. Changes during the disconnection are not reported, so read the watched nodes
-    /// again (invariant C3).
-    /// </summary>
+    /// <summary>The client has reconnected and may have missed changes, so read the watched nodes again.</summary>
+    /// <remarks>The session is the same, but changes during the disconnection are not reported (invariant C3).</remarks>
     Resync = 100,
 }
 
 /// <summary>A change to a node.</summary>
 /// <param name="Type">What happened.</param>
-/// <param name="Path">The node; for <see cref="WatchEventType.Resync"/> the node that is watched.</param>
+/// <param name="Path">The path of the changed node. For <see cref="WatchEventType.Resync"/>, it is the watched path.</param>
 public sealed record WatchEvent(WatchEventType Type, string Path);
 
 /// <summary>The result of a read, with a task that completes when the value next changes.</summary>

@@ -1,6 +1,8 @@
 namespace Daybook.ZooKeeper.Recipes;
 
 /// <summary>The leader of an election.</summary>
-/// <param name="Epoch">The fencing token; higher than any earlier leader's.</param>
+/// <param name="Epoch">
+/// A number that is higher than any earlier leader's, so that writes from former leaders can be rejected (a fencing token).
+/// </param>
 /// <param name="Payload">What the leader publishes about itself, such as its address.</param>
 public sealed record Leader(Epoch Epoch, ReadOnlyMemory<byte> Payload);

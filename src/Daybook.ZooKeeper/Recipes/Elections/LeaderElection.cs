@@ -8,11 +8,11 @@ namespace Daybook.ZooKeeper.Recipes;
 /// <param name="payload">What this process publishes about itself when it leads; at most 64 KiB.</param>
 public sealed class LeaderElection(ZooKeeperLeases leases, string name, ReadOnlyMemory<byte> payload = default)
 {
-    /// <summary>
-    /// Waits until this process is the leader. Act as leader while <see cref="ZooKeeperLease.IsValid"/> is true, stop when
-    /// <see cref="ZooKeeperLease.Lost"/> is cancelled, and include the epoch in every write (invariants F1, F2). Dispose the lease to step
-    /// down, and call this method again to rejoin the election.
-    /// </summary>
+    /// <summary>Joins the election, and waits until this process is the leader. Dispose the returned lease to step down.</summary>
+    /// <remarks>
+    /// Act as leader while <see cref="ZooKeeperLease.IsValid"/> is true, stop when <see cref="ZooKeeperLease.Lost"/> is cancelled, and
+    /// include the epoch in every write (invariants F1, F2). Call this method again to rejoin the election.
+    /// </remarks>
     /// <param name="above">An epoch that the new epoch must exceed (invariant F3).</param>
     /// <param name="cancellationToken">Withdraws from the election.</param>
     /// <exception cref="ZooKeeperException">See <see cref="ZooKeeperLeases.AcquireAsync"/>.</exception>

@@ -2,13 +2,12 @@ using Daybook.Coordination;
 
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>
-/// A lease held by a ZooKeeper session. It consists of ephemeral nodes at the head of a queue, and an epoch that only the holder can raise.
-/// </summary>
+/// <summary>An exclusive lock that is held until it is disposed or its ZooKeeper session ends.</summary>
 /// <remarks>
-/// Two leases with the same name are never valid at once, each by its own clock, provided that sessions end only by expiry or are closed by
-/// their own client (invariant C12). A process can be paused between checking <see cref="IsValid"/> and acting, so include
-/// <see cref="Epoch"/> in every write as a fencing token. For writes to ZooKeeper itself, use <see cref="Guard"/>.
+/// <para>It consists of ephemeral nodes at the head of a queue, and an epoch that only the holder can raise.</para>
+/// <para>Two leases with the same name are never valid at once, each by its own clock, provided that sessions end only by expiry or are
+/// closed by their own client (invariant C12). A process can be paused between checking <see cref="IsValid"/> and acting, so include
+/// <see cref="Epoch"/> in every write as a fencing token. For writes to ZooKeeper itself, use <see cref="Guard"/>.</para>
 /// </remarks>
 public sealed class ZooKeeperLease : ILease
 {
@@ -40,27 +39,29 @@ public sealed class ZooKeeperLease : ILease
     public CancellationToken Lost { get; }
 
     /// <summary>
-    /// Checks to put first in a multi request, so that it succeeds only if no newer lease has been granted (invariant F2). They require
-    /// that the lease's <c>lock-</c> node exists and that its epoch record is unchanged.
+    /// Operations to put first in a <c>MultiAsync</c> call, so that its writes fail if this lease has since been granted again.
     /// </summary>
+    /// <remarks>They require that the lease's <c>lock-</c> node exists and that its epoch record is unchanged (invariant F2).</remarks>
     public IReadOnlyList<ZooKeeperOperation> Guard { get; }
 
     /// <summary>
-    /// Whether this is known to be the only valid lease with its name. The session must be connected and certainly alive, measured from
-    /// when the last answered request was sent (invariant F4). The node, owner and epoch must have been verified on the current connection
-    /// (invariant F5). The value is false while the session is suspended, and can become true again after a reconnect, until
-    /// <see cref="Lost"/> is cancelled.
+    /// Whether this process is certain that it still holds the lease. It is false while the client is disconnected from ZooKeeper.
     /// </summary>
+    /// <remarks>
+    /// The session must be connected and certainly alive, measured from when the last answered request was sent (invariant F4). The node,
+    /// owner and epoch must have been verified on the current connection (invariant F5). The value can become true again after a reconnect,
+    /// until <see cref="Lost"/> is cancelled.
+    /// </remarks>
     // The state is read before the count of connections: a new connection is counted before the state shows it.
     public bool IsValid => !_lost.IsCancellationRequested
         && _client.State == ZooKeeperState.Connected
         && _client.Connections == Volatile.Read(ref _checkedConnection)
         && _client.IsSurelyAlive;
 
-    /// <summary>
-    /// Releases the lease. It is invalid immediately; its nodes are deleted if the server can be reached, and end with the session
-    /// otherwise (invariant F6). Waits 2 s at most.
-    /// </summary>
+    /// <summary>Releases the lease, waiting at most 2 seconds for the server.</summary>
+    /// <remarks>
+    /// It is invalid immediately; its nodes are deleted if the server can be reached, and end with the session otherwise (invariant F6).
+    /// </remarks>
     public async ValueTask DisposeAsync()
     {
         Lose();

@@ -2,7 +2,7 @@ using Daybook.Coordination;
 
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>Grants named leases under a root node.</summary>
+/// <summary>Grants leases: named, exclusive locks that are stored under one ZooKeeper node and end with their holder's session.</summary>
 /// <param name="sessions">The provider of the session that holds the leases.</param>
 /// <param name="root">The path of the root node, which is created if missing.</param>
 /// <remarks>

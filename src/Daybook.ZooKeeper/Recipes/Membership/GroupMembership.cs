@@ -3,10 +3,11 @@ using Daybook.Coordination;
 
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>
-/// Tracks the members of a group as ephemeral children of the group's node. A dead member is listed until its session expires, and a live
-/// one may be missing while it has no session. Use it for routing and display, not to decide which process may write.
-/// </summary>
+/// <summary>Tracks which processes are members of a group, using ZooKeeper.</summary>
+/// <remarks>
+/// Members are ephemeral children of the group's node. A dead member is listed until its session expires, and a live one may be missing
+/// while it has no session. Use it for routing and display, not to decide which process may write.
+/// </remarks>
 /// <param name="sessions">The provider of the sessions for joining and listing.</param>
 /// <param name="path">The path of the group's node, which is created if missing.</param>
 public sealed class GroupMembership(SessionKeeper sessions, string path)

@@ -21,7 +21,8 @@ public sealed class PersistentNode : IAsyncDisposable
     /// <summary>The node's path.</summary>
     public string Path { get; }
 
-    /// <summary>Whether the node has been created by a session that is not known to have ended.</summary>
+    /// <summary>Whether the node currently exists, as far as this client knows.</summary>
+    /// <remarks>It is true once the node has been created, until its session is known to have ended.</remarks>
     public bool IsRegistered => _owner is { Ended.IsCancellationRequested: false };
 
     /// <summary>Creates the node, and keeps it until this is disposed of.</summary>

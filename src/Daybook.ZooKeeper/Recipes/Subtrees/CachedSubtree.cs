@@ -2,13 +2,11 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>
-/// An in-memory cache of a node and its descendants, kept up to date by a recursive watch. It is reloaded after a lost connection or
-/// session, because the watch misses changes during that time (invariant C3).
-/// </summary>
+/// <summary>An in-memory cache of a ZooKeeper node and its descendants, kept up to date by a recursive watch.</summary>
 /// <remarks>
-/// The cache lags the server by one or two round trips, and by more while disconnected (see <see cref="IsCurrent"/>). Base decisions on
-/// conditional writes, not on the cache.
+/// <para>It is reloaded after a lost connection or session, because the watch misses changes during that time (invariant C3).</para>
+/// <para>The cache lags the server by one or two round trips, and by more while disconnected (see <see cref="IsCurrent"/>). Base decisions
+/// on conditional writes, not on the cache.</para>
 /// </remarks>
 public sealed class CachedSubtree : IAsyncDisposable
 {

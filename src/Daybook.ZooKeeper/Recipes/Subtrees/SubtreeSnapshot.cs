@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Daybook.ZooKeeper.Recipes;
 
 /// <summary>A node that differs between two snapshots.</summary>
-/// <param name="Path">The node.</param>
+/// <param name="Path">The node's path.</param>
 /// <param name="Before">The node in the earlier snapshot, or null if it was created.</param>
 /// <param name="After">The node in the later snapshot, or null if it was deleted.</param>
 public sealed record SubtreeChange(string Path, NodeData? Before, NodeData? After);
