@@ -59,10 +59,7 @@ public partial interface IDaybook
     ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate = null, CancellationToken cancellationToken = default) =>
         OlderImplementation.Forward(this, () => OutcomeOfAsync(id, cancellationToken));
 
-    /// <summary>
-    /// Returns an accepted command's position in each partition that received its events. Wait for these positions
-    /// (<see cref="Projections.IProjections"/>) to read your whole write from a projection.
-    /// </summary>
+    /// <summary>Returns the log positions of an accepted command's events, one for each partition that it wrote to.</summary>
     /// <param name="accepted">The outcome, of any age, even from a retry or from before a restart.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException">
@@ -71,7 +68,8 @@ public partial interface IDaybook
     /// gone. <see cref="ErrorCode.Overloaded"/>: too many requests are in flight.
     /// </exception>
     /// <remarks>
-    /// A single-partition command has only <see cref="Outcome.Accepted.Position"/>, which needs no lookup. A transaction's other partitions
+    /// To see all of the command's changes in a read model, wait for these positions with <see cref="Projections.IProjections"/>. A
+    /// single-partition command has only <see cref="Outcome.Accepted.Position"/>, which needs no lookup. A transaction's other partitions
     /// make their events visible shortly after it is accepted. This call waits for them, so a position may be a few records later.
     /// </remarks>
     ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken = default);

@@ -16,7 +16,7 @@ public sealed class DaybookHttpOptions
 
     internal static TimeSpan DefaultHeartbeat => TimeSpan.FromSeconds(15);
 
-    /// <summary>The header from which <see cref="TenantOf"/> takes the tenant by default.</summary>
+    /// <summary>The name of the HTTP header that identifies a request's tenant, unless you set <see cref="TenantOf"/>.</summary>
     public const string TenantHeader = "X-Tenant-Id";
 
     /// <summary>
@@ -111,8 +111,8 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Makes the commands of all loaded plugins available over HTTP. They are available by default, but after any <c>Expose</c> call,
-    /// including this one, only exposed types are served.
+    /// Exposes the commands of all loaded plugins over HTTP. Like every <c>Expose</c> method, it hides the types that you have not exposed.
+    /// If you call no <c>Expose</c> method, plugin commands are already available.
     /// </summary>
     /// <param name="policy">An additional authorization policy for these commands, or null.</param>
     public DaybookHttpOptions ExposePlugins(string? policy = null)

@@ -7,8 +7,8 @@ namespace Daybook.AspNetCore;
 public static class RequestIdentityExtensions
 {
     /// <summary>
-    /// Chooses the parts of a request that identify a retry. A request with the same idempotency key, user and <paramref name="identify"/>
-    /// result as an earlier one gets the earlier outcome.
+    /// Sets how this route detects a retried request. A request gets an earlier request's outcome if both have the same idempotency key and
+    /// user, and <paramref name="identify"/> returns the same value for both.
     /// </summary>
     /// <remarks>This holds even if the route's data lookup now fails or returns something else.</remarks>
     /// <param name="route">A <c>MapCommand</c> route with this type of body.</param>
@@ -31,8 +31,8 @@ public static class RequestIdentityExtensions
     }
 
     /// <summary>
-    /// Chooses the parts of a request that identify a retry, on a route without a body. A request with the same idempotency key, user and
-    /// <paramref name="identify"/> result as an earlier one gets the earlier outcome.
+    /// Sets how a route without a body detects a retried request. A request gets an earlier request's outcome if both have the same
+    /// idempotency key and user, and <paramref name="identify"/> returns the same value for both.
     /// </summary>
     /// <param name="route">A <c>MapCommand</c> route.</param>
     /// <param name="identify">Returns the parts of the request that are not personal. The book keeps a hash of them for ever.</param>

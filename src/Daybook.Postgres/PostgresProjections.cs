@@ -164,10 +164,11 @@ public sealed class PostgresProjections
         return BuildKey.Qualified(Database.Schema, new BuildKey(projection).LiveView);
     }
 
-    /// <summary>
-    /// Returns the names of the PostgreSQL schemas that a projection uses before any rebuild. Query its data through
-    /// <see cref="ProjectionSchemas.Shown"/>.
-    /// </summary>
+    /// <summary>Returns the names of a projection's PostgreSQL schemas.</summary>
+    /// <remarks>
+    /// They are the names in use before any rebuild. To query the projection's data, use the schema that
+    /// <see cref="ProjectionSchemas.Shown"/> names.
+    /// </remarks>
     /// <param name="projection">The projection.</param>
     /// <param name="schema">The schema of the book, <see cref="PostgresProjectionOptions.Schema"/>.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid

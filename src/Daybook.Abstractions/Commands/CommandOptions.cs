@@ -46,8 +46,8 @@ public sealed record CommandOptions
 
     /// <summary>
     /// The names of the projections that must apply an accepted command's events before the call returns. An empty list waits for none.
-    /// Default null: waits for the projections marked <c>RepliesWait</c>, except in direct appends and in commands from reactions and
-    /// timers. A command behavior cannot change this option.
+    /// Default null: waits for the projections marked <c>RepliesWait</c>. That default does not apply to events appended without a handler,
+    /// or to commands from reactions and timers. Command middleware (a behavior) cannot change this option.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? WaitFor { get; init; }

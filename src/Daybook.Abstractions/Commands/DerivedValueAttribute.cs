@@ -1,7 +1,8 @@
 namespace Daybook;
 
 /// <summary>
-/// Declares that a computed property depends only on its object's stored members, so that queries and indexes can use its stored value.
+/// Lets queries and indexes use a computed property's stored value, by declaring that it is computed only from the same object's stored
+/// members.
 /// </summary>
 /// <remarks>
 /// The property must not depend on the clock, a setting or earlier values. Use it where Daybook cannot prove that from the code, as in a

@@ -14,10 +14,14 @@ namespace Daybook;
 public sealed class HarmlessChangeAttribute(string from, string to) : Attribute
 {
     /// <summary>
-    /// The id of the <c>Create</c> and <c>Apply</c> code before the change, as Daybook logs it: eight hexadecimal digits.
+    /// The fingerprint of the state's <c>Create</c> and <c>Apply</c> methods before the change. Copy its eight hexadecimal digits from the
+    /// log.
     /// </summary>
     public string From { get; } = from;
 
-    /// <summary>The id of the <c>Create</c> and <c>Apply</c> code after the change, as Daybook logs it: eight hexadecimal digits.</summary>
+    /// <summary>
+    /// The fingerprint of the state's <c>Create</c> and <c>Apply</c> methods after the change. Copy its eight hexadecimal digits from the
+    /// log.
+    /// </summary>
     public string To { get; } = to;
 }

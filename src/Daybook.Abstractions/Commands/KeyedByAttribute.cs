@@ -9,6 +9,6 @@ namespace Daybook;
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed partial class KeyedByAttribute(params string[] properties) : Attribute
 {
-    /// <summary>The names of the properties.</summary>
+    /// <summary>The names of the command properties that hold the aggregate's key.</summary>
     public IReadOnlyList<string> Properties { get; } = properties;
 }

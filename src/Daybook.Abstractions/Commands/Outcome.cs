@@ -42,7 +42,7 @@ public abstract record Outcome
         public Accepted(CommandId commandId, Position position, StreamVersion version)
             : base(commandId) => (Position, Version) = (position, version);
 
-        /// <summary>The position of the journal record that committed the command.</summary>
+        /// <summary>The position in the event log at which the command was committed.</summary>
         /// <remarks>
         /// A transaction across partitions has additional positions, so to read your own write, wait for the whole outcome or use
         /// <see cref="CommandOptions.WaitFor"/>.

@@ -12,7 +12,10 @@ public enum ErrorCode
     /// <summary>An event or entry is larger than the limit. Nothing was written.</summary>
     TooLarge = 3,
 
-    /// <summary>A handler, fold or serializer threw or returned an invalid value. The command failed, and nothing was written.</summary>
+    /// <summary>
+    /// A handler, a state's <c>Create</c> or <c>Apply</c> method, or a serializer threw or returned an invalid value. The command failed,
+    /// and nothing was written.
+    /// </summary>
     HandlerFailed = 4,
 
     /// <summary>More requests are in flight than the limit allows. Nothing was written; try again later.</summary>
@@ -33,7 +36,7 @@ public enum ErrorCode
     /// <summary>An operator has deleted the tenant, and its name cannot be used again. Nothing was written.</summary>
     TenantDeleted = 10,
 
-    /// <summary>A ledger was fenced by a later owner; this writer must stop permanently.</summary>
+    /// <summary>A newer owner has taken over (fenced) the ledger, so this writer must stop permanently.</summary>
     LedgerFenced = 20,
 
     /// <summary>A ledger is closed and takes no more entries.</summary>
@@ -62,10 +65,10 @@ public enum ErrorCode
     /// <summary>Another process uses the folder.</summary>
     AlreadyInUse = 27,
 
-    /// <summary>The part of a journal before this point has been truncated.</summary>
+    /// <summary>The requested events are no longer available, because the oldest part of the event log was deleted (truncated).</summary>
     Truncated = 28,
 
-    /// <summary>An under-store has no object of that name.</summary>
+    /// <summary>The requested object does not exist in the storage for older events and backups (the under-store).</summary>
     NoSuchObject = 29,
 
     /// <summary>A compare-and-set lost against another writer; re-read and decide again.</summary>
@@ -78,10 +81,9 @@ public enum ErrorCode
     /// Nothing was written, unless the exception is an <see cref="InDoubtException"/>; try again.</summary>
     Unavailable = 42,
 
-    /// <summary>An event could not be projected; the projection is parked at it.</summary>
+    /// <summary>A projection failed to apply an event, and is parked (stopped) at that event.</summary>
     PoisonEvent = 60,
 
-    /// <summary>A read model was folded from the events of another book, or a position belongs to one; the message names both.
-    /// Nothing was written.</summary>
+    /// <summary>A read model or a position belongs to a different book. The message names both books. Nothing was written.</summary>
     OtherBook = 61,
 }

@@ -15,7 +15,8 @@ public sealed class EventTypeAttribute(string name) : Attribute
     public string Name { get; } = name;
 
     /// <summary>
-    /// Whether an aggregate's state is expected to apply this event. Default true. Set it to false for events that are only recorded.
+    /// Whether the event is meant to change an aggregate's state. Default true. Set it to false if no <c>Create</c> or <c>Apply</c> method
+    /// should handle it.
     /// </summary>
     /// <remarks>
     /// If true, the book logs a warning when no state handles the event. A command then also fails if it emits the event for an existing

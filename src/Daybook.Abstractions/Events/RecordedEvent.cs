@@ -2,10 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Daybook;
 
-/// <summary>A committed, durable event, as stored in its journal.</summary>
+/// <summary>A committed event in its stored form, with its stream, position and metadata.</summary>
 /// <param name="Stream">The stream it belongs to.</param>
 /// <param name="Version">The event's number in its stream, from 1.</param>
-/// <param name="Position">The event's position in the book: the partition and offset of the journal record that made it visible.</param>
+/// <param name="Position">The event's partition, and the offset in that partition's log at which it became visible to readers.</param>
 /// <param name="Type">The stored type name.</param>
 /// <param name="Data">The body as stored; stays valid as long as it is referenced.</param>
 /// <param name="Metadata">The metadata of the command that produced it.</param>

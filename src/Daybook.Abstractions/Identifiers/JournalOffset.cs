@@ -1,6 +1,7 @@
 namespace Daybook;
 
-/// <summary>The number of a record in a journal. Offsets are consecutive from 0, so a reader can detect a gap (invariant J1).</summary>
+/// <summary>The zero-based number of a record in a partition's event log (its journal).</summary>
+/// <remarks>Offsets are consecutive, so a reader can detect a gap (invariant J1).</remarks>
 /// <param name="Value">The number, from 0.</param>
 public readonly record struct JournalOffset(long Value) : IComparable<JournalOffset>
 {

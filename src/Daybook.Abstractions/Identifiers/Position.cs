@@ -2,12 +2,13 @@ using System.Globalization;
 
 namespace Daybook;
 
-/// <summary>The location of a committed event: its partition, and the offset of the journal record that made it visible.</summary>
+/// <summary>The location of a committed event: a partition, and an offset in that partition's event log.</summary>
 /// <remarks>
-/// In a partition that is a participant of a transaction, the offset is that of the record that resolved the transaction.
+/// The offset identifies the log record that made the event visible to readers. In a partition that is a participant of a transaction, the
+/// offset is that of the record that resolved the transaction.
 /// </remarks>
 /// <param name="Partition">The partition.</param>
-/// <param name="Offset">The record's offset in the partition's journal.</param>
+/// <param name="Offset">The record's number in the partition's event log.</param>
 public readonly record struct Position(PartitionId Partition, JournalOffset Offset)
 {
     /// <inheritdoc/>

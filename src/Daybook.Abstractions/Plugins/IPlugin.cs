@@ -17,7 +17,8 @@ public interface IPlugin
 public interface IPluginBuilder
 {
     /// <summary>
-    /// The plugin's dependency injection services, for the constructors of its behaviors, preparations, projections and reactions.
+    /// The plugin's dependency injection services. They are injected into its command middleware (behaviors), <c>IPrepare</c> classes,
+    /// projections and reactions.
     /// </summary>
     /// <remarks>
     /// From the host they get <see cref="IDaybook"/>, <c>ILogger&lt;T&gt;</c> and <see cref="TimeProvider"/>, the read models of this
@@ -25,7 +26,9 @@ public interface IPluginBuilder
     /// </remarks>
     IServiceCollection Services { get; }
 
-    /// <summary>Adds all event types, handlers and preparations of the assembly that <typeparamref name="T"/> is in.</summary>
+    /// <summary>
+    /// Registers all event types, handlers and <c>IPrepare</c> classes in the assembly that contains <typeparamref name="T"/>.
+    /// </summary>
     IPluginBuilder AddHandlersFrom<T>();
 
     /// <summary>Adds the handlers of one class: public static methods named <c>Handle</c> that return a <see cref="Decision"/>.</summary>

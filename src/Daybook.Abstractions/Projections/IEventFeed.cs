@@ -12,8 +12,11 @@ public interface IEventFeed
     /// <summary>The current end of the feed: the offset after the last durable record.</summary>
     JournalOffset Head { get; }
 
-    /// <summary>The journal's end offset at the time the current owner took over the partition. Default: <see cref="Head"/>.</summary>
-    /// <remarks>The records that this owner has written start at this offset.</remarks>
+    /// <summary>The offset at which the partition's event log ended when its current owner (a process) took over.</summary>
+    /// <remarks>
+    /// The default implementation returns <see cref="Head"/>, the log's current end. The records that this owner has written start at this
+    /// offset.
+    /// </remarks>
     JournalOffset TakenOverAt => Head;
 
     /// <summary>Reads the next batch of events, waiting if there are no new records.</summary>
@@ -28,7 +31,9 @@ public interface IEventFeed
 /// <summary>A batch of consecutive records from an event feed.</summary>
 /// <param name="First">The offset at which the batch starts, as requested by the reader.</param>
 /// <param name="Next">The offset to ask for next.</param>
-/// <param name="Events">The events made visible by the records from <paramref name="First"/> to before <paramref name="Next"/>.</param>
+/// <param name="Events">
+/// The batch's events: those committed from offset <paramref name="First"/> (inclusive) to <paramref name="Next"/> (exclusive).
+/// </param>
 public sealed record FeedBatch(JournalOffset First, JournalOffset Next, IReadOnlyList<RecordedEvent> Events)
 {
     /// <summary>The events, and between them the copies that readers of a category need; null when there is no such copy.</summary>

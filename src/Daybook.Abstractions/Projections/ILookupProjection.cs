@@ -28,7 +28,8 @@ public interface ILookupProjection<TDocument> : IDocumentProjection<TDocument> w
         throw DocumentLookups.Unsupported();
 }
 
-/// <summary>The documents of an <see cref="ILookupProjection{TDocument}"/> in the tenant of the current event.</summary>
+/// <summary>Lets an <see cref="ILookupProjection{TDocument}"/> read its own documents while it handles an event.</summary>
+/// <remarks>Only the documents of that event's tenant are visible.</remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public interface IDocuments<out TDocument> where TDocument : class
 {

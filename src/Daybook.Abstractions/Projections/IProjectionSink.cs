@@ -13,7 +13,7 @@ public interface IProjectionSink
     {
     }
 
-    /// <summary>Creates the writer through which the runner applies a projection's events.</summary>
+    /// <summary>Creates the writer that Daybook uses to apply events to a projection's documents in this store.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)

@@ -1,9 +1,9 @@
 namespace Daybook.Projections;
 
 /// <summary>
-/// Writes one projection to one sink, on behalf of the projection runner. A provider creates it from an
-/// <see cref="IDocumentProjection{TDocument}"/>.
+/// Applies events to one projection's read model, and stores its progress. Storage providers implement it, and Daybook calls it.
 /// </summary>
+/// <remarks>A provider creates it from an <see cref="IDocumentProjection{TDocument}"/>.</remarks>
 public interface IProjectionWriter
 {
     /// <summary>The projection's name and version.</summary>
@@ -14,15 +14,18 @@ public interface IProjectionWriter
     /// </summary>
     int Build => 1;
 
-    /// <summary>
-    /// Claims a partition for the owner with the given <paramref name="epoch"/> (fencing token), and returns the checkpoint to resume from.
-    /// </summary>
+    /// <summary>Makes the caller the only writer for a partition, and returns the offset to resume from.</summary>
+    /// <remarks>
+    /// The <paramref name="epoch"/> is the caller's fencing token: a number that increases with each new owner of the partition.
+    /// </remarks>
     /// <returns>The offset of the first record not yet applied.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/> when a later owner has claimed it.
     /// <see cref="ErrorCode.OtherBook"/> when its checkpoint belongs to another book.</exception>
     ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default);
 
-    /// <summary>Marks the read model as invalid because it contains events that the journal no longer has, as after a restore.</summary>
+    /// <summary>
+    /// Marks the read model as invalid because it includes events that the book has since lost, for example in a restore.
+    /// </summary>
     /// <remarks>
     /// The journal of <paramref name="partition"/> was restored or lost its end, and lacks the events from offset <paramref name="head"/>
     /// on. From then on <see cref="StartAsync"/> refuses it as <see cref="ErrorCode.OtherBook"/>, even once the journal has grown past the

@@ -18,7 +18,7 @@ public interface IProjections
     /// </remarks>
     IReadOnlyList<ProjectionStatus> Status { get; }
 
-    /// <summary>Waits until a projection has applied the record at a position: afterwards its read model shows it.</summary>
+    /// <summary>Waits until a projection's read model includes the events at the given position.</summary>
     /// <remarks>A position beyond the end of the journal is waited for until something is recorded there; bound the wait with the
     /// token.</remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.PoisonEvent"/>: it is parked before or at the position.
@@ -73,7 +73,9 @@ public interface IProjections
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not parked or retrying there.</exception>
     void Skip(string projection, Position position);
 
-    /// <summary>Accepts that a projection's read model lacks the events that were deleted from a partition.</summary>
+    /// <summary>
+    /// Stops reporting a read model as incomplete, accepting that it lacks events that were deleted from the given partition.
+    /// </summary>
     /// <remarks>
     /// The book records this for the current version of the projection. It clears <see cref="ProjectionStatus.IsIncomplete"/>, even for
     /// later rebuilds. A projection parked at truncated records continues.

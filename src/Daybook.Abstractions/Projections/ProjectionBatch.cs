@@ -4,7 +4,7 @@ namespace Daybook.Projections;
 /// <remarks>A sink rejects a batch whose epoch is lower than one that it has seen (invariant F2).</remarks>
 /// <param name="Partition">The partition.</param>
 /// <param name="Epoch">The fencing token of the partition's owner.</param>
-/// <param name="First">The offset the batch starts at: the sink's checkpoint.</param>
+/// <param name="First">The offset at which the batch starts, which is where the projection's stored progress ends.</param>
 /// <param name="Next">The offset after the batch: the checkpoint to store with the rows.</param>
 /// <param name="Events">The committed events in order; may be empty, since not every record holds events.</param>
 public sealed record ProjectionBatch(

@@ -3,17 +3,19 @@ namespace Daybook.Projections;
 /// <summary>The order in which a projection gets the events of different streams. Each stream's events are always in order.</summary>
 public enum ProjectionOrder
 {
-    /// <summary>
-    /// Daybook chooses the order: <see cref="ByRecord"/> if the projection's code reads positions or cannot be inspected; otherwise
-    /// <see cref="ByCommand"/>.
-    /// </summary>
+    /// <summary>Daybook chooses the order in which the projection receives events, by inspecting its code.</summary>
+    /// <remarks>
+    /// It chooses <see cref="ByRecord"/> if the code reads event positions or cannot be inspected, and <see cref="ByCommand"/> otherwise.
+    /// </remarks>
     Automatic,
 
     /// <summary>Events from all partitions arrive in one book-wide order, with each command's events together.</summary>
     /// <remarks>Offsets within a partition may decrease from one event to the next.</remarks>
     ByCommand,
 
-    /// <summary>Events from all partitions arrive in one book-wide order that keeps each partition's offsets ascending.</summary>
+    /// <summary>
+    /// Events from all partitions are merged into one book-wide sequence, and each partition's events stay in their stored order.
+    /// </summary>
     /// <remarks>A transaction's events may not arrive together.</remarks>
     ByRecord,
 

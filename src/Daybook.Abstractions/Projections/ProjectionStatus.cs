@@ -9,8 +9,9 @@ public sealed record ProjectionStatus
     public required ProjectionId Projection { get; init; }
 
     /// <summary>
-    /// The number of the build (one copy of the projection's read model); see <see cref="IProjectionWriter.Build"/>. Default 1.
+    /// Identifies which copy (build) of the read model this status describes, since a rebuild can create another. Default 1.
     /// </summary>
+    /// <remarks>See <see cref="IProjectionWriter.Build"/>.</remarks>
     public int Build { get; init; } = 1;
 
     /// <summary>Whether queries of this projection version read this build (copy) of the read model. Default true.</summary>
@@ -28,7 +29,8 @@ public sealed record ProjectionStatus
     [JsonConverter(typeof(JsonStringEnumConverter<ProjectionState>))]
     public required ProjectionState State { get; init; }
 
-    /// <summary>The offset of the next journal record to apply. It is 0 until the stored checkpoint has been loaded.</summary>
+    /// <summary>The projection's progress: the offset of the next record to apply from the partition's event log.</summary>
+    /// <remarks>It is 0 until the stored checkpoint has been loaded.</remarks>
     [JsonConverter(typeof(IdentifierConverter))]
     public required JournalOffset Checkpoint { get; init; }
 
@@ -76,8 +78,12 @@ public sealed record ProjectionStatus
     [JsonConverter(typeof(JsonStringEnumConverter<ProjectionOrder>))]
     public ProjectionOrder Order { get; init; } = ProjectionOrder.ByPartition;
 
-    /// <summary>Whether events were applied out of the book's order, so that a rebuild may give a different result.</summary>
-    /// <remarks>This happens when other partitions continue while one is parked.</remarks>
+    /// <summary>
+    /// Whether the projection applied some events in a different order than a rebuild would, so that a rebuild may give a different result.
+    /// </summary>
+    /// <remarks>
+    /// This happens when other partitions continue while one is parked. The projection then departs from the book-wide event order.
+    /// </remarks>
     public bool HasLeftOrder { get; init; }
 
     /// <summary>Whether it waits for an operator to turn the book's side effects on. It is then behind, but not stuck.</summary>

@@ -1,11 +1,10 @@
 namespace Daybook.Projections;
 
-/// <summary>
-/// Declares which of Daybook's built-in events, such as <c>EventRedacted</c>, a projection, reaction or outlet selector receives.
-/// </summary>
+/// <summary>Subscribes a projection or reaction to the listed built-in Daybook events, such as <c>EventRedacted</c>.</summary>
 /// <remarks>
 /// These are in addition to the events that Daybook detects in its code. Use it where Daybook cannot inspect that code, as in a trimmed or
-/// native AOT application. Other engine events stay hidden, and a failure on a declared event is treated like any other failure.
+/// native AOT application. Other engine events stay hidden, and a failure on a declared event is treated like any other failure. You can
+/// also apply it to the method that you pass as <c>select</c> to <c>AddOutlet</c>, which maps events to broker messages.
 /// </remarks>
 /// <param name="events"><c>EventRedacted</c>, <c>CancelledCommand</c>, both or none.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]

@@ -17,17 +17,18 @@ public interface ICheckpointSink
 
 /// <summary>A reaction's progress through the events of one partition.</summary>
 /// <param name="Name">The reaction's name, including <see cref="Projections.ProjectionId.ReactionPrefix"/>.</param>
-/// <param name="Next">The offset of the first journal record that the reaction has not handled.</param>
+/// <param name="Next">The position of the first record in the event log that the reaction has not handled.</param>
 public readonly record struct ReactionProgress(string Name, Position Next);
 
 /// <summary>Stores how far a reaction has read in each partition.</summary>
 /// <remarks>Each checkpoint has an offset, and the epoch of the owner that may advance it.</remarks>
 public interface ICheckpoints
 {
-    /// <summary>
-    /// Claims a partition for the owner with the given <paramref name="epoch"/> (fencing token), and returns the checkpoint to resume from.
-    /// </summary>
-    /// <remarks>In a persistent sink, the claim and the checkpoint survive a power failure.</remarks>
+    /// <summary>Makes the caller the only writer for a partition, and returns the offset to resume from.</summary>
+    /// <remarks>
+    /// The <paramref name="epoch"/> is the caller's fencing token: a number that increases with each new owner of the partition. In a
+    /// persistent sink, the claim and the checkpoint survive a power failure.
+    /// </remarks>
     /// <param name="partition">The partition.</param>
     /// <param name="epoch">The epoch of its owner.</param>
     /// <param name="first">The checkpoint of a partition that has none yet.</param>
@@ -38,7 +39,8 @@ public interface ICheckpoints
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Marks a checkpoint as invalid because it is past <paramref name="head"/>, the journal's end, after a restore or data loss.
+    /// Marks a reaction's stored progress as invalid because it is past the end of the event log (<paramref name="head"/>), after a restore
+    /// or data loss.
     /// </summary>
     /// <remarks>
     /// <see cref="StartAsync"/> then fails with <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.

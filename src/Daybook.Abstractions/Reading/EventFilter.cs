@@ -18,7 +18,8 @@ public sealed record EventFilter
     public IReadOnlyCollection<string>? Types { get; init; }
 
     /// <summary>
-    /// Selects only one placement group: streams that are stored together because their keys share this prefix. Default: all streams.
+    /// Selects only the streams whose keys have this prefix, in a book that groups streams by key prefix (<c>UsePlacement</c>). Default:
+    /// all streams.
     /// </summary>
     /// <remarks>
     /// The book's placement rule defines the prefix, such as <c>17</c> for <c>customer/17</c> and <c>wallet/17:eur</c>. Only the group's

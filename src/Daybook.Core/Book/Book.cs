@@ -40,7 +40,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>What was registered.</summary>
     internal BookModel Model => _client.Models.Now;
 
-    /// <summary>Reports the progress of the book's projections, and resumes parked ones.</summary>
+    /// <summary>Reports the progress of the book's projections, and resumes those that a failure has stopped (parked).</summary>
     public IProjections Projections => field ??= new RoutedProjections(this);
 
     /// <summary>The events that reactions have given up on.</summary>

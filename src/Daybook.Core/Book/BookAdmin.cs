@@ -49,9 +49,11 @@ public sealed class BookAdmin
     }
 
     /// <summary>
-    /// Permanently enables reactions, outlets and timers in all processes. They catch up on all events since they last ran, and overdue
-    /// timers fire. Does nothing if they are already enabled.
+    /// Permanently enables the book's side effects (reactions, publishing to message brokers, and timers) in all processes.
     /// </summary>
+    /// <remarks>
+    /// They catch up on all events since they last ran, and overdue timers fire. Does nothing if they are already enabled.
+    /// </remarks>
     /// <inheritdoc cref="GetUpgradeStatusAsync"/>
     public async ValueTask TurnOnSideEffectsAsync(CancellationToken cancellationToken = default)
     {

@@ -26,7 +26,7 @@ public static class TenantExtensions
         return new TenantBook(book, host, host.Reserved.Checked(TenantScope.Named(tenant)));
     }
 
-    /// <summary>Makes the calling code use the book as the given tenant, until the result is disposed.</summary>
+    /// <summary>Limits the calling code to one tenant's data until the returned object is disposed.</summary>
     /// <remarks>
     /// The scope covers the calling method and everything that it calls or starts. The book and all its services then work as those of
     /// <see cref="ForTenant"/> do. Use it in jobs and subscription loops; requests to a group that separates tenants, commands and
@@ -91,7 +91,10 @@ public static class TenantExtensions
         return builder.Register(model => model.Reserved = model.Reserved.Allowing(prefix));
     }
 
-    /// <summary>Returns the id under which a tenant's command is recorded, as in <see cref="EventMetadata.CommandId"/>.</summary>
+    /// <summary>
+    /// Converts the id that a tenant's command was sent with to the derived id that Daybook stores in
+    /// <see cref="EventMetadata.CommandId"/>.
+    /// </summary>
     /// <param name="id">The id that the command was sent with.</param>
     /// <param name="tenant">The tenant's name.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid.</exception>

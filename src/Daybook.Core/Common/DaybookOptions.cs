@@ -37,9 +37,10 @@ public sealed partial class DaybookOptions
     public CommandIdScope CommandIdScope { get; set; }
 
     /// <summary>
-    /// The memory for the book's caches, command windows, batches and queues in each process, in bytes; from 16 MiB to the heap limit,
-    /// which follows the container's limit. Default null: 60 % of that limit. <see cref="CommandWindow"/>, <see cref="CommandFilterBytes"/>
-    /// and <see cref="CachedStates"/> are lowered to fit, unless you change them.
+    /// The memory that each process may use for the book's caches, recent command ids, batches and queues, in bytes. It ranges from 16 MiB
+    /// to the .NET heap limit, which depends on the container's memory limit. Default null: 60 % of that limit.
+    /// <see cref="CommandWindow"/>, <see cref="CommandFilterBytes"/> and <see cref="CachedStates"/> are lowered to fit, unless you change
+    /// them.
     /// </summary>
     public long? MemoryBudget { get; set; }
 
@@ -63,9 +64,9 @@ public sealed partial class DaybookOptions
     public int CachedStates { get; set; } = 100_000;
 
     /// <summary>
-    /// The number of events between snapshots of an aggregate; 0 disables snapshots. Default 200. A state larger than 16 KiB also waits for
-    /// one event per 128 bytes, or until its stream has grown by half. A snapshot is taken earlier if the events are scattered or large,
-    /// and therefore slow to load.
+    /// The number of events between snapshots of an aggregate; 0 disables snapshots. Default 200. States larger than 16 KiB may get fewer
+    /// snapshots: the stream must also have grown by half, or by one event per 128 bytes of state. A snapshot is taken earlier if the
+    /// events are slow to load because they are large or scattered in storage.
     /// </summary>
     public int SnapshotEvery { get; set; } = 200;
 
@@ -98,7 +99,9 @@ public sealed partial class DaybookOptions
     /// </summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>The number of bytes after which a journal continues in a new ledger; at least 1 MiB. Default 256 MiB.</summary>
+    /// <summary>
+    /// The size in bytes at which a partition's event log rolls over to a new segment (a ledger); at least 1 MiB. Default 256 MiB.
+    /// </summary>
     public long LedgerBytes { get; set; } = 256L * 1024 * 1024;
 
     /// <summary>How long a handler may take before its partition abandons it and recovers without it; at least 100 ms.
@@ -121,8 +124,8 @@ public sealed partial class DaybookOptions
     public bool StandBy { get; set; } = true;
 
     /// <summary>
-    /// Whether a standby or replica keeps reading the journals while another process owns the book, for a faster failover. Default true.
-    /// Each such process reads everything that the owner writes, and keeps recent command ids and stream heads in memory.
+    /// Whether a standby or replica keeps reading the event log while another process owns the book, for a faster failover. Default true.
+    /// Each such process reads everything that the owner writes, and keeps recent command ids and streams' latest positions in memory.
     /// </summary>
     public bool WarmStandby { get; set; } = true;
 
@@ -140,8 +143,9 @@ public sealed partial class DaybookOptions
     public int MaxTracesPerSecond { get; set; } = 100;
 
     /// <summary>
-    /// Finalizes an upgrade of Daybook automatically, once this process has seen no process of an older release for this long. After that
-    /// you cannot roll Daybook back. A restart begins the wait again. Default null: the book keeps its level until an operator finalizes.
+    /// How long to wait before automatically making a Daybook upgrade permanent, after which you cannot return to the older release. The
+    /// wait starts when this process no longer sees any process of an older release, and starts over after a restart. Default null: the
+    /// book stays compatible with the older release until an operator finalizes the upgrade.
     /// </summary>
     public TimeSpan? FinalizeUpgradeAfter { get; set; }
 

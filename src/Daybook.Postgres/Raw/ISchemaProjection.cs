@@ -17,7 +17,8 @@ public interface ISchemaProjection
     IReadOnlyCollection<Type> Stored { get; }
 
     /// <summary>
-    /// Creates the projection's tables in the schema <see cref="ProjectionSchemas.Build"/>, on the first start and for each rebuild.
+    /// Creates the projection's tables, on the first start and for each rebuild. Put them in the schema that
+    /// <see cref="ProjectionSchemas.Build"/> names.
     /// </summary>
     /// <remarks>It runs in the transaction that records the build.</remarks>
     /// <param name="connection">The connection, in that transaction.</param>

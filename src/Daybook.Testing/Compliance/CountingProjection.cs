@@ -45,7 +45,9 @@ public sealed class CountingProjection : IDocumentProjection<Tally>
     }
 }
 
-/// <summary>The next version of <see cref="CountingProjection"/>: counts double.</summary>
+/// <summary>
+/// Version 2 of the sample <see cref="CountingProjection"/>, for testing version changes. It doubles each amount that it adds.
+/// </summary>
 [Projection("tally", Version = 2)]
 public sealed class CountingProjection2 : IDocumentProjection<Tally>
 {

@@ -51,7 +51,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(next.Id != writer.Id);
     }
 
-    /// <summary>A ledger can be created with a given id, and later ledgers get higher ids.</summary>
+    /// <summary>Checks that a ledger can be created with a given id, and that later ledgers get higher ids.</summary>
     /// <remarks>A restore needs this, because restored records refer to ledgers by id, including deleted ones.</remarks>
     public async Task Ledger_of_another_store_keeps_its_id_and_none_gets_a_lower_one_later()
     {

@@ -9,9 +9,10 @@ public sealed class FileFaults
     /// <summary>Injects a bug: a sync reports success, but makes nothing durable.</summary>
     public bool LyingSync { get; set; }
 
-    /// <summary>
-    /// Whether file locks are not enforced, as on some network file systems. The earlier owner can only detect that it lost the lock.
-    /// </summary>
+    /// <summary>Whether locking a file succeeds even if it is already locked, as on some network file systems.</summary>
+    /// <remarks>
+    /// The previous holder is not stopped or notified. It can only find out by checking <c>IFolderLock.IsHeld</c>, which becomes false.
+    /// </remarks>
     public bool IgnoreLocks { get; set; }
 
     /// <summary>

@@ -5,7 +5,7 @@ namespace Daybook.Testing.Histories;
 /// <summary>
 /// A logical timestamp that orders the calls and responses in a recorded test history. Only the order is meaningful, not the distance.
 /// </summary>
-/// <param name="Tick">The number of events before this one.</param>
+/// <param name="Tick">The number of calls and responses that were recorded before this time.</param>
 public readonly record struct LogicalTime(long Tick) : IComparable<LogicalTime>
 {
     /// <summary>A time later than every event, used as the completion time of an operation with an unknown outcome.</summary>

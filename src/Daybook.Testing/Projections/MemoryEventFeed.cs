@@ -30,9 +30,9 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
     public Epoch Epoch { get; } = new(epoch);
 
     /// <summary>
-    /// The offset at which the current owner took over the partition (<see cref="IEventFeed.TakenOverAt"/>). Default: the start of the
-    /// journal.
+    /// The simulated offset at which the event log ended when the partition's current owner took over. Default 0, the start of the log.
     /// </summary>
+    /// <remarks>See <see cref="IEventFeed.TakenOverAt"/>.</remarks>
     public JournalOffset TakenOverAt { get; init; }
 
     /// <inheritdoc/>

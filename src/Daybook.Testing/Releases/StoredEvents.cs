@@ -27,7 +27,9 @@ public static class StoredEvents
     public static Task<IReadOnlyList<StoredEventFailure>> FoldAsync(Action<DaybookBuilder> configure,
         CancellationToken cancellationToken = default) => FoldAsync(configure, progress: null, cancellationToken);
 
-    /// <summary>Checks that the program can read and fold every stored event of a book, and reports its progress.</summary>
+    /// <summary>
+    /// Checks that the application can read every stored event of a book and apply it to its aggregate's state, and reports progress.
+    /// </summary>
     /// <param name="configure">What the application registers, and where a copy of the book is.</param>
     /// <param name="progress">Receives, now and then, the number of events and aggregates that have been read; null for no reports.</param>
     /// <param name="cancellationToken">Stops reading.</param>
@@ -45,7 +47,7 @@ public static class StoredEvents
     }
 }
 
-/// <summary>A stored event that the program cannot read or fold.</summary>
+/// <summary>A stored event that the application cannot read, or cannot apply to its aggregate's state.</summary>
 /// <param name="EventType">The event's stored type name.</param>
 /// <param name="Stream">Its stream.</param>
 /// <param name="Version">Its version in the stream.</param>

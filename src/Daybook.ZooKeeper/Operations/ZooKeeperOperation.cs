@@ -26,7 +26,7 @@ public abstract record ZooKeeperOperation(string Path)
     /// <param name="Path">Its path.</param>
     /// <param name="Data">The new node's data.</param>
     /// <param name="Mode">The new node's lifetime, and whether a sequence number is appended to its name.</param>
-    /// <param name="Acl">The new node's access control list, or null to use <see cref="ZooKeeperOptions.Acl"/>.</param>
+    /// <param name="Acl">The new node's access control list, or null for the client's default (<see cref="ZooKeeperOptions.Acl"/>).</param>
     /// <param name="TimeToLive">The node's time to live, for the modes that have one.</param>
     public sealed record Create(
         string Path, ReadOnlyMemory<byte> Data = default, CreateMode Mode = CreateMode.Persistent, IReadOnlyList<ZooKeeperAcl>? Acl = null,

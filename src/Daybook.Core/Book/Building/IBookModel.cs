@@ -14,12 +14,12 @@ public interface IBookModel
 }
 
 /// <summary>
-/// Marks a class for which the source generator finds a project's handlers, states, events and preparations at build time, so that the book
-/// needs no reflection for them at startup.
+/// Tells the source generator to add code to this class that registers the project's handlers, states, events and <c>IPrepare</c> classes.
 /// </summary>
 /// <remarks>
-/// The class must be a partial <see cref="System.Text.Json.Serialization.JsonSerializerContext"/> that lists each command, event, state and
-/// document with <see cref="System.Text.Json.Serialization.JsonSerializableAttribute"/>.
+/// They are found at build time, so the book needs no reflection for them at startup. The class must be a partial
+/// <see cref="System.Text.Json.Serialization.JsonSerializerContext"/> that lists each command, event, state and document with
+/// <see cref="System.Text.Json.Serialization.JsonSerializableAttribute"/>.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class BookModelAttribute : Attribute;

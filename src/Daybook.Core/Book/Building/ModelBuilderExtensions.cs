@@ -6,8 +6,8 @@ namespace Daybook;
 public static class ModelBuilderExtensions
 {
     /// <summary>
-    /// Registers what the source generator has found in a project: its handlers, states, events and preparations. The book then examines
-    /// none of them by reflection, and works in programs that are trimmed or compiled ahead of time.
+    /// Registers a project's handlers, states, events and <c>IPrepare</c> classes with source-generated code instead of reflection. This
+    /// works in trimmed and native AOT applications.
     /// </summary>
     /// <typeparam name="TModel">A class of that project, marked with <see cref="BookModelAttribute"/>.</typeparam>
     /// <param name="builder">The book.</param>

@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>Accepts deliberate changes of the types that a book stores.</summary>
+/// <summary>Extension methods for confirming that you changed or removed a stored type on purpose.</summary>
 public static class ShapeBuilderExtensions
 {
     /// <summary>Accepts an incompatible change to the shape (the serialized members) of a stored type.</summary>
@@ -20,9 +20,10 @@ public static class ShapeBuilderExtensions
     }
 
     /// <summary>
-    /// Declares that the aggregates of a category will never be read again, so that <see cref="BookAdmin.TruncateAsync"/> may delete
-    /// their events although no state is registered for them. It has no effect on a category that has a state.
+    /// Declares that you have removed an aggregate type and will never read its streams again, so that
+    /// <see cref="BookAdmin.TruncateAsync"/> may delete their events.
     /// </summary>
+    /// <remarks>It has no effect if a state type is still registered for the category.</remarks>
     /// <param name="builder">The book.</param>
     /// <param name="category">The category, as the error message gives it.</param>
     public static DaybookBuilder RetireCategory(this DaybookBuilder builder, string category)

@@ -35,13 +35,18 @@ public sealed partial class DocumentFold<TDocument>(
     /// <summary>The documents affected by the batches passed to <see cref="Plan"/> since the last <see cref="Clear"/>.</summary>
     public IReadOnlyCollection<DocumentSlot<TDocument>> Slots => _slots.Values;
 
-    /// <summary>The document key prefixes of the tenants that the current events delete.</summary>
-    /// <remarks>Remove those tenants' documents after writing <see cref="Slots"/>.</remarks>
+    /// <summary>The key prefixes of the documents to remove because their tenant was deleted.</summary>
+    /// <remarks>
+    /// The list covers the tenants that the pending events delete. Remove those tenants' documents after writing <see cref="Slots"/>.
+    /// </remarks>
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<string> DeletedPrefixes => _deleted;
 
-    /// <summary>Whether the current events change so many documents each that the documents may not all fit in memory.</summary>
-    /// <remarks>If so, load a few slots at a time, call <see cref="ApplyTo"/>, write them, and load null to release them.</remarks>
+    /// <summary>Whether the pending events may affect too many documents to load into memory at once.</summary>
+    /// <remarks>
+    /// If so, load a few slots at a time, call <see cref="ApplyTo"/>, write them, and load null to release them. It is true when single
+    /// events change many documents.
+    /// </remarks>
     [Experimental("DAYBOOK900")]
     public bool IsWide => _slots.Count > KeptCapacity && (_mostKeys > KeptCapacity || _slots.Count > 4 * _events.Count);
 
@@ -50,10 +55,10 @@ public sealed partial class DocumentFold<TDocument>(
     [Experimental("DAYBOOK900")]
     public bool HasLookups => _unplanned is not null;
 
-    /// <summary>
-    /// Applies the pending events of a projection that reads other documents, and yields each load or write that the sink must perform.
-    /// </summary>
-    /// <remarks>Carry out each step before taking the next.</remarks>
+    /// <summary>Applies the pending events step by step, yielding whenever the caller must load or write documents.</summary>
+    /// <remarks>
+    /// Use it for a projection that reads other documents while it handles an event. Carry out each step before taking the next.
+    /// </remarks>
     /// <param name="largestBytes">The size of the largest document loaded or written so far. It bounds how many are in memory.</param>
     /// <inheritdoc cref="Apply" path="/exception"/>
     [Experimental("DAYBOOK900")]

@@ -13,7 +13,7 @@ public sealed class DocumentSlot<TDocument>(string key)
     /// <summary>The document as of the last event applied; null when there is none.</summary>
     public TDocument? Document { get; internal set; }
 
-    /// <summary>True when the sink held the document before the fold.</summary>
+    /// <summary>Whether the document was already stored before the current events were applied.</summary>
     public bool Existed { get; private set; }
 
     /// <summary>

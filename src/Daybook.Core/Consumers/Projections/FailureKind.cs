@@ -7,7 +7,8 @@ public enum FailureKind
     Retry,
 
     /// <summary>
-    /// The failure may be transient. The projection parks after <see cref="ProjectionOptions.AttemptsBeforeParking"/> attempts.
+    /// The failure may be transient, so the projection retries. After <see cref="ProjectionOptions.AttemptsBeforeParking"/> attempts, it
+    /// parks (waits for an operator).
     /// </summary>
     RetryThenPark,
 

@@ -41,7 +41,7 @@ public interface IRelationalProjection
 /// <summary>A sink in a relational database, which lets projections write through the connection of its transaction.</summary>
 public interface IRelationalSink
 {
-    /// <summary>Creates the writer through which the runner applies a relational projection's events. It does no I/O.</summary>
+    /// <summary>Creates the writer that Daybook uses to apply events to a relational projection's tables. It does no I/O.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     IProjectionWriter Writer(IRelationalProjection projection);

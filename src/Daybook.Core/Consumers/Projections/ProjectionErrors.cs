@@ -28,7 +28,7 @@ public static class ProjectionErrors
         };
 
     /// <summary>
-    /// Returns a marker that flags a checkpoint as invalid because the journal has lost records that were already applied.
+    /// Returns the text to store with a checkpoint to mark it as invalid, after the book has lost events that were already applied.
     /// </summary>
     /// <remarks>A sink stores the marker instead of the book's id.</remarks>
     /// <param name="book">The id of the book; null where the sink does not know it.</param>

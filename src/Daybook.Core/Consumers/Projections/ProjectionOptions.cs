@@ -3,7 +3,9 @@ namespace Daybook.Projections;
 /// <summary>How projections are run, set by <see cref="DaybookBuilder.ConfigureProjections"/>. Copied when a host is made.</summary>
 public sealed record ProjectionOptions
 {
-    /// <summary>About how many journal records are applied in one transaction of the sink; from 1. Default 8,192.</summary>
+    /// <summary>
+    /// The approximate number of event log records that a projection applies in one database transaction; at least 1. Default 8,192.
+    /// </summary>
     public int BatchRecords { get; init; } = 8192;
 
     /// <summary>
@@ -29,8 +31,11 @@ public sealed record ProjectionOptions
     /// </summary>
     public int AttemptsBeforeParking { get; init; } = 10;
 
-    /// <summary>How many times a parked projection, reaction or outlet is tried again without an operator. It never exceeds the limits of a
-    /// reaction's <c>RetryPolicy</c>, or repeats an event that has ended the process. From 0 to 100. Default 0.</summary>
+    /// <summary>
+    /// The number of automatic retries after a failure has parked (stopped) a projection, a reaction or publishing to a broker. Retries
+    /// stay within the limits of a reaction's <c>RetryPolicy</c>, and an event that crashed the process is not retried. From 0 to 100.
+    /// Default 0.
+    /// </summary>
     public int RetriesAfterParking { get; init; }
 
     /// <summary>The delay before the first of the <see cref="RetriesAfterParking"/>. Each further one is four times as long, up to a day.
@@ -51,13 +56,18 @@ public sealed record ProjectionOptions
     /// Default 5 s.</summary>
     public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a new replica or silo may fail the <c>ready</c> check while it builds read models next to the running release. It
-    /// gives up earlier if they park, or make no progress for <see cref="OverdueAfter"/>. With <c>Timeout.InfiniteTimeSpan</c> it never
-    /// gives up, and with zero it does not wait. Default 600 s.</summary>
+    /// <summary>
+    /// During a deployment, how long a new replica or silo may fail the <c>ready</c> health check while it builds its read models and the
+    /// old release still runs. It stops waiting earlier if a projection parks (stops after a failure), or there is no progress for
+    /// <see cref="OverdueAfter"/>. With <c>Timeout.InfiniteTimeSpan</c> it never stops waiting, and with zero it does not wait. Default 600
+    /// s.
+    /// </summary>
     public TimeSpan MaxReadinessDelay { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How many dead letters a reaction or a named subscription may have; an event counts once for each 16 KiB. At the limit a
-    /// reaction parks. From 1 to 10,000. Default 1,000.</summary>
+    /// <summary>
+    /// The maximum number of dead letters (failed events that were set aside) per reaction or named subscription. A large event counts as
+    /// one dead letter per 16 KiB. At the limit, a reaction parks (waits for an operator). From 1 to 10,000. Default 1,000.
+    /// </summary>
     public int MaxDeadLetters { get; init; } = 1000;
 
     /// <summary>

@@ -57,8 +57,7 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
             : text!;
 
     /// <summary>
-    /// Returns whether a reader at this position has already received all events of the command that was accepted at
-    /// <paramref name="position"/>.
+    /// Returns whether this bookmark is past all events of a command. Pass the <paramref name="position"/> from the command's outcome.
     /// </summary>
     /// <param name="position">From <see cref="Outcome.Accepted.Position"/>, in the same book.</param>
     public bool Covers(Position position) => (uint)position.Partition.Value < (uint)Partitions

@@ -44,7 +44,7 @@ public static class BookRollback
     }
 
     /// <summary>
-    /// After a storage rollback, moves each named subscription that is past the end of a journal back to its last valid position.
+    /// After a storage rollback, rewinds each named subscription that is past the end of the event log to its last valid position.
     /// </summary>
     /// <remarks>It also drops the subscription's parked events that were lost in the rollback.</remarks>
     [Experimental("DAYBOOK900")]
@@ -64,7 +64,8 @@ public static class BookRollback
             await LetterCopies.DropLostParkedAsync(new LetterStore(coordinator), ends, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Reads the offset after the last record of each partition. A checkpoint beyond it counts records that were lost.</summary>
+    /// <summary>Returns the end of each partition's event log: the offset after its last record.</summary>
+    /// <remarks>A checkpoint beyond that offset means that its reader has processed records that were later lost.</remarks>
     [Experimental("DAYBOOK900")]
     public static async ValueTask<IReadOnlyList<JournalOffset>> ReadEndsAsync(
         ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken = default)

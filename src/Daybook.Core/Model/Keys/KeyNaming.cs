@@ -9,6 +9,8 @@ public enum KeyNaming
     /// <summary>Two keys give the same stream name only if they are equal, and equal keys always do. New books use this format.</summary>
     Exact = 0,
 
-    /// <summary>The key's <c>ToString</c> in the invariant culture. Books that 0.1.0-preview created use this naming.</summary>
+    /// <summary>
+    /// Formats a key with its <c>ToString</c> method in the invariant culture. Books created by Daybook 0.1.0-preview use this format.
+    /// </summary>
     Preview = 1,
 }

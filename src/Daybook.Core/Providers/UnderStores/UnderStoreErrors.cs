@@ -1,6 +1,8 @@
 namespace Daybook.Tiering;
 
-/// <summary>Creates the standard exceptions of the under-store contract, so that all providers use the same messages.</summary>
+/// <summary>
+/// Creates the standard exceptions for providers of object storage (<c>IUnderStore</c>), so that they all use the same messages.
+/// </summary>
 public static class UnderStoreErrors
 {
     /// <summary>Creates the exception for an object that does not exist or was deleted.</summary>

@@ -39,7 +39,7 @@ public sealed class ZooKeeperLease : ILease
     public CancellationToken Lost { get; }
 
     /// <summary>
-    /// Operations to put first in a <c>MultiAsync</c> call, so that its writes fail if this lease has since been granted again.
+    /// Checks that make a <c>MultiAsync</c> call fail if this lease has passed to a new holder. Put them before the call's writes.
     /// </summary>
     /// <remarks>They require that the lease's <c>lock-</c> node exists and that its epoch record is unchanged (invariant F2).</remarks>
     public IReadOnlyList<ZooKeeperOperation> Guard { get; }

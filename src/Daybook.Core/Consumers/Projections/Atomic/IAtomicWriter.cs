@@ -39,7 +39,7 @@ public interface IAtomicWriter : IProjectionWriter
 public sealed record AtomicBatch(ProjectionBatch Whole, IReadOnlyList<ProjectionBatch> Checkpoints, string From, string Position)
 {
     /// <summary>
-    /// A task that the sink can await to write several batches in one database transaction; null if this batch is written alone.
+    /// A task to await before writing, so that this batch can share a database transaction with others. Null if it is written alone.
     /// </summary>
     /// <remarks>It completes when the batches that may share the transaction are queued.</remarks>
     [Experimental("DAYBOOK900")]

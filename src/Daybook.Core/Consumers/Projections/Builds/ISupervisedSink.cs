@@ -9,7 +9,7 @@ namespace Daybook.Projections;
 public interface ISupervisedSink
 {
     /// <summary>
-    /// Finds the read model builds that the sink stores, and keeps them running on the host until the result is disposed.
+    /// Starts a background job that keeps the stored copies (builds) of each read model running on the host. Dispose the result to stop it.
     /// </summary>
     /// <remarks>
     /// It runs them with <see cref="ProjectionHost.RunAsync"/>. It is called before any partition is attached, and the result is disposed
@@ -23,13 +23,11 @@ public interface ISupervisedSink
     ValueTask<IAsyncDisposable> SuperviseAsync(ProjectionHost host, TimeProvider time, ILoggerFactory logging,
         CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Declares that these projections must all belong to one book, so that two books that share a database cannot each take some of them.
-    /// </summary>
+    /// <summary>Requires all of these projections to be written by the same book, even if several books share the database.</summary>
     /// <remarks>
-    /// This matters when both books start concurrently. From this call on, a book without any checkpoint in the sink fails every claim of a
-    /// first build as <see cref="ErrorCode.OtherBook"/> if one of them belongs to another book. Called after
-    /// <see cref="IProjectionSink.Bind"/> and before the first claim. Default: does nothing.
+    /// Two books then cannot each take some of them. This matters when both books start concurrently. From this call on, a book without any
+    /// checkpoint in the sink fails every claim of a first build as <see cref="ErrorCode.OtherBook"/> if one of them belongs to another
+    /// book. Called after <see cref="IProjectionSink.Bind"/> and before the first claim. Default: does nothing.
     /// </remarks>
     void ClaimTogether(IReadOnlyList<ProjectionId> projections)
     {

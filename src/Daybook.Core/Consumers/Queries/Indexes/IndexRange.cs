@@ -37,7 +37,9 @@ public sealed class IndexRange
     /// <summary>The lowest index entry of the range. It is never empty.</summary>
     public ReadOnlySpan<byte> From => _from;
 
-    /// <summary>The document key after which the range starts, among the documents whose index entry equals <see cref="From"/>.</summary>
+    /// <summary>
+    /// The document key to resume after when paging. It applies only to documents whose index entry equals <see cref="From"/>.
+    /// </summary>
     public string AfterKey { get; private set; } = "";
 
     /// <summary>The exclusive upper bound of the range, as an index entry. It is never empty.</summary>

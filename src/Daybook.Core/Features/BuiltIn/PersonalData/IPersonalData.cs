@@ -56,9 +56,10 @@ public enum PersonalDataState
     /// <summary>The data is unreadable because its key was erased.</summary>
     Erased = 2,
 
-    /// <summary>
-    /// The data is in plain text: the event was stored before <see cref="PersonalDataAttribute"/> was applied, or its stream name contains
-    /// a <see cref="UniqueAttribute"/> value. Forgetting the subject does not erase it.
-    /// </summary>
+    /// <summary>The personal data is stored unencrypted, so forgetting the person (the data subject) does not erase it.</summary>
+    /// <remarks>
+    /// Either the event was stored before <see cref="PersonalDataAttribute"/> was applied, or its stream name contains a
+    /// <see cref="UniqueAttribute"/> value.
+    /// </remarks>
     Plain = 3,
 }

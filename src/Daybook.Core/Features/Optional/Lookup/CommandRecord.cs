@@ -20,8 +20,10 @@ public sealed record CommandRecord
     /// </remarks>
     public string? Type { get; init; }
 
-    /// <summary>For a rejection or conflict, the aggregates that the command named, in order. For an accepted command, those that got
-    /// events.</summary>
+    /// <summary>
+    /// The aggregates that the command wrote events to. If it was rejected or had a version conflict, the aggregates that it targeted, in
+    /// order.
+    /// </summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public IReadOnlyList<StreamId> Aggregates { get; init; } = [];
 
@@ -67,5 +69,7 @@ public sealed record CommandRecord
 /// </remarks>
 /// <param name="Commands">The commands, newest first.</param>
 /// <param name="HasMore">Whether the limit was reached, so that there may be older ones.</param>
-/// <param name="HasUnattributed">Whether the list may be incomplete because some rejections were recorded without their aggregates.</param>
+/// <param name="HasUnattributed">
+/// Whether the list may be incomplete, because some stored rejections do not say which aggregate they were for.
+/// </param>
 public sealed record RejectionList(IReadOnlyList<CommandRecord> Commands, bool HasMore, bool HasUnattributed);

@@ -45,13 +45,17 @@ public sealed class OutboxDraft
     /// <summary>Whether a different command with the same id replaced this one before it was saved.</summary>
     public bool IsReplaced { get; set; }
 
-    /// <summary>The id under which the book records the command. It differs between tenants.</summary>
+    /// <summary>
+    /// The command id that the book stores. For a tenant's command, it is derived from the original id and the tenant; otherwise it is the
+    /// original id.
+    /// </summary>
     public Guid RecordedId => Entry.Id;
 
     /// <summary>
-    /// Whether the book's compatibility level allows a prefix on outbox row keys, which sorts a row later. Valid after
+    /// Whether the outbox provider may add a prefix to this row's key, to sort it after other rows. Read it after calling
     /// <see cref="SealAsync"/>.
     /// </summary>
+    /// <remarks>It depends on the book's compatibility level: the oldest Daybook release that can open the book.</remarks>
     public bool AllowsKeyPrefix { get; private set; }
 
     /// <summary>It changes when the host starts or stops.</summary>

@@ -9,7 +9,9 @@ namespace Daybook;
 /// </param>
 public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IReadOnlyList<string> Remains)
 {
-    /// <summary>Descriptions of the other data that is redacted: results, rejections, dead letters, and other streams' timers.</summary>
+    /// <summary>
+    /// Describes what is redacted besides the events: stored command results, rejections, dead letters, and other streams' timers.
+    /// </summary>
     public IReadOnlyList<string> OtherChanges { get; init; } = [];
 
     /// <summary>The uncertain matches: places that contain a value being redacted but may be unrelated, such as a longer address.</summary>
