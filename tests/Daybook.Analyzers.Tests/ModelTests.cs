@@ -4,6 +4,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Daybook.Analyzers.Tests;
 
+[Slow]
 public sealed class ModelTests
 {
     /// <summary>What the generator of System.Text.Json adds to the class.</summary>

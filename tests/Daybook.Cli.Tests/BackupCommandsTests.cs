@@ -6,6 +6,7 @@ using static Daybook.Cli.Tests.InProcessTool;
 
 namespace Daybook.Cli.Tests;
 
+[Slow]
 public sealed class BackupCommandsTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

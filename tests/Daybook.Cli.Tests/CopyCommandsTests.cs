@@ -7,6 +7,7 @@ using static Daybook.Cli.Tests.InProcessTool;
 
 namespace Daybook.Cli.Tests;
 
+[Slow]
 public sealed class CopyCommandsTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

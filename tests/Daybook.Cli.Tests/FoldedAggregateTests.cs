@@ -11,6 +11,7 @@ using Daybook.Subjects;
 namespace Daybook.Cli.Tests;
 
 /// <summary><c>aggregates show</c> on a closed book with personal data, or with events of another shape.</summary>
+[Slow]
 public sealed class FoldedAggregateTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

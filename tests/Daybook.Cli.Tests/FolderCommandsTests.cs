@@ -7,6 +7,7 @@ using Daybook.Tiering;
 
 namespace Daybook.Cli.Tests;
 
+[Slow]
 public sealed class FolderCommandsTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

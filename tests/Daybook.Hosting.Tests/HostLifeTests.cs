@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 namespace Daybook.Hosting.Tests;
 
 /// <summary>The book in the life cycle of the generic host.</summary>
+[Slow]
 public sealed class HostLifeTests
 {
     [Theory, InlineData(false, true), InlineData(false, false), InlineData(true, true)]

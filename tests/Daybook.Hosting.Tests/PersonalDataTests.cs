@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Hosting.Tests;
 
+[Slow]
 public sealed class PersonalDataTests
 {
     [Fact]

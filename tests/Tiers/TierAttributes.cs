@@ -11,6 +11,11 @@ namespace Daybook.Tiers;
 [AttributeUsage(AttributeTargets.Assembly | AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class IntegrationAttribute(string name = "Tier", string value = "Integration") : Attribute, ITraitAttribute;
 
+/// <summary>Marks a class whose tests need no server, but take several seconds together. The quick tier leaves them out.</summary>
+[TraitDiscoverer("Xunit.Sdk.TraitDiscoverer", "xunit.core")]
+[AttributeUsage(AttributeTargets.Class)]
+internal sealed class SlowAttribute(string name = "Speed", string value = "Slow") : Attribute, ITraitAttribute;
+
 /// <summary>Marks tests that are too slow for every run. Only the soak tier runs them.</summary>
 [TraitDiscoverer("Xunit.Sdk.TraitDiscoverer", "xunit.core")]
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]

@@ -4,6 +4,7 @@ using Daybook.Servers.Debian;
 
 namespace Bank.Tests.Program;
 
+[Slow]
 public sealed class ImportTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

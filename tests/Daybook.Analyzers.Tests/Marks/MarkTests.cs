@@ -8,6 +8,7 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Daybook.Analyzers.Tests.Marks;
 
 /// <summary>Every attribute either takes effect where it stands, or is reported by the analyzer and by the opening book.</summary>
+[Slow]
 public sealed class MarkTests
 {
     private const string Usings = """

@@ -4,6 +4,7 @@ namespace Daybook.BookKeeper.Tests.Model;
 /// The real pieces together under random schedules: writers, recoveries that race and die, readers that tail. A failing seed is named, and
 /// is the same run again: <c>await new CombinedWorld(seed, Flaw.None).RunAsync()</c>.
 /// </summary>
+[Slow]
 public sealed class CombinedScheduleTests
 {
     private const int Seeds = 2000;

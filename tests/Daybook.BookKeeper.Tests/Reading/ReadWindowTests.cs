@@ -6,6 +6,7 @@ namespace Daybook.BookKeeper.Tests.Reading;
 
 /// <summary>What a range read has under way: so many round trips, so many bytes; and what becomes of it when a bookie fails
 /// meanwhile.</summary>
+[Slow]
 public sealed class ReadWindowTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using static Daybook.Cli.Tests.Copies.TradingBooks;
 namespace Daybook.Cli.Tests.Copies;
 
 /// <summary>Every copy or rewrite of a book keeps its order by command, and later commands come after.</summary>
+[Slow]
 public sealed class KeptOrderTests
 {
     public static TheoryData<bool> Clocks => [false, true];

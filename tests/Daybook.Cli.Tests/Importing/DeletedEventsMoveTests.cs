@@ -6,6 +6,7 @@ using static Daybook.Cli.Tests.InProcessTool;
 namespace Daybook.Cli.Tests.Importing;
 
 /// <summary>A tenant whose events have expired or were truncated gives the same answers in another book.</summary>
+[Slow]
 public sealed class DeletedEventsMoveTests : IDisposable
 {
     private static readonly string[] s_sensors = ["gone", "continued", "planned", "left", "right", "new"];

@@ -5,6 +5,7 @@ using static Daybook.Cli.Tests.InProcessTool;
 namespace Daybook.Cli.Tests.Importing;
 
 /// <summary>Imported events keep their times, and count as written when they were imported.</summary>
+[Slow]
 public sealed class ImportTimeTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

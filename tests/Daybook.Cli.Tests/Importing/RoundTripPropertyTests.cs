@@ -7,6 +7,7 @@ using static Daybook.Cli.Tests.InProcessTool;
 namespace Daybook.Cli.Tests.Importing;
 
 /// <summary>For any book, an export and an import keep everything that readers can see, except positions.</summary>
+[Slow]
 public sealed class RoundTripPropertyTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -14,6 +14,7 @@ using static Daybook.Cli.Tests.InProcessTool;
 namespace Daybook.Cli.Tests.Importing;
 
 /// <summary>A tenant continues in another book, however its lines were selected.</summary>
+[Slow]
 public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture<ExportedClubs>, IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Daybook.Core.Tests.AsOf;
 
 /// <summary>How many store reads a state as of a time takes on a book that was just opened. Each record has an entry to itself.</summary>
+[Slow]
 public sealed class AsOfCostTests(ITestOutputHelper output)
 {
     private const int MostReads = 50;

@@ -5,6 +5,7 @@ using Daybook.Core.Tests.Upgrading;
 namespace Daybook.Core.Tests.AsOf;
 
 /// <summary>Random histories with wrong clocks, restarts, crashes and upgrades. Every read must equal a plain scan of all events.</summary>
+[Slow]
 public sealed class AsOfPropertyTests
 {
     private static readonly string[] s_wallets = [.. DatedBook.KeysIn(0).Take(2), .. DatedBook.KeysIn(1).Take(2)];

@@ -8,6 +8,7 @@ using Daybook.Core.Tests.Tenants;
 namespace Daybook.Core.Tests.AsOf;
 
 /// <summary>Reads as of a time, with each of the other features.</summary>
+[Slow]
 public sealed class AsOfTests
 {
     private static readonly DateTimeOffset s_start = DatedBook.Start;

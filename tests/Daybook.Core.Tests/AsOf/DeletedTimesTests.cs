@@ -8,6 +8,7 @@ namespace Daybook.Core.Tests.AsOf;
 
 /// <summary>Reads as of a time after a truncation and a re-partitioning. One wallet stays idle after the truncation, and one does not.
 /// </summary>
+[Slow]
 public sealed class DeletedTimesTests
 {
     private static readonly string[] s_wallets = [.. DatedBook.KeysIn(0).Take(3)];

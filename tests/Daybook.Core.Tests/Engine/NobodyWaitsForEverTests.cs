@@ -6,6 +6,7 @@ using Daybook.Testing.Time;
 namespace Daybook.Core.Tests.Engine;
 
 /// <summary>Every request is answered, and then no longer counts as in flight, even if its turn ends abnormally.</summary>
+[Slow]
 public sealed class NobodyWaitsForEverTests
 {
     private const int Behind = 9;

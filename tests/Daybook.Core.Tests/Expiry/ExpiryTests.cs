@@ -7,6 +7,7 @@ using Daybook.Servers;
 namespace Daybook.Core.Tests.Expiry;
 
 /// <summary>Events that expire by the policy of their category, and all that must stay.</summary>
+[Slow]
 public sealed class ExpiryTests : IAsyncLifetime
 {
     private readonly MeteredBook _book = new();

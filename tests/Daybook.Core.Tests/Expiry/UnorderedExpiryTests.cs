@@ -1,6 +1,7 @@
 namespace Daybook.Core.Tests.Expiry;
 
 /// <summary>The age of events that were imported, or recorded under a wrong clock.</summary>
+[Slow]
 public sealed class UnorderedExpiryTests : IAsyncLifetime
 {
     private const int Years = 5 * 365;

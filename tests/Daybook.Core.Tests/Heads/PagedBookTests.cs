@@ -7,6 +7,7 @@ using static Daybook.Core.Tests.Heads.PagedBook;
 
 namespace Daybook.Core.Tests.Heads;
 
+[Slow]
 public sealed class PagedBookTests
 {
     private const int MostHeads = CachedStates + 3 * DirtyHeads;

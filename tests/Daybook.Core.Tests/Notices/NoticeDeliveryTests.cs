@@ -9,6 +9,7 @@ using Daybook.Subjects;
 namespace Daybook.Core.Tests.Notices;
 
 /// <summary>Every kind of consumer, with every way of handling and of declaring, meets every notice of the engine.</summary>
+[Slow]
 public sealed class NoticeDeliveryTests
 {
     private const string Erasure = DataSubjectForgotten.Type, Deletion = TenantDeleted.Type;

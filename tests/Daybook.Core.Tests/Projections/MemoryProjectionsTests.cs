@@ -4,6 +4,7 @@ using Daybook.Testing.Compliance;
 
 namespace Daybook.Core.Tests.Projections;
 
+[Slow]
 public sealed class MemoryProjectionsTests : ProjectionCompliance
 {
     public static TheoryData<string> Statements => [.. StatementsOf<ProjectionCompliance>()];

@@ -9,6 +9,7 @@ using static Daybook.Core.Tests.Redactions.CardBook;
 
 namespace Daybook.Core.Tests.Redactions;
 
+[Slow]
 public sealed class RedactionTests
 {
     [Theory, InlineData(null), InlineData(""), InlineData("a \"replacement\" that is much longer than the card was, in Köln")]

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Daybook.Core.Tests.Remote;
 
 /// <summary>The gate before a partition that serves 100 commands a second except during a fault, in simulated time.</summary>
+[Slow]
 public sealed class GateRecoveryTests
 {
     private const double Service = 0.01, FaultBegins = 20, FaultEnds = 80, LoadEnds = 200; // in seconds, like all times here

@@ -8,6 +8,7 @@ using Daybook.Testing.Time;
 namespace Daybook.Core.Tests.Remote;
 
 /// <summary>The owner needs longer for a client's request than the client's timeout.</summary>
+[Slow]
 public sealed class SlowRequestTests : IPartitionNetwork
 {
     private const int Changes = 1200; // more than the command window, which a truncation keeps

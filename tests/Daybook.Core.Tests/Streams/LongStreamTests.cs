@@ -3,6 +3,7 @@ using Daybook.Core.Tests.Engine;
 namespace Daybook.Core.Tests.Streams;
 
 /// <summary>Streams of many records, read from any version in either direction. What else the journal holds differs.</summary>
+[Slow]
 public sealed class LongStreamTests : IAsyncLifetime
 {
     private const int Length = 3000;

@@ -4,6 +4,7 @@ using Daybook.Servers;
 namespace Daybook.Core.Tests.Subscriptions;
 
 /// <summary>What becomes of events that a subscriber refuses.</summary>
+[Slow]
 public sealed class ParkingTests
 {
     private static readonly StreamId s_bad = new("log/7");

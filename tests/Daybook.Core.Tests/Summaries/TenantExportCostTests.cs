@@ -7,6 +7,7 @@ using static Daybook.Core.Tests.Summaries.SummaryBed;
 namespace Daybook.Core.Tests.Summaries;
 
 /// <summary>With default options and a partition for each tenant, exporting 0.1 % of a book reads at most 15 % of its journals.</summary>
+[Slow]
 public sealed class TenantExportCostTests(ITestOutputHelper output)
 {
     private const int Others = 40_000, Own = Others / 1000;

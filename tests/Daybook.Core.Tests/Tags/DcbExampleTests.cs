@@ -3,6 +3,7 @@ using Daybook.Testing.Scenarios;
 namespace Daybook.Core.Tests.Tags;
 
 /// <summary>The examples of dcb.events, with their test cases.</summary>
+[Slow]
 public sealed class DcbExampleTests
 {
     private static readonly DateTimeOffset s_noon = new(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);

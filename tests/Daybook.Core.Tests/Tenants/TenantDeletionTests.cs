@@ -7,6 +7,7 @@ using Daybook.Reactions;
 namespace Daybook.Core.Tests.Tenants;
 
 /// <summary>What a book answers after a tenant was deleted. The simulated lives and the runbook's test search the stored bytes.</summary>
+[Slow]
 public sealed class TenantDeletionTests
 {
     private static readonly Join s_ann = new("ann", "ann@example.org", "red");

@@ -3,6 +3,7 @@ using Daybook.Core.Log;
 namespace Daybook.Core.Tests.Tenants;
 
 /// <summary>A tenant exists as soon as the book has anything of it.</summary>
+[Slow]
 public sealed class TenantWithoutEventsTests
 {
     private const string Marker = "hushhush";

@@ -3,6 +3,7 @@ using Daybook.Testing.Clusters;
 namespace Daybook.Core.Tests.Timers;
 
 /// <summary>Timers on clusters whose processes crash, pause and lose their leases, with clocks that differ by up to ten minutes.</summary>
+[Slow]
 public sealed class OwnerChangeTests
 {
     private const int Clients = 6;

@@ -3,6 +3,7 @@ using Daybook.Testing.Clusters;
 namespace Daybook.Core.Tests.Timers;
 
 /// <summary>A process of an aggregate, a reaction and a timer, on clusters whose processes fail.</summary>
+[Slow]
 public sealed class ProcessTests
 {
     [Fact]

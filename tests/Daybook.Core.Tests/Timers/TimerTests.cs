@@ -3,6 +3,7 @@ using Daybook.Core.Tests.Projections;
 
 namespace Daybook.Core.Tests.Timers;
 
+[Slow]
 public sealed class TimerTests : IAsyncLifetime
 {
     private static readonly TimeSpan s_minute = TimeSpan.FromMinutes(1);

@@ -1,6 +1,7 @@
 namespace Daybook.Embedded.Tests.Builds;
 
 /// <summary>A book that one build of a program wrote is opened by the next.</summary>
+[Slow]
 public sealed class BuildTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

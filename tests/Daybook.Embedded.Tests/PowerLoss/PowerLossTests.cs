@@ -4,6 +4,7 @@ namespace Daybook.Embedded.Tests.PowerLoss;
 /// A whole book on a disk that loses what was not flushed: commands, transactions, snapshots, recovery points, new ledgers and truncation,
 /// through many power losses at random operations. Every acknowledged event is there once, no other is there twice.
 /// </summary>
+[Slow]
 public sealed class PowerLossTests
 {
     private const int Losses = 40;

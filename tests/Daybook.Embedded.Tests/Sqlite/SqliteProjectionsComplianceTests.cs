@@ -4,6 +4,7 @@ using Daybook.Testing.Compliance;
 
 namespace Daybook.Embedded.Tests.Sqlite;
 
+[Slow]
 public sealed class SqliteProjectionsComplianceTests : ProjectionCompliance, IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();

@@ -7,6 +7,7 @@ using Daybook.Testing.Time;
 namespace Daybook.Embedded.Tests.Subjects;
 
 /// <summary>An address takes every way into a folder, and is in none of its files once the person is forgotten.</summary>
+[Slow]
 public sealed class NoTraceTests : IDisposable
 {
     private const string Email = "ann.somebody@example.org";

@@ -1,6 +1,7 @@
 namespace Daybook.Embedded.Tests.Truncation;
 
 /// <summary>Timers that are kept in SQLite.</summary>
+[Slow]
 public sealed class TimerTests : IAsyncLifetime
 {
     private readonly Cellar _cellar = new();

@@ -3,6 +3,7 @@ using Daybook.Testing.Releases;
 namespace Daybook.Embedded.Tests.Truncation;
 
 /// <summary>Truncated journals: what is deleted, what stays, and what a crash in between leaves.</summary>
+[Slow]
 public sealed class TruncationTests : IAsyncLifetime
 {
     private static readonly StreamId s_notes = new("notes");

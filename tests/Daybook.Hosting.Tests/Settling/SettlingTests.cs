@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Daybook.Hosting.Tests.Settling;
 
+[Slow]
 public sealed class SettlingTests : IAsyncLifetime
 {
     private static readonly TimeSpan s_short = TimeSpan.FromMilliseconds(500);

@@ -7,6 +7,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Daybook.Postgres.Tests.EntityFramework;
 
+[Slow]
 public sealed class SqliteEntityTests : EntityProjectionTests, IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();

@@ -5,6 +5,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Daybook.Postgres.Tests.Outbox;
 
+[Slow]
 public sealed class EntityOutboxTests
 {
     [Fact]

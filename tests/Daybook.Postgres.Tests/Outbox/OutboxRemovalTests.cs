@@ -5,6 +5,7 @@ using Daybook.Servers;
 
 namespace Daybook.Postgres.Tests.Outbox;
 
+[Slow]
 public sealed class OutboxRemovalTests
 {
     private const string Card = "4111-1111-1111-1111";

@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Daybook.Postgres.Tests.Outbox;
 
+[Slow]
 public sealed class OutboxSetupTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Daybook.Testing.Time;
 namespace Daybook.Testing.Tests.Clusters;
 
 /// <summary>What a failing cluster does in the background leaves most of the time to others.</summary>
+[Slow]
 public sealed class BackgroundShareTests
 {
     private static int Seeds => Tier.Size(2, soak: 20);

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Daybook.Testing.Tests.Clusters;
 
 /// <summary>A check that finds nothing proves nothing: each of these bugs is found, and the same seed passes without it.</summary>
+[Slow]
 public sealed class ClusterBugTests(ITestOutputHelper output)
 {
     private const int Seeds = 2000;

@@ -5,6 +5,7 @@ namespace Daybook.Testing.Tests.Clusters;
 
 /// <summary>Runs seeds of a whole cluster. A run that fails names its seed; put it into <see cref="Failing_seed_runs_again"/> to look at
 /// it.</summary>
+[Slow]
 public sealed class SimulatedClusterTests
 {
     /// <summary>Set DAYBOOK_SEEDS to look further.</summary>

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>An application with every feature lives through random operations, and its book is compared with a model after each.</summary>
+[Slow]
 public sealed class LifeTests(ITestOutputHelper output)
 {
     private const int MostFailures = 40, MostReports = 8, EnoughLives = 200;

@@ -4,6 +4,7 @@ using Daybook.Testing.Clusters;
 
 namespace Daybook.Testing.Tests.Ordering;
 
+[Slow]
 public sealed class SimulatedOrderTests
 {
     /// <summary>Standbys get an ordered store. On another one they assume that an append takes under a second.</summary>

@@ -6,6 +6,7 @@ using Daybook.Testing.Scenarios;
 namespace Daybook.Testing.Tests.Scenarios;
 
 /// <summary>Scenarios of a reaction whose service fails: retries by the scenario's clock, and what follows them.</summary>
+[Slow]
 public sealed class FailingServiceTests
 {
     private static readonly RetryPolicy s_hourly = new() { FirstDelay = TimeSpan.FromHours(1), MaxDelay = TimeSpan.FromHours(1) };

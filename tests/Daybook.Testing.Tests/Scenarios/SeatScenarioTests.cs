@@ -3,6 +3,7 @@ using Daybook.Testing.Scenarios;
 namespace Daybook.Testing.Tests.Scenarios;
 
 /// <summary>Scenarios of several commands, over time, with results: seats that are held for a quarter of an hour.</summary>
+[Slow]
 public sealed class SeatScenarioTests
 {
     private static readonly DateTimeOffset s_noon = new(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);

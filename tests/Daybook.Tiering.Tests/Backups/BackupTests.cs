@@ -8,6 +8,7 @@ using Microsoft.Extensions.Hosting;
 namespace Daybook.Tiering.Tests.Backups;
 
 /// <summary>Books that are backed up, lost and restored.</summary>
+[Slow]
 public sealed class BackupTests : IDisposable
 {
     private readonly JarBooks _books = new();

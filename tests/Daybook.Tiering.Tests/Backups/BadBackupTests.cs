@@ -8,6 +8,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Backups;
 
 /// <summary>What goes wrong with backups gets an error that names it, and the truth is left alone.</summary>
+[Slow]
 public sealed class BadBackupTests : IDisposable
 {
     private readonly JarBooks _books = new();

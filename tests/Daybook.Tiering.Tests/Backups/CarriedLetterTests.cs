@@ -6,6 +6,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Backups;
 
 /// <summary>Every copy of a book has the dead letters of its events.</summary>
+[Slow]
 public sealed class CarriedLetterTests : IDisposable
 {
     private const string Reaction = "weigh";

@@ -5,6 +5,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Backups;
 
 /// <summary>New books that end before their backup does.</summary>
+[Slow]
 public sealed class EarlierStateTests : IDisposable
 {
     private readonly JarBooks _books = new();

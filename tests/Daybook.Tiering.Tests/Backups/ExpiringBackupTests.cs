@@ -9,6 +9,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Backups;
 
 /// <summary>Backups of books whose events expire: no restored book has lost a state with them.</summary>
+[Slow]
 public sealed class ExpiringBackupTests : IDisposable
 {
     private const int Rounds = 100;

@@ -4,6 +4,7 @@ using Daybook.Embedded.Subjects;
 namespace Daybook.Tiering.Tests.Backups;
 
 /// <summary>A backup holds personal data as ciphertext alone.</summary>
+[Slow]
 public sealed class PersonalBackupTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -5,6 +5,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Backups;
 
 /// <summary>Every copy of a book remembers the commands that have left the window, even those whose records were truncated.</summary>
+[Slow]
 public sealed class RememberedCommandTests : IDisposable
 {
     private readonly JarBooks _books = new();

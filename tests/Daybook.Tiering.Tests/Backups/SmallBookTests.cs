@@ -4,6 +4,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Backups;
 
 /// <summary>Books of one partition, or without a single command, are backed up and moved as others are.</summary>
+[Slow]
 public sealed class SmallBookTests : IDisposable
 {
     private readonly JarBooks _books = new();

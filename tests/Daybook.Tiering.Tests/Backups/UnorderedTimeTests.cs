@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Daybook.Tiering.Tests.Backups;
 
 /// <summary>Restores of books whose times are out of order. A process with a wrong clock writes what an import before 0.3.0 did.</summary>
+[Slow]
 public sealed class UnorderedTimeTests : IDisposable
 {
     private const int Years = 5 * 365 * 24 * 60;

@@ -12,6 +12,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Books;
 
 /// <summary>Every operation on a book whose chain is longer than its manifest holds.</summary>
+[Slow]
 public sealed class AgedBookTests
 {
     private const int Runs = 520;

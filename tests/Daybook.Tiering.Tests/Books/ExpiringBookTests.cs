@@ -4,6 +4,7 @@ using Daybook.Embedded;
 namespace Daybook.Tiering.Tests.Books;
 
 /// <summary>Events that expire when their ledgers have left for the under-store already.</summary>
+[Slow]
 public sealed class ExpiringBookTests : IDisposable
 {
     private const int Sensors = 10;

@@ -8,6 +8,7 @@ namespace Daybook.Tiering.Tests.Books;
 /// A whole book on a disk that loses what was not flushed, whose closed ledgers leave while it works. It has to hold what the same run
 /// holds without tiers: all that was acknowledged, once.
 /// </summary>
+[Slow]
 public sealed class PowerLossTests
 {
     private const int MostLosses = 800;

@@ -9,6 +9,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Copies;
 
 /// <summary>A book and its copy write other events into ledgers with the same ids, and back up to the same location.</summary>
+[Slow]
 public sealed class DivergedBackupTests : IDisposable
 {
     private readonly CopiedBooks _books = new();

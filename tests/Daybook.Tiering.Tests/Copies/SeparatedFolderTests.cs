@@ -11,6 +11,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Copies;
 
 /// <summary>A copied folder is turned into a separate book.</summary>
+[Slow]
 public sealed class SeparatedFolderTests : IDisposable
 {
     private readonly CopiedBooks _books = new();

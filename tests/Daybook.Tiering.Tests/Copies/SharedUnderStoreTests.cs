@@ -3,6 +3,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Copies;
 
 /// <summary>A book and a copy of its folder share an under-store, and nobody has told Daybook.</summary>
+[Slow]
 public sealed class SharedUnderStoreTests : IAsyncLifetime
 {
     private const int Fills = 2100;

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Tiering.Tests.Copies;
 
 /// <summary>A copy of a book with a pending timer has no effects until an operator turns them on, and then has all of them.</summary>
+[Slow]
 public sealed class SideEffectsOffTests : IAsyncLifetime
 {
     private const string Remedy = "Run 'daybook side-effects on'";

@@ -4,6 +4,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Invariants;
 
 /// <summary>Ledgers move without ever being nowhere.</summary>
+[Slow]
 public sealed class OffloadTests
 {
     private const int Entries = 100; // in two objects, beside the index

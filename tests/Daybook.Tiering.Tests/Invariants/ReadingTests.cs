@@ -4,6 +4,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Invariants;
 
 /// <summary>What is read through tiers is what was written.</summary>
+[Slow]
 public sealed class ReadingTests
 {
     private const int Entries = 1100;

@@ -5,6 +5,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Promotion;
 
 /// <summary>Books that move to other stores while clients send commands.</summary>
+[Slow]
 public sealed class PromotionTests : IDisposable
 {
     private readonly JarBooks _books = new();

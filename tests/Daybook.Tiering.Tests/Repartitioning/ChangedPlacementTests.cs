@@ -7,6 +7,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.Repartitioning;
 
 /// <summary>Books that get, change, keep or lose a placement rule.</summary>
+[Slow]
 public sealed class ChangedPlacementTests : IDisposable
 {
     private static readonly PlacementRule s_byTenant = PlacementRule.ByTenant();

@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Daybook.Tiering.Tests.Repartitioning;
 
 /// <summary>Reactions of a book that got another number of partitions.</summary>
+[Slow]
 public sealed class MovedReactionTests : IDisposable
 {
     private const int Rounds = 50;

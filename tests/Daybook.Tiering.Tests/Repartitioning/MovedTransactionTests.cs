@@ -3,6 +3,7 @@ using Daybook.Memory;
 namespace Daybook.Tiering.Tests.Repartitioning;
 
 /// <summary>Re-partitioned books, read by transaction.</summary>
+[Slow]
 public sealed class MovedTransactionTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace Daybook.Tiering.Tests.Repartitioning;
 
 /// <summary>Books that get another number of partitions.</summary>
+[Slow]
 public sealed class RepartitionTests
 {
     [Theory, Soak]

@@ -9,6 +9,7 @@ using Daybook.Tiering.Tests.Timers;
 namespace Daybook.Tiering.Tests.Repartitioning;
 
 /// <summary>Records that name no aggregate go to several new partitions. Their copies must not multiply.</summary>
+[Slow]
 public sealed class RepeatedRepartitionTests : IAsyncLifetime
 {
     /// <summary>Changes of the rule, of the count in both directions, and of both.</summary>

@@ -4,6 +4,7 @@ using Daybook.Projections.Memory;
 namespace Daybook.Tiering.Tests.Timers;
 
 /// <summary>A book that an earlier release truncated, so that only its sink has the older timers.</summary>
+[Slow]
 public sealed class AdoptedTimerTests : IAsyncLifetime
 {
     private readonly Drips _drips = new();

@@ -6,6 +6,7 @@ using Daybook.Memory;
 namespace Daybook.Tiering.Tests.Timers;
 
 /// <summary>Timers are recovered from the book alone, whatever was deleted and however the book was copied.</summary>
+[Slow]
 public sealed class CarriedTimerTests : IAsyncLifetime
 {
     private readonly Drips _drips = new();

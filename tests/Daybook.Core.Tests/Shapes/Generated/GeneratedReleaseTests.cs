@@ -9,6 +9,7 @@ namespace Daybook.Core.Tests.Shapes.Generated;
 /// Each seed gives an event type and a few releases that change it. Every release that the check admits stores random values, and each
 /// later one reads them with the real serializer, whatever the check says.
 /// </summary>
+[Slow]
 public sealed class GeneratedReleaseTests(ITestOutputHelper output)
 {
     private const int Releases = 6;

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Daybook.Testing.Tests.Clusters;
 
 /// <summary>A node that is alive and cannot serve, with default options and in simulated time.</summary>
+[Slow]
 public sealed class BadNodeTests(ITestOutputHelper output)
 {
     private static readonly int s_seeds = Tier.Size(1, soak: 2);

@@ -4,6 +4,7 @@ using static Daybook.Testing.Tests.Clusters.EquippedCluster;
 namespace Daybook.Testing.Tests.Clusters;
 
 /// <summary>Breaks each dependency of a silo in each way, with default options and in simulated time.</summary>
+[Slow]
 public sealed class BrokenDependencyTests
 {
     private const string Unreachable = "Unreachable", Slow = "Slow", OtherInstance = nameof(ServerDefect.OtherInstance);

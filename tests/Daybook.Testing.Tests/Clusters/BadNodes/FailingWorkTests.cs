@@ -6,6 +6,7 @@ using static Daybook.Testing.Tests.Clusters.EquippedCluster;
 namespace Daybook.Testing.Tests.Clusters;
 
 /// <summary>Work that keeps failing while every probe passes.</summary>
+[Slow]
 public sealed class FailingWorkTests
 {
     [Theory, InlineData(true), InlineData(false)]
