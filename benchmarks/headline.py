@@ -11,13 +11,15 @@ OUTPUT = ROOT / "benchmarks/headline.jsonl"
 PAGE = ROOT / "docs/reference/benchmarks.md"
 CHART = ROOT / "docs/reference/headline.svg"
 
-HTTP, COLD = "http-transfer", "command-uniform"
+HTTP, COLD, SILOS, ORDERS = "http-transfer", "command-uniform", "silo-transfer", "postgres-order-entry"
 WAITED, MODEL, BOOK, SQL, MARTEN = "daybook-postgres-waited", "daybook-postgres-model", "daybook-postgres", "postgres-transfer", "marten"
 
 # Three rounds are the fewest that have a median: of two, the benchmarks report the better one.
 SCENARIOS = [
-    f"{HTTP} --accounts 10000 --seconds 3 --rounds 7 --peers empty daybook {BOOK} {WAITED} {MODEL} {SQL} {MARTEN}",
-    f"{COLD} --accounts 10000 --history 100 --seconds 5 --rounds 3",
+    ("Peers", f"{HTTP} --accounts 10000 --seconds 3 --rounds 7 --peers {WAITED} {MODEL} {SQL} {MARTEN}"),
+    ("Peers", f"{COLD} --accounts 10000 --history 100 --seconds 5 --rounds 3"),
+    ("Benchmarks", f"{ORDERS} --seconds 20"),
+    ("Peers", f"{SILOS} --clients 1000 --seconds 5 --rounds 1"),
 ]
 PANELS = [
     (HTTP, "Transfers over HTTP", {
@@ -29,8 +31,9 @@ PANELS = [
 
 def measure(options):
     lines = []
-    for scenario in SCENARIOS:
-        command = ["dotnet", "run", "-c", "Release", *options, "--project", "benchmarks/Daybook.Peers", "--", *scenario.split(), "--json"]
+    for project, scenario in SCENARIOS:
+        command = ["dotnet", "run", "-c", "Release", *options, "--project", f"benchmarks/Daybook.{project}"]
+        command += ["--", *scenario.split(), "--json"]
         print(*command, flush=True)
         run = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, encoding="utf-8")
         print(run.stdout, flush=True)
@@ -56,7 +59,9 @@ def table(results):
             + row("HTTP transfers; replies wait for the read model", HTTP, WAITED, "Marten", MARTEN)
             + row(f"HTTP transfers; the read model follows (p99 {lag:.0f} ms)", HTTP, MODEL, "Marten", MARTEN)
             + row("the same", HTTP, MODEL, "one SQL statement", SQL)
-            + row("In-process commands on cold aggregates with 100 events", COLD, BOOK, "Marten", MARTEN))
+            + row("In-process commands on cold aggregates with 100 events", COLD, BOOK, "Marten", MARTEN)
+            + row("In-process order entry, all five transactions", ORDERS, "daybook", "PL/pgSQL", "sql")
+            + row("Transfers on three silos and three bookies", SILOS, "daybook-silos", "one SQL statement", SQL))
 
 
 def chart(results):
@@ -84,7 +89,9 @@ def chart(results):
 def generated():
     if not OUTPUT.exists():
         sys.exit(f"{OUTPUT} does not exist. Run this script with 'measure'.")
-    results = {(line["scenario"], line["system"]): line for line in map(json.loads, OUTPUT.read_text("utf-8").splitlines())}
+    # The order-entry baseline has a line for each pool size, and its best one counts.
+    lines = sorted(map(json.loads, OUTPUT.read_text("utf-8").splitlines()), key=lambda line: line["ops_per_s"])
+    results = {(line["scenario"], line["system"]): line for line in lines}
     page, found = re.subn(r"^\| workload \|.*\n(\|.*\n)+", table(results), PAGE.read_text("utf-8"), flags=re.MULTILINE)
     if found != 1:
         sys.exit(f"{PAGE} must have exactly one table whose first column is 'workload'.")
