@@ -2,7 +2,9 @@ using System.ComponentModel;
 
 namespace Daybook;
 
-/// <summary>The main interface to a book: sends commands, looks up their outcomes and reads aggregates. It is thread-safe.</summary>
+/// <summary>
+/// The main interface to a book (Daybook's event store): sends commands, looks up their outcomes and reads aggregates. It is thread-safe.
+/// </summary>
 public partial interface IDaybook
 {
     /// <summary>The book's event store, for appending and reading events directly, without handlers.</summary>
@@ -74,10 +76,8 @@ public partial interface IDaybook
     /// </remarks>
     ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Reads an aggregate's state. The read is linearizable: it includes every command acknowledged before the call, and only durable
-    /// events.
-    /// </summary>
+    /// <summary>Reads an aggregate's state. By default, the state includes every command that was accepted before this call.</summary>
+    /// <remarks>The read is linearizable, and includes only durably stored events.</remarks>
     /// <param name="key">The aggregate's key, as it appears in commands.</param>
     /// <param name="at">The version to read, or null for the current one.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -101,7 +101,8 @@ public partial interface IDaybook
         throw OlderImplementation.Lacks(this);
 
     /// <summary>
-    /// Runs a read-only query against a consistent snapshot of the aggregates that it names or looks up. Nothing is recorded.
+    /// Passes a query object to its registered <c>Read</c> method, and returns the result. The method sees a consistent snapshot of the
+    /// aggregates that it reads. Nothing is written.
     /// </summary>
     /// <param name="query">The first argument of a registered static <c>Read</c> method that has an <see cref="IAggregates{TState}"/>
     /// parameter.</param>

@@ -101,7 +101,8 @@ public interface IEventStore
         throw OlderImplementation.Lacks(this);
 
     /// <summary>
-    /// Redelivers a parked event to one of the subscription's subscribers, in about a second. It stays parked until it is acknowledged.
+    /// Redelivers an event that a subscription has parked (set aside after a failure). One subscriber receives it in about a second, and it
+    /// stays parked until it is acknowledged.
     /// </summary>
     /// <param name="parked">The parked event. If it is no longer parked, the call does nothing.</param>
     /// <param name="cancellationToken">Stops waiting.</param>

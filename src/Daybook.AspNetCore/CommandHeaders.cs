@@ -9,10 +9,14 @@ public static class CommandHeaders
     /// <summary>The header that holds the id of the command.</summary>
     public const string IdempotencyKey = "Idempotency-Key";
 
-    /// <summary>The header for <see cref="CommandOptions.CorrelationId"/>.</summary>
+    /// <summary>
+    /// The name of the HTTP header, <c>X-Correlation-Id</c>, with the id that all commands and events of one workflow share.
+    /// </summary>
     public const string CorrelationId = "X-Correlation-Id";
 
-    /// <summary>The header for <see cref="CommandOptions.CausationId"/>.</summary>
+    /// <summary>
+    /// The name of the HTTP header, <c>X-Causation-Id</c>, with the id of the message or command that caused this command.
+    /// </summary>
     public const string CausationId = "X-Causation-Id";
 
     /// <summary>Gets the command id from the <c>Idempotency-Key</c> header.</summary>

@@ -30,8 +30,10 @@ public sealed class DaybookHttpOptions
     /// </summary>
     public long MaxBodyBytes { get; set => (field, HasBodyLimit) = (value, true); } = 1024 * 1024;
 
-    /// <summary>How long <see cref="DaybookEndpoints.MapEvents"/> stays silent before it sends a comment, so that proxies keep the
-    /// connection open. Default 15 s.</summary>
+    /// <summary>
+    /// How often <see cref="DaybookEndpoints.MapEvents"/> sends a keep-alive on an idle connection, so that proxies do not close it.
+    /// Default 15 s.
+    /// </summary>
     public TimeSpan EventHeartbeat { get; set; } = DefaultHeartbeat;
 
     /// <summary>
@@ -45,8 +47,11 @@ public sealed class DaybookHttpOptions
     /// <c>sub</c> claim or the name. No header or body can set it, and anonymous requests record none. Default false.</summary>
     public bool RecordUser { get; set; }
 
-    /// <summary>Whether the OpenAPI document lists the parameters <c>asOf</c> and <c>timeZone</c>, which adds two arguments to the reads of
-    /// a generated client. The gateway accepts them either way. Default false.</summary>
+    /// <summary>
+    /// Whether the OpenAPI document lists <c>asOf</c> and <c>timeZone</c>, the query parameters for reading past states. They work either
+    /// way. Default false.
+    /// </summary>
+    /// <remarks>Listing them adds two arguments to the read methods of a generated client.</remarks>
     public bool DescribeAsOf { get; set; }
 
     /// <summary>

@@ -10,7 +10,8 @@ namespace Daybook.AspNetCore;
 /// <param name="CommandId">The command's id.</param>
 /// <param name="Outcome">The command's outcome, which is always <c>accepted</c>.</param>
 /// <param name="Version">
-/// The version of the command's first aggregate. Send it in the next request's <c>If-Match</c> header to detect concurrent changes.
+/// The aggregate's version after the command (the first aggregate's, if there are several). Send it in the next request's <c>If-Match</c>
+/// header to detect concurrent changes.
 /// </param>
 /// <param name="Position">The position in the event log at which the command was recorded.</param>
 /// <param name="Result">The handler's result (<see cref="Decision{TResult}"/>); omitted if there is none.</param>
@@ -49,7 +50,8 @@ public sealed record AcceptedCommand(
 /// <param name="CommandId">The command's id.</param>
 /// <param name="Outcome">The command's outcome, which is always <c>accepted</c>.</param>
 /// <param name="Version">
-/// The version of the command's first aggregate. Send it in the next request's <c>If-Match</c> header to detect concurrent changes.
+/// The aggregate's version after the command (the first aggregate's, if there are several). Send it in the next request's <c>If-Match</c>
+/// header to detect concurrent changes.
 /// </param>
 /// <param name="Position">The position in the event log at which the command was recorded.</param>
 public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, long Version, string Position)

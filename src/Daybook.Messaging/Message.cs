@@ -8,7 +8,7 @@ namespace Daybook.Messaging;
 public sealed record Message(string Key, ReadOnlyMemory<byte> Body)
 {
     /// <summary>
-    /// Headers in addition to <see cref="MessageHeaders"/>; their names must not begin with <c>daybook-</c>. Default: none.
+    /// Custom headers to publish in addition to Daybook's own. Their names must not begin with <c>daybook-</c>. Default: none.
     /// </summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>();
 
@@ -18,9 +18,9 @@ public sealed record Message(string Key, ReadOnlyMemory<byte> Body)
 
 /// <summary>A message on its way to a broker.</summary>
 /// <param name="Id">
-/// The message id, for deduplication. It is unique to the event and the outlet that publishes it, and does not change on a retry.
+/// The message id, for deduplication. It stays the same on a retry, and differs for each event and each <c>AddOutlet</c> registration.
 /// </param>
 /// <param name="Content">The message's key and body.</param>
-/// <param name="Headers">All headers, those of <see cref="MessageHeaders"/> first. Values have no control characters.</param>
+/// <param name="Headers">All headers to publish: Daybook's own, then the custom ones. Values have no control characters.</param>
 /// <param name="Recorded">The stored event that the message was created from.</param>
 public sealed record OutgoingMessage(Guid Id, Message Content, IReadOnlyList<KeyValuePair<string, string>> Headers, RecordedEvent Recorded);

@@ -19,15 +19,16 @@ public interface IPlugins
     ValueTask<PluginStatus> LoadAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Reactivates a plugin's previous version, which is kept in memory. The files in the plugin's folder do not change, and are loaded
-    /// when the book is next opened.
+    /// Switches a plugin back to its previous version, without changing the files in its folder. A single-process book loads those files
+    /// again when it next opens. In a cluster, the rollback survives restarts.
     /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such plugin or no earlier
     /// version.</exception>
     ValueTask<PluginStatus> RollBackAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Unloads a plugin, so that its commands become unknown. Its folder is kept, and is loaded when the book is next opened.
+    /// Unloads a plugin, so that its commands become unknown, and keeps its folder. A single-process book loads the plugin again when it
+    /// next opens. In a cluster, the removal survives restarts.
     /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such plugin, or another one requires
     /// it.</exception>

@@ -6,7 +6,7 @@ namespace Daybook.Plugins;
 /// <param name="Commands">The names of the commands that the plugin handles.</param>
 /// <param name="Quarantined">The commands that are blocked because their handler kept failing, each with its last error.</param>
 /// <param name="PreviousVersion">The version that <see cref="IPlugins.RollBackAsync"/> restores, or null if there is none.</param>
-/// <param name="IsReplacedInMemory">Whether a replaced version has not been unloaded from memory yet.</param>
+/// <param name="IsReplacedInMemory">Whether an old version of the plugin is still in memory, waiting to be unloaded.</param>
 /// <param name="Capabilities">
 /// What the plugin does besides handling commands, as declared in its manifest. It informs reviewers and is not enforced.
 /// </param>

@@ -136,7 +136,9 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
         }
     }
 
-    /// <summary>Copies closed ledgers to the cheaper storage now, without waiting for the background job.</summary>
+    /// <summary>
+    /// Copies the finished parts of the event log (closed ledgers) to cheaper storage now, without waiting for the background job.
+    /// </summary>
     /// <remarks>
     /// It covers the journals that this process writes, and also deletes ledgers from the primary store once their offload delay has
     /// passed.

@@ -1,7 +1,7 @@
 namespace Daybook;
 
 /// <summary>
-/// Information about the command being decided. A handler receives it by declaring a parameter of this type, and should use its time
+/// The id, time and tenant of the command being handled. A handler receives them by declaring a parameter of this type. Use <c>Time</c>
 /// instead of the system clock.
 /// </summary>
 /// <param name="CommandId">The command's id.</param>

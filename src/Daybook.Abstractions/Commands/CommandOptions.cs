@@ -4,8 +4,13 @@ using System.Text.Json.Serialization;
 
 namespace Daybook;
 
-/// <summary>The options of a command, for <see cref="IDaybook.SendAsync{TCommand}"/>. The ids, the tenant, the user and the headers are
-/// recorded with its outcome, and its events carry them as <see cref="EventMetadata"/>.</summary>
+/// <summary>
+/// Optional settings for sending a command with <see cref="IDaybook.SendAsync{TCommand}"/>, such as its user, tenant or headers.
+/// </summary>
+/// <remarks>
+/// The correlation id, causation id, tenant, user and headers are recorded with the outcome. Events carry them as
+/// <see cref="EventMetadata"/>.
+/// </remarks>
 /// <example>
 /// <code>
 /// var options = new CommandOptions { User = "user-17", WaitFor = ["balances"] };

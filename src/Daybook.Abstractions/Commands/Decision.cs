@@ -107,10 +107,8 @@ public partial class Decision
         return Plus(_last with { Event = @event, IsChained = true });
     }
 
-    /// <summary>
-    /// Sets a timer that sends a command once. The timer belongs to the same aggregate as the previous event. Requires <c>AddTimers()</c>
-    /// on the builder.
-    /// </summary>
+    /// <summary>Sets a timer that sends a command once, at the given time or later. Requires <c>AddTimers()</c> on the builder.</summary>
+    /// <remarks>The timer belongs to the same aggregate as the decision's previous event.</remarks>
     /// <param name="command">The command to send.</param>
     /// <param name="at">The earliest time to send it. A time in the past means now.</param>
     /// <param name="name">

@@ -1,7 +1,7 @@
 namespace Daybook;
 
 /// <summary>
-/// Lets queries and indexes use a computed property's stored value, by declaring that it is computed only from the same object's stored
+/// Allows a computed property to be used in queries and indexes. Apply it only if the value depends on nothing but the same object's stored
 /// members.
 /// </summary>
 /// <remarks>

@@ -14,14 +14,14 @@ namespace Daybook;
 public sealed class HarmlessChangeAttribute(string from, string to) : Attribute
 {
     /// <summary>
-    /// The fingerprint of the state's <c>Create</c> and <c>Apply</c> methods before the change. Copy its eight hexadecimal digits from the
-    /// log.
+    /// The hash of the state's <c>Create</c> and <c>Apply</c> code before the change: eight hexadecimal digits. Daybook logs it when it
+    /// detects the change.
     /// </summary>
     public string From { get; } = from;
 
     /// <summary>
-    /// The fingerprint of the state's <c>Create</c> and <c>Apply</c> methods after the change. Copy its eight hexadecimal digits from the
-    /// log.
+    /// The hash of the state's <c>Create</c> and <c>Apply</c> code after the change: eight hexadecimal digits. Daybook logs it when it
+    /// detects the change.
     /// </summary>
     public string To { get; } = to;
 }

@@ -29,7 +29,9 @@ public interface IPrepare<TCommand, TResult>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class PreparedAttribute : Attribute
 {
-    /// <summary>The name of the header that records, as JSON, the data that was fetched for a command's handler.</summary>
+    /// <summary>
+    /// The name of the event header, <c>daybook.prepared</c>, that stores the data fetched by an <c>IPrepare</c> class, as JSON.
+    /// </summary>
     /// <remarks>
     /// If a sender supplies it, preparation is skipped, which lets you repeat an old decision. Leave it out when you copy an event's
     /// headers into another command.

@@ -50,7 +50,9 @@ public abstract record Outcome
         [JsonConverter(typeof(IdentifierConverter))]
         public Position Position { get; }
 
-        /// <summary>The new version of the command's first aggregate. Mainly useful for commands on one aggregate.</summary>
+        /// <summary>
+        /// The aggregate's version after the command. If the command uses several aggregates, this is the version of the first one.
+        /// </summary>
         [JsonConverter(typeof(IdentifierConverter))]
         public StreamVersion Version { get; }
 
@@ -65,7 +67,10 @@ public abstract record Outcome
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public object? Result { get; init; }
 
-        /// <summary>The projections that the call waited for, but that may not show this command yet; null if there are none.</summary>
+        /// <summary>
+        /// The names of the projections whose read models may not show this command's changes yet, although sending the command waited for
+        /// them. Null if there are none.
+        /// </summary>
         /// <remarks>
         /// Such a projection is lagging, or parked (stopped at a failed event). This property is not recorded, and equality ignores it.
         /// </remarks>
@@ -125,9 +130,10 @@ public abstract record Outcome
     }
 
     /// <summary>
-    /// The command may or may not have taken effect: the partition's owner failed before it could reply, or cannot read the command's
-    /// record. Call <c>IDaybook.OutcomeOfAsync</c>, or resend the command with the same id; both are safe.
+    /// The command may or may not have taken effect, for example because the process handling it failed before replying. To find out, call
+    /// <c>IDaybook.OutcomeOfAsync</c>, or resend the command with the same id; both are safe.
     /// </summary>
+    /// <remarks>It is also returned if the stored outcome of an earlier attempt cannot be read.</remarks>
     public sealed record InDoubt : Outcome
     {
         /// <summary>Creates an outcome for a command whose effect is unknown.</summary>

@@ -1,6 +1,8 @@
 namespace Daybook.Coordination;
 
-/// <summary>Creates the standard exceptions of the coordination contract, so that all providers use the same messages.</summary>
+/// <summary>
+/// Creates the exceptions that <see cref="ICoordinator"/> implementations throw, so that all of them use the same messages.
+/// </summary>
 public static class CoordinationErrors
 {
     /// <summary>Creates the exception for a failed compare-and-set.</summary>

@@ -1,15 +1,20 @@
 namespace Daybook.Coordination;
 
-/// <summary>Validates coordination keys, lease names and values, so that all providers accept the same ones.</summary>
+/// <summary>
+/// Validates keys, lease names and values for <see cref="ICoordinator"/> implementations, so that all of them accept the same input.
+/// </summary>
 public static class CoordinationKey
 {
-    /// <summary>The longest key, in characters.</summary>
+    /// <summary>The maximum length of a key or lease name in the coordination store: 200 characters.</summary>
     public const int MaxLength = 200;
 
-    /// <summary>The largest value, in bytes.</summary>
+    /// <summary>The maximum size of a value in the coordination store: 65,536 bytes (64 KiB).</summary>
     public const int MaxValueBytes = 64 * 1024;
 
-    /// <summary>Checks a key or lease name: slash-separated segments of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>.</summary>
+    /// <summary>
+    /// Throws a <see cref="DaybookException"/> if a key or lease name is invalid. A valid one, such as <c>journals/7</c>, has at most 200
+    /// characters. Slashes separate its segments, which consist of letters, digits, hyphens, underscores and dots.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>, naming the key.</exception>
     public static void Check(string key)
     {
@@ -23,7 +28,9 @@ public static class CoordinationKey
                     $"Key '{key}' must consist of segments of letters, digits, '-', '_' and '.' separated by '/'.");
     }
 
-    /// <summary>Checks the size of a value.</summary>
+    /// <summary>
+    /// Throws a <see cref="DaybookException"/> if a value is larger than 64 KiB, the limit for a record in the coordination store.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.TooLarge"/>, naming the key.</exception>
     public static void CheckValue(string key, ReadOnlyMemory<byte> value)
     {

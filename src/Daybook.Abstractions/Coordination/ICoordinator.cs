@@ -1,12 +1,13 @@
 namespace Daybook.Coordination;
 
 /// <summary>
-/// A coordination store: small shared records with compare-and-set updates, and leases. The local provider stores them in a folder, and the
-/// ZooKeeper provider in znodes. All providers pass the same compliance suite.
+/// The store through which a book's processes coordinate. It holds leases (locks that expire), and small shared records that are updated
+/// with optimistic concurrency.
 /// </summary>
 /// <remarks>
-/// Keys are slash-separated segments of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>, for example <c>journals/7</c>. When a write fails
-/// with <see cref="InDoubtException"/> it may have happened: re-read, and compare the content before deciding (invariants C2, L11).
+/// The local provider uses a folder, and the ZooKeeper provider uses znodes. All providers pass the same compliance suite. Keys are
+/// slash-separated segments of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>, for example <c>journals/7</c>. When a write fails with
+/// <see cref="InDoubtException"/> it may have happened: re-read, and compare the content before deciding (invariants C2, L11).
 /// </remarks>
 public interface ICoordinator
 {
@@ -27,7 +28,9 @@ public interface ICoordinator
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/> when it has changed.</exception>
     ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default);
 
-    /// <summary>The keys one level below <paramref name="prefix"/>, in ordinal order.</summary>
+    /// <summary>
+    /// Lists the keys that are direct children of a prefix, such as <c>journals/7</c> for <c>journals</c>, in ordinal order.
+    /// </summary>
     ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default);
 
     /// <summary>Waits until the named lease is free, and acquires it.</summary>

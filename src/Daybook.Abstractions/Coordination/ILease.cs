@@ -10,7 +10,9 @@ public interface ILease : IAsyncDisposable
     /// <summary>The lease's name.</summary>
     string Name { get; }
 
-    /// <summary>The fencing token: higher than any earlier holder's.</summary>
+    /// <summary>
+    /// A number that increases with each new holder of the lease (a fencing token). Stores use it to reject writes from former holders.
+    /// </summary>
     Epoch Epoch { get; }
 
     /// <summary>Whether this process is certain that it still holds the lease.</summary>

@@ -24,7 +24,7 @@ public enum ErrorCode
     /// <summary>This process does not currently own the partition. Nothing was written; try again.</summary>
     NotOwner = 6,
 
-    /// <summary>The book, store or sink was closed. Nothing was written, and nothing will be before it is opened again.</summary>
+    /// <summary>The book or one of its stores has been closed. Nothing was written; open it again before you retry.</summary>
     Closed = 7,
 
     /// <summary>The command id belongs to another command, or to the same one with other content. Nothing was written.</summary>
@@ -53,16 +53,17 @@ public enum ErrorCode
     /// </summary>
     Corrupted = 24,
 
-    /// <summary>
-    /// A store or coordinator stopped after a failed write or flush. An operation that it rejects with this code wrote nothing. A write of
-    /// unknown outcome is an <see cref="InDoubtException"/> or <see cref="Outcome.InDoubt"/>.
-    /// </summary>
+    /// <summary>A store has stopped because a write or flush failed. Operations that it rejects afterwards write nothing.</summary>
+    /// <remarks>
+    /// The store can also be the coordination store. A write of unknown outcome is an <see cref="InDoubtException"/> or
+    /// <see cref="Outcome.InDoubt"/>.
+    /// </remarks>
     StoreFailed = 25,
 
     /// <summary>A folder, file or schema was written by a newer version.</summary>
     NewerFormat = 26,
 
-    /// <summary>Another process uses the folder.</summary>
+    /// <summary>The operation needs exclusive use of a book, folder or port that is already in use, usually by another process.</summary>
     AlreadyInUse = 27,
 
     /// <summary>The requested events are no longer available, because the oldest part of the event log was deleted (truncated).</summary>
@@ -71,10 +72,15 @@ public enum ErrorCode
     /// <summary>The requested object does not exist in the storage for older events and backups (the under-store).</summary>
     NoSuchObject = 29,
 
-    /// <summary>A compare-and-set lost against another writer; re-read and decide again.</summary>
+    /// <summary>
+    /// Stored data does not have the expected version or content, usually because another writer changed it. Read it again before you
+    /// retry.
+    /// </summary>
     VersionMismatch = 40,
 
-    /// <summary>A newer owner has taken over the checkpoint, lease or journal, so the caller must stop writing.</summary>
+    /// <summary>
+    /// The caller must stop writing, because a newer owner (usually another process) has taken over its partition, checkpoint or lease.
+    /// </summary>
     StaleEpoch = 41,
 
     /// <summary>A service (the coordinator, the database of read models) could not be reached, did not answer or has no room at the moment.

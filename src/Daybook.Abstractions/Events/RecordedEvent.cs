@@ -18,8 +18,8 @@ public sealed record RecordedEvent(
     EventMetadata Metadata)
 {
     /// <summary>
-    /// The streams of all aggregates that the event is tagged with (<see cref="TagAttribute"/>), starting with its own stream. Null if the
-    /// event belongs only to its own stream.
+    /// The names of all streams that the event belongs to through <see cref="TagAttribute"/>, starting with its own stream. Null if it
+    /// belongs only to its own stream.
     /// </summary>
     public IReadOnlyList<string>? Tags { get; init; }
 

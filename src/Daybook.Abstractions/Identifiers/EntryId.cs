@@ -4,7 +4,7 @@ namespace Daybook;
 /// <param name="Value">The number, from 0. The value -1 means before the first entry.</param>
 public readonly record struct EntryId(long Value) : IComparable<EntryId>
 {
-    /// <summary>The id before the first entry: what an empty ledger reports as its last.</summary>
+    /// <summary>The value -1, which means no entry. An empty ledger reports it as its last entry id.</summary>
     public static EntryId None => new(-1);
 
     /// <summary>The id that follows.</summary>

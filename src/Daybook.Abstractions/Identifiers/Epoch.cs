@@ -7,7 +7,7 @@ namespace Daybook;
 /// <param name="Value">The number, from 1. Zero means that there has been no owner yet.</param>
 public readonly record struct Epoch(long Value) : IComparable<Epoch>
 {
-    /// <summary>The epoch of the next owner.</summary>
+    /// <summary>This number plus one, for use by the next owner.</summary>
     public Epoch Next => new(Value + 1);
 
     /// <summary>Compares two epochs. The earlier one sorts first.</summary>

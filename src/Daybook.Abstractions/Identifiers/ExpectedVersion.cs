@@ -22,7 +22,7 @@ public readonly record struct ExpectedVersion
     /// <summary>Expects the stream to have no events. This is the default value.</summary>
     public static ExpectedVersion NoStream => default;
 
-    /// <summary>True for <see cref="Any"/>.</summary>
+    /// <summary>Whether this value accepts any stream version, so that there is no concurrency check.</summary>
     public bool IsAny => _value == AnyValue;
 
     /// <summary>Expects the stream to be at exactly <paramref name="version"/>.</summary>

@@ -5,7 +5,7 @@ namespace Daybook;
 /// <param name="Value">The number, from 0.</param>
 public readonly record struct JournalOffset(long Value) : IComparable<JournalOffset>
 {
-    /// <summary>The offset <paramref name="count"/> records later.</summary>
+    /// <summary>Returns this offset increased by the given number of records.</summary>
     public JournalOffset Plus(long count) => new(Value + count);
 
     /// <summary>Orders by position in the journal.</summary>

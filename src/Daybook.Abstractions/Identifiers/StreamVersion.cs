@@ -12,7 +12,7 @@ public readonly record struct StreamVersion(long Value) : IComparable<StreamVers
     /// <summary>Compares two versions. The lower one sorts first.</summary>
     public int CompareTo(StreamVersion other) => Value.CompareTo(other.Value);
 
-    /// <summary>The version <paramref name="count"/> events later.</summary>
+    /// <summary>Returns this version increased by the given number of events.</summary>
     public StreamVersion Plus(long count) => new(Value + count);
 
     /// <inheritdoc/>

@@ -6,8 +6,10 @@ using System.Runtime.Intrinsics.X86;
 
 namespace Daybook;
 
-/// <summary>CRC-32C (Castagnoli, reflected polynomial 0x82F63B78, initial value and final XOR all ones), as iSCSI and RFC 3720 B.4 define
-/// it. Uses the processor's instruction where there is one.</summary>
+/// <summary>Computes CRC-32C checksums, which detect corrupted data. It uses hardware acceleration where available.</summary>
+/// <remarks>
+/// This is the Castagnoli CRC of iSCSI and RFC 3720 B.4: reflected polynomial 0x82F63B78, initial value and final XOR all ones.
+/// </remarks>
 public static class Crc32C
 {
     private const int LaneBytes = 256;

@@ -12,7 +12,7 @@ public interface ILedgerReader
     /// <summary>True once the ledger is closed: <see cref="LastAddConfirmed"/> is then its last entry, forever.</summary>
     bool IsClosed { get; }
 
-    /// <summary>The id of the last readable entry: the last one that this reader knows was acknowledged to the writer.</summary>
+    /// <summary>The id of the last entry that this reader knows to be durably stored, and can therefore read.</summary>
     EntryId LastAddConfirmed { get; }
 
     /// <summary>Reads one entry.</summary>
@@ -26,7 +26,9 @@ public interface ILedgerReader
     /// <exception cref="DaybookException">As for <see cref="ReadAsync(EntryId, CancellationToken)"/>.</exception>
     IAsyncEnumerable<LedgerEntry> ReadAsync(EntryId first, EntryId last, CancellationToken cancellationToken = default);
 
-    /// <summary>Waits until <paramref name="entry"/> may be read or the ledger is closed.</summary>
+    /// <summary>
+    /// Waits until the given entry is available to read, and returns true. Returns false if the ledger is closed without that entry.
+    /// </summary>
     /// <returns>True when the entry may be read; false when the ledger closed before it.</returns>
     ValueTask<bool> WaitAsync(EntryId entry, CancellationToken cancellationToken = default);
 }

@@ -1,14 +1,12 @@
 namespace Daybook.Ledgers;
 
-/// <summary>
-/// Stores a book's ledgers, which are append-only logs. A ledger is written once, by one writer, as entries 0, 1, 2 …, and is closed by its
-/// writer or by recovery.
-/// </summary>
+/// <summary>Stores ledgers: the append-only logs that hold a book's events. Storage providers implement it.</summary>
 /// <remarks>
-/// The semantics are those of Apache BookKeeper; every provider passes the same compliance suite (<c>Daybook.Testing</c>). An append that
-/// fails with <see cref="InDoubtException"/> or <see cref="ErrorCode.StoreFailed"/> may have been written. Only recovering the ledger
-/// settles that, permanently. The same holds for an append in flight that fails with <see cref="ErrorCode.LedgerFenced"/>, immediately or
-/// later. After any failed append, all of the writer's pending and later appends fail too (invariant L14).
+/// A ledger has one writer, and entries numbered from 0. It is closed permanently by its writer or by recovery. The semantics are those of
+/// Apache BookKeeper; every provider passes the same compliance suite (<c>Daybook.Testing</c>). An append that fails with
+/// <see cref="InDoubtException"/> or <see cref="ErrorCode.StoreFailed"/> may have been written. Only recovering the ledger settles that,
+/// permanently. The same holds for an append in flight that fails with <see cref="ErrorCode.LedgerFenced"/>, immediately or later. After
+/// any failed append, all of the writer's pending and later appends fail too (invariant L14).
 /// </remarks>
 public partial interface ILedgerStore
 {

@@ -1,6 +1,8 @@
 namespace Daybook.Ledgers;
 
-/// <summary>Creates the standard exceptions of the ledger contract, so that all providers use the same messages.</summary>
+/// <summary>
+/// Creates the exceptions that <see cref="ILedgerStore"/> implementations throw, so that all of them use the same messages.
+/// </summary>
 public static class LedgerErrors
 {
     /// <summary>Creates the exception for a ledger that does not exist or was deleted.</summary>

@@ -35,7 +35,8 @@ public interface IPluginBuilder
     IPluginBuilder AddHandlers(Type handlers);
 
     /// <summary>
-    /// Adds a behavior that runs around every command of the book, not only this plugin's. It runs inside the behaviors added before it.
+    /// Adds middleware (a behavior) that runs around every command, not only this plugin's. Behaviors run in registration order; the first
+    /// is outermost.
     /// </summary>
     IPluginBuilder AddBehavior<TBehavior>()
         where TBehavior : class, ICommandBehavior;

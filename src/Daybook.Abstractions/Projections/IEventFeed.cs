@@ -6,13 +6,17 @@ public interface IEventFeed
     /// <summary>The partition.</summary>
     PartitionId Partition { get; }
 
-    /// <summary>The epoch (fencing token) of the partition owner that serves this feed.</summary>
+    /// <summary>
+    /// The fencing token of the process that supplies this feed: a number that increases whenever the partition gets a new owner.
+    /// </summary>
     Epoch Epoch { get; }
 
     /// <summary>The current end of the feed: the offset after the last durable record.</summary>
     JournalOffset Head { get; }
 
-    /// <summary>The offset at which the partition's event log ended when its current owner (a process) took over.</summary>
+    /// <summary>
+    /// The length of the partition's event log, in records, at the moment when the process that now owns the partition took it over.
+    /// </summary>
     /// <remarks>
     /// The default implementation returns <see cref="Head"/>, the log's current end. The records that this owner has written start at this
     /// offset.

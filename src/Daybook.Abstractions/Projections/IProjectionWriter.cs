@@ -10,7 +10,8 @@ public interface IProjectionWriter
     ProjectionId Projection { get; }
 
     /// <summary>
-    /// The build number, from 1. A build is one copy of the read model, and a sink may keep several for one projection version.
+    /// The number of the read model copy that this writer updates, from 1. A rebuild can create another copy next to the one in use.
+    /// Default 1.
     /// </summary>
     int Build => 1;
 
@@ -52,7 +53,10 @@ public interface IProjectionWriter
     /// <exception cref="PoisonEventException">The projection failed on an event: nothing was written, park there.</exception>
     ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default);
 
-    /// <summary>Reports that the projection has caught up on a partition.</summary>
+    /// <summary>
+    /// Tells the read model store that the projection has applied a partition's existing events. The store uses this to decide when it can
+    /// delete older versions of the read model.
+    /// </summary>
     /// <remarks>
     /// A sink keeps an older version for rollback, and may drop it once every partition that contributed to it has caught up. This may be
     /// called repeatedly.
@@ -60,7 +64,9 @@ public interface IProjectionWriter
     /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/>: a later owner has claimed the partition; stop.</exception>
     ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default);
 
-    /// <summary>Makes all applied batches survive a power failure, if the sink is persistent.</summary>
+    /// <summary>
+    /// Flushes all applied changes to disk, so that they survive a power failure. An in-memory store has nothing to flush.
+    /// </summary>
     /// <remarks>
     /// It is called before journal records are truncated, because they cannot be applied again afterwards. If it fails, their durability is
     /// unknown.

@@ -46,8 +46,8 @@ public interface IProjections
         throw OlderImplementation.Lacks(this);
 
     /// <summary>
-    /// Throws if a projection's read model is not ready to be queried after a short wait. Call it before you query a projection's tables
-    /// yourself.
+    /// Waits up to a few seconds for a projection's read model to be ready for queries, and throws a <see cref="DaybookException"/> if it
+    /// is not. Call it before you query the projection's tables directly.
     /// </summary>
     /// <remarks>
     /// <see cref="IReadModel{TDocument}"/> makes the same check before each read: the read model has been built, and is not behind what
@@ -74,7 +74,7 @@ public interface IProjections
     void Skip(string projection, Position position);
 
     /// <summary>
-    /// Stops reporting a read model as incomplete, accepting that it lacks events that were deleted from the given partition.
+    /// Clears the warning that a read model lacks events because they were deleted from the given partition. The events stay missing.
     /// </summary>
     /// <remarks>
     /// The book records this for the current version of the projection. It clears <see cref="ProjectionStatus.IsIncomplete"/>, even for

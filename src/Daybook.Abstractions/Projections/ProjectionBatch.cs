@@ -1,11 +1,15 @@
 namespace Daybook.Projections;
 
-/// <summary>A range of consecutive records from one partition's journal, for one projection.</summary>
+/// <summary>A batch of events for a projection to apply, taken from consecutive records of one partition's event log.</summary>
 /// <remarks>A sink rejects a batch whose epoch is lower than one that it has seen (invariant F2).</remarks>
 /// <param name="Partition">The partition.</param>
-/// <param name="Epoch">The fencing token of the partition's owner.</param>
+/// <param name="Epoch">
+/// The fencing token of the process that sends the batch: a number that increases whenever the partition gets a new owner.
+/// </param>
 /// <param name="First">The offset at which the batch starts, which is where the projection's stored progress ends.</param>
-/// <param name="Next">The offset after the batch: the checkpoint to store with the rows.</param>
+/// <param name="Next">
+/// The offset at which the next batch starts. Store it as the checkpoint, together with the read model's changes.
+/// </param>
 /// <param name="Events">The committed events in order; may be empty, since not every record holds events.</param>
 public sealed record ProjectionBatch(
     PartitionId Partition,

@@ -8,7 +8,7 @@ namespace Daybook.Projections;
 /// <param name="Version">The projection's version, as set in <see cref="ProjectionAttribute.Version"/>.</param>
 public readonly record struct ProjectionId(string Name, int Version)
 {
-    /// <summary>The greatest length of a projection's name.</summary>
+    /// <summary>The maximum length of a projection's name: 40 characters.</summary>
     public const int MaxNameLength = 40;
 
     /// <summary>The greatest length of the key of a projection's document, in UTF-16 characters.</summary>

@@ -14,14 +14,18 @@ public sealed record ProjectionStatus
     /// <remarks>See <see cref="IProjectionWriter.Build"/>.</remarks>
     public int Build { get; init; } = 1;
 
-    /// <summary>Whether queries of this projection version read this build (copy) of the read model. Default true.</summary>
+    /// <summary>
+    /// Whether this status describes the copy of the read model that queries use. A rebuild can create another copy. Default true.
+    /// </summary>
     public bool IsCurrent { get; init; } = true;
 
     /// <summary>The partition.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public required PartitionId Partition { get; init; }
 
-    /// <summary>The epoch (fencing token) of the partition's owner. Default 0, which means unknown.</summary>
+    /// <summary>
+    /// A number that increases whenever a process takes over the partition (a fencing token). Default 0, which means unknown.
+    /// </summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public Epoch Epoch { get; init; }
 
@@ -34,11 +38,11 @@ public sealed record ProjectionStatus
     [JsonConverter(typeof(IdentifierConverter))]
     public required JournalOffset Checkpoint { get; init; }
 
-    /// <summary>The offset after the last durable record of the partition.</summary>
+    /// <summary>The current end of the partition's event log: the offset after its last durably stored record.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public required JournalOffset Head { get; init; }
 
-    /// <summary>How many records are still to be applied.</summary>
+    /// <summary>How far the projection is behind: the number of records in the partition's event log that it has not applied yet.</summary>
     public long Lag => Math.Max(0, Head.Value - Checkpoint.Value);
 
     /// <summary>A description of the current error, or null if there is none.</summary>
@@ -63,7 +67,9 @@ public sealed record ProjectionStatus
     /// <remarks>The count is stored with the checkpoint, and lasts as long as the read model.</remarks>
     public int Skipped { get; init; }
 
-    /// <summary>How many dead letters of a reaction wait in this partition to be replayed or dropped.</summary>
+    /// <summary>
+    /// The number of this partition's events that a reaction gave up on (dead letters). They are kept until you replay or drop them.
+    /// </summary>
     public int DeadLetters { get; init; }
 
     /// <summary>
@@ -71,15 +77,20 @@ public sealed record ProjectionStatus
     /// </summary>
     public bool IsIncomplete => Code == ErrorCode.Truncated && !Projection.IsReaction;
 
-    /// <summary>Whether the projection has been starting, retrying or stalled for too long. Use it for alerts. Default false.</summary>
+    /// <summary>
+    /// Whether the projection has been starting, retrying or stalled for longer than <c>ProjectionOptions.OverdueAfter</c> (30 seconds by
+    /// default). Use it for alerts.
+    /// </summary>
     public bool IsOverdue { get; init; }
 
-    /// <summary>The order in which this build gets its events. Default <see cref="ProjectionOrder.ByPartition"/>.</summary>
+    /// <summary>
+    /// The order in which the projection receives events from different streams. Default <see cref="ProjectionOrder.ByPartition"/>.
+    /// </summary>
     [JsonConverter(typeof(JsonStringEnumConverter<ProjectionOrder>))]
     public ProjectionOrder Order { get; init; } = ProjectionOrder.ByPartition;
 
     /// <summary>
-    /// Whether the projection applied some events in a different order than a rebuild would, so that a rebuild may give a different result.
+    /// Whether the projection has applied events from different partitions out of order. If so, rebuilding it may give a different result.
     /// </summary>
     /// <remarks>
     /// This happens when other partitions continue while one is parked. The projection then departs from the book-wide event order.
@@ -105,12 +116,13 @@ public enum ProjectionState
     /// <summary>The projection has caught up, and applies new events as they arrive.</summary>
     Running,
 
-    /// <summary>An attempt failed; it tries again by itself after a pause.</summary>
+    /// <summary>The projection hit an error, and retries automatically after a delay.</summary>
     Retrying,
 
     /// <summary>
-    /// The projection cannot continue until an operator retries or skips. No event has been skipped, and other projections continue.
+    /// The projection has stopped at a failure, and waits for an operator to retry or skip the failed event. Other projections continue.
     /// </summary>
+    /// <remarks>No event is skipped automatically.</remarks>
     Parked,
 
     /// <summary>

@@ -17,7 +17,7 @@ public sealed class ReactionAttribute(string name) : Attribute
     public ReactionStart Start { get; init; } = ReactionStart.Now;
 
     /// <summary>
-    /// Whether the reaction handles the events of all partitions one at a time, in the book's order. Default false: partitions run in
+    /// Whether the reaction handles events one at a time, in a single order across all partitions. Default false: partitions run in
     /// parallel.
     /// </summary>
     /// <remarks>If true, an event that is retried or parked holds back all later ones.</remarks>
@@ -34,7 +34,8 @@ public enum ReactionStart
     Now,
 
     /// <summary>
-    /// Starts at the book's first event. If that was truncated, the reaction stops with <see cref="ErrorCode.Truncated"/>.
+    /// The reaction handles all events, starting with the oldest. If the start of the event log has been deleted, it stops with the error
+    /// <see cref="ErrorCode.Truncated"/>.
     /// </summary>
     Beginning,
 }

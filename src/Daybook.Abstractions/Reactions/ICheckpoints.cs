@@ -48,7 +48,9 @@ public interface ICheckpoints
     ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
         ValueTask.CompletedTask;
 
-    /// <summary>Moves a reaction's checkpoint forward from its last known offset, unless a newer owner has claimed the partition.</summary>
+    /// <summary>
+    /// Saves a reaction's progress in a partition. Throws a <see cref="DaybookException"/> if a newer owner has taken over the partition.
+    /// </summary>
     /// <remarks>
     /// The epoch is checked in the same statement. After any error other than a stale epoch, it may have advanced, so claim the partition
     /// again. A power failure may undo the latest advances.
@@ -63,7 +65,9 @@ public interface ICheckpoints
     /// </summary>
     ValueTask SkipAsync(RecordedEvent skipped, CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
 
-    /// <summary>How many events were skipped on a partition. Default: 0.</summary>
+    /// <summary>
+    /// Returns how many of a partition's events an operator has skipped for this reaction. The default implementation returns 0.
+    /// </summary>
     ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) => ValueTask.FromResult(0);
 
     /// <summary>Makes all checkpoint updates so far survive a power failure.</summary>

@@ -6,7 +6,7 @@ namespace Daybook;
 /// An idempotency key for one reaction and one event, the same for every delivery on every node. Pass it to the external system, for
 /// example as a payment's idempotency key or a message id, so that it can deduplicate.
 /// </summary>
-/// <param name="Value">The id.</param>
+/// <param name="Value">The idempotency key as a GUID.</param>
 public readonly record struct IdempotencyId(Guid Value)
 {
     /// <summary>Computes the idempotency key for a reaction and an event.</summary>

@@ -25,7 +25,7 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     /// </remarks>
     public int Attempt { get; init; } = 1;
 
-    /// <summary>The book, to read aggregates.</summary>
+    /// <summary>The book (event store) that the event came from. Use it to read aggregates.</summary>
     public IDaybook Book => book;
 
     /// <summary>Sends a command from a reaction. The command takes effect only once, even if the event is delivered again.</summary>

@@ -20,10 +20,15 @@ public sealed record RetryPolicy
     /// <remarks>The reaction gives up when an attempt fails after this time.</remarks>
     public TimeSpan? MaxDuration { get; init; }
 
-    /// <summary>The delay after the first failure; it doubles, with jitter. Default: <c>ProjectionOptions.FirstRetryDelay</c>.</summary>
+    /// <summary>
+    /// The delay before the first retry. It doubles after each further failure, with jitter. Default:
+    /// <c>ProjectionOptions.FirstRetryDelay</c>.
+    /// </summary>
     public TimeSpan? FirstDelay { get; init; }
 
-    /// <summary>The longest delay. Default: <c>ProjectionOptions.MaxRetryDelay</c>, or <see cref="FirstDelay"/> if that is more.</summary>
+    /// <summary>
+    /// The maximum delay between retries. Default: <c>ProjectionOptions.MaxRetryDelay</c> or <see cref="FirstDelay"/>, whichever is longer.
+    /// </summary>
     public TimeSpan? MaxDelay { get; init; }
 
     /// <summary>What to do after a permanent failure, or when a limit is reached. Default: <see cref="GiveUp.Park"/>.</summary>
@@ -33,7 +38,7 @@ public sealed record RetryPolicy
 /// <summary>What a reaction does with an event that it gives up on.</summary>
 public enum GiveUp
 {
-    /// <summary>Waits at the event until an operator retries or skips it.</summary>
+    /// <summary>The reaction stops at the failed event until an operator retries or skips that event.</summary>
     Park,
 
     /// <summary>Stores the event as a dead letter, and continues with the next.</summary>

@@ -23,7 +23,9 @@ public readonly record struct BookEvent
     /// </summary>
     public BookPosition Checkpoint => _before.With(Recorded.Position.Partition, After);
 
-    /// <summary>Deserializes and upcasts the event's body, as for projections. The result is not cached.</summary>
+    /// <summary>
+    /// Deserializes the event's body, and converts (upcasts) an old event type to its current type. The result is not cached.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no event type of that name is registered.
     /// <see cref="ErrorCode.Corrupted"/>: the body is not a value of its type.</exception>
     public object Deserialize() => _decode(Recorded);

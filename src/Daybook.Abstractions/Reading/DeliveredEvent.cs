@@ -33,9 +33,12 @@ public sealed class DeliveredEvent
     public object Deserialize() => _event.Deserialize();
 
     /// <summary>
-    /// Reports that the event failed. It is redelivered after 1, 2, 4 and 8 s, and parked after the fifth failure. Later events in its
-    /// partition wait, and other partitions continue. The call takes effect when you request the next event.
+    /// Reports that handling the event failed, so that it is delivered again after 1, 2, 4 and 8 seconds. After the fifth failure, the
+    /// event is set aside (parked).
     /// </summary>
+    /// <remarks>
+    /// Later events in its partition wait, and other partitions continue. The call takes effect when you request the next event.
+    /// </remarks>
     /// <param name="reason">The reason. Up to 200 characters are stored with a parked event.</param>
     /// <exception cref="InvalidOperationException">It is too late: the next event was asked for already.</exception>
     public void Nack(string reason) => Refuse(reason, parks: false);
@@ -75,10 +78,10 @@ public sealed class DeliveredEvent
 /// <param name="Subscription">The name of the subscription.</param>
 /// <param name="Position">The event's position in the book.</param>
 /// <param name="Stream">The event's stream. Use <see cref="IEventStore.ReadAsync"/> to read the event from it.</param>
-/// <param name="Version">Its version in the stream.</param>
-/// <param name="Reason">The reason for its last failure.</param>
-/// <param name="ParkedAt">When it was parked.</param>
-/// <param name="IsReplaying">Whether it is waiting to be redelivered.</param>
+/// <param name="Version">The event's number in its stream, from 1.</param>
+/// <param name="Reason">The reason why the last attempt to handle the event failed.</param>
+/// <param name="ParkedAt">The time at which the subscription set the event aside.</param>
+/// <param name="IsReplaying">Whether the event is waiting to be delivered again after a call to <c>ReplayAsync</c>.</param>
 public sealed record ParkedEvent(
     string Subscription, Position Position, StreamId Stream, StreamVersion Version, string Reason, DateTimeOffset ParkedAt,
     bool IsReplaying);

@@ -21,8 +21,9 @@ public sealed class BackupPlace(IUnderStore under)
         [.. from backup in await _objects.ListAsync(cancellationToken).ConfigureAwait(false) where !backup.IsWhole select backup.Name];
 
     /// <summary>
-    /// Verifies a backup: reads all of its objects, compares their checksums, and checks that its ledgers are consistent.
+    /// Checks that a backup is complete and undamaged, by reading all of its data and verifying the checksums. Returns the problems found.
     /// </summary>
+    /// <remarks>It also checks that the backup's ledgers are consistent.</remarks>
     /// <param name="name">The backup's name, or null for all backups. Shared objects are read once.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>

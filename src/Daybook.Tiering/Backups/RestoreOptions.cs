@@ -11,7 +11,7 @@ public sealed record RestoreOptions
     /// <summary>The position to restore to. Later events are left out. Default null: the end of the backup.</summary>
     public BookPosition? Position { get; init; }
 
-    /// <summary>The time to restore to. Commands decided or imported later are left out. Default null: the end of the backup.</summary>
+    /// <summary>The time to restore to. Commands handled or imported later are left out. Default null: the end of the backup.</summary>
     public DateTimeOffset? Time { get; init; }
 
     /// <summary>
@@ -23,8 +23,7 @@ public sealed record RestoreOptions
 
     /// <summary>
     /// Whether the restored book's side effects (reactions, message publishing and timers) stay off until
-    /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. If true, a book that was still compatible with Daybook 0.2.0 then needs
-    /// 0.3.0 or later. Default false.
+    /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. If true, the restored book needs at least Daybook 0.3.0. Default false.
     /// </summary>
     public bool SideEffectsOff { get; init; }
 

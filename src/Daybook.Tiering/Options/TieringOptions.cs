@@ -7,21 +7,21 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Daybook.Tiering;
 
 /// <summary>
-/// Options for the caches and offloading of a <see cref="TieredLedgerStore"/>. For a book, set them with
+/// Options for how a <see cref="TieredLedgerStore"/> moves older events to cheaper storage and caches them. For a book, set them with
 /// <see cref="TieringBuilderExtensions.WithTiers"/>.
 /// </summary>
 public sealed record TieringOptions
 {
-    /// <summary>The cheaper storage, such as a folder or an S3 bucket, that closed ledgers are moved to. Required.</summary>
+    /// <summary>The cheaper storage, such as a folder or an S3 bucket, that older events are moved to. Required.</summary>
     public required IUnderStore UnderStore { get; init; }
 
-    /// <summary>How long a ledger stays in the primary store after it is copied to the cheaper storage. Default 1 d.</summary>
+    /// <summary>How long events stay in the primary store after they are copied to cheaper storage. Default 1 d.</summary>
     public TimeSpan OffloadAfter { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>How long the background waits before it looks for ledgers again.</summary>
     internal TimeSpan OffloadEvery { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The size of the memory cache for offloaded ledgers, in bytes; at least 1 MiB. Default 64 MiB.</summary>
+    /// <summary>The memory cache for events in cheaper storage, in bytes; at least 1 MiB. Default 64 MiB.</summary>
     public long MemoryBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>

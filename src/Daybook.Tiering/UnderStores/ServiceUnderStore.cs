@@ -62,7 +62,9 @@ public abstract class ServiceUnderStore : IUnderStore
         await RunAsync(name, token => TryDeleteAsync(name, token), cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Stores an object unless there is one of that name, in one request.</summary>
+    /// <summary>
+    /// Uploads a new object to the storage service in one request. Returns false, and changes nothing, if the name is already taken.
+    /// </summary>
     /// <returns>False if the object already exists.</returns>
     protected abstract ValueTask<bool> TryCreateAsync(string name, Stream content, CancellationToken cancellationToken);
 

@@ -1,7 +1,8 @@
 namespace Daybook.Tiering;
 
 /// <summary>
-/// Factory methods for under-stores: the folders or object storage that <see cref="Tiers.Offload"/> moves closed ledgers to.
+/// Factory methods for the storage that holds older events and backups, such as a folder or an S3 bucket. Pass the result to
+/// <see cref="Tiers.Offload"/> to move older events there.
 /// </summary>
 public static class Under
 {
