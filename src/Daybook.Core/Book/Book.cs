@@ -43,7 +43,9 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>Reports the progress of the book's projections, and resumes those that a failure has stopped (parked).</summary>
     public IProjections Projections => field ??= new RoutedProjections(this);
 
-    /// <summary>The events that reactions have given up on.</summary>
+    /// <summary>
+    /// Lists, replays and deletes dead letters: events that a reaction (a side-effect handler) failed to handle and set aside.
+    /// </summary>
     public IDeadLetters DeadLetters => field ??= new AmbientDeadLetters(new RoutedDeadLetters(this), Ambient);
 
     /// <summary>The same, without access to the partitions of other processes.</summary>

@@ -4,7 +4,10 @@ using Daybook.Core.Upgrade;
 
 namespace Daybook;
 
-/// <summary>The administration of a book. Get it from <c>book.Admin</c>, in any process that opens the book's store.</summary>
+/// <summary>
+/// Administrative operations on an event store (a book), such as completing an upgrade or removing unused subscriptions. Get it from
+/// <c>book.Admin</c>, in any process that opens the book's store.
+/// </summary>
 /// <remarks>The namespace <c>Daybook.Tiering</c> adds <c>BackUpAsync</c>, <c>PromoteAsync</c> and <c>RepartitionAsync</c>.</remarks>
 public sealed class BookAdmin
 {
@@ -13,7 +16,10 @@ public sealed class BookAdmin
     /// <summary>The book, for the extension members of <see cref="BookAdmin"/>.</summary>
     internal IDaybook Book { get; }
 
-    /// <summary>Reads the book's compatibility level, the processes that still run an older release, and the upgrade's progress.</summary>
+    /// <summary>
+    /// Gets the progress of an upgrade to this Daybook release, including the oldest release that can still open the book and the processes
+    /// that still run an older one.
+    /// </summary>
     /// <param name="cancellationToken">Stops waiting for the store.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: this process is a client of silos, or the book is
     /// limited to a tenant.</exception>
@@ -24,10 +30,12 @@ public sealed class BookAdmin
     }
 
     /// <summary>
-    /// Raises the book's compatibility level to this release. This cannot be undone: older releases can no longer open the book.
+    /// Makes the upgrade to this Daybook release permanent, so that older releases can no longer open the book. Throws
+    /// <c>DaybookException</c> if a process still runs an older release.
     /// </summary>
     /// <remarks>
-    /// Commands continue meanwhile, and remaining upgrade steps run in the background. Does nothing if the book is already finalized.
+    /// It raises the book's compatibility level, which cannot be undone. Commands continue meanwhile, and remaining upgrade steps run in
+    /// the background. Does nothing if the book is already finalized.
     /// </remarks>
     /// <param name="cancellationToken">Stops waiting. The book may be finalized anyway.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an older process is running, this process is a client of
@@ -82,7 +90,9 @@ public sealed class BookAdmin
         await hosted.Consumers.RetireReactionAsync(name, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes a named subscription that is no longer used, with its position and its parked events.</summary>
+    /// <summary>
+    /// Deletes a named subscription that is no longer used, with its saved position and the failed events that it set aside.
+    /// </summary>
     /// <remarks>
     /// If the name is used again later, it starts as a new subscription. After a subscriber has crashed, the call takes ten seconds.
     /// </remarks>
@@ -149,7 +159,7 @@ public sealed class BookAdmin
     }
 }
 
-/// <summary>Adds <c>Admin</c> to a book.</summary>
+/// <summary>Provides <c>book.Admin</c>, the entry point for administrative operations.</summary>
 public static class BookAdminExtensions
 {
     /// <param name="book">The book.</param>

@@ -92,8 +92,8 @@ public static class TenantExtensions
     }
 
     /// <summary>
-    /// Converts the id that a tenant's command was sent with to the derived id that Daybook stores in
-    /// <see cref="EventMetadata.CommandId"/>.
+    /// Returns the id under which a tenant's command is stored, as seen in <see cref="EventMetadata.CommandId"/>. It is derived from the
+    /// original id and the tenant's name.
     /// </summary>
     /// <param name="id">The id that the command was sent with.</param>
     /// <param name="tenant">The tenant's name.</param>

@@ -31,8 +31,8 @@ public sealed partial class DaybookOptions
 
     /// <summary>
     /// Which partitions the book searches to detect that a command id was already used. Default <see cref="CommandIdScope.Automatic"/>: all
-    /// of them, except for some commands when several processes own partitions (silos and spread replicas). Give all processes that own
-    /// partitions the same value.
+    /// of them, except for some commands when the partitions are spread over several processes. Give all processes that own partitions the
+    /// same value.
     /// </summary>
     public CommandIdScope CommandIdScope { get; set; }
 
@@ -51,15 +51,15 @@ public sealed partial class DaybookOptions
     public int CommandWindow { get; set; } = 250_000;
 
     /// <summary>
-    /// The memory per process for filters that detect command ids older than the <see cref="CommandWindow"/>, in bytes; at least 0. Default
-    /// 192 MiB. Each random id takes about 2 bytes. Beyond the limit, checking a new random id requires storage reads. Time-ordered ids
-    /// need no filter.
+    /// The bytes of memory per process for detecting retries of commands older than the <see cref="CommandWindow"/>; at least 0. Default
+    /// 192 MiB. A random command id takes about 2 bytes, and a time-ordered id none. Beyond the limit, checking a new random id requires
+    /// storage reads.
     /// </summary>
     public long CommandFilterBytes { get; set; } = 192L * 1024 * 1024;
 
     /// <summary>
-    /// The number of aggregate states that each partition caches; at least 16. Default 100,000. At the default, the cache holds fewer
-    /// states if they are large, and up to a third more that were used only once.
+    /// The number of aggregate states that each partition caches; at least 16. Default 100,000. At the default, large states lower the
+    /// limit, and states used only once may exceed it by a third.
     /// </summary>
     public int CachedStates { get; set; } = 100_000;
 
@@ -71,9 +71,9 @@ public sealed partial class DaybookOptions
     public int SnapshotEvery { get; set; } = 200;
 
     /// <summary>
-    /// How many journal records a partition writes between recovery points, the saved states from which it replays after a restart or
-    /// failover; at least 1,000. Default 500,000. At the default, a book at compatibility level 0.3.0 or later saves one after about
-    /// 180,000 records, or more with a larger <see cref="CommandWindow"/>. Closing a book also saves one if that shortens the next start.
+    /// How many log records a partition writes between recovery points (saved states that speed up a restart or failover); at least 1,000.
+    /// Default 500,000. If you keep the default and the book requires Daybook 0.3.0 or later, the actual interval is about 180,000, or more
+    /// with a larger <see cref="CommandWindow"/>. Closing a book also saves a point if that shortens the next start.
     /// </summary>
     public int RecoveryPointEvery { get; set; } = 500_000;
 
@@ -94,8 +94,8 @@ public sealed partial class DaybookOptions
 
     /// <summary>
     /// The timeout for a command in a cluster, and for retrying any request whose partition is unavailable; 100 ms to an hour. Default 15
-    /// s, longer than a killed silo keeps its leases. A command that times out fails, or is in doubt if it may have run. Without a cluster,
-    /// commands have no timeout.
+    /// s, longer than a crashed server keeps its locks. A timed-out command fails, or is reported as in doubt (it may have run). Without a
+    /// cluster, commands have no timeout.
     /// </summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(15);
 
@@ -104,15 +104,16 @@ public sealed partial class DaybookOptions
     /// </summary>
     public long LedgerBytes { get; set; } = 256L * 1024 * 1024;
 
-    /// <summary>How long a handler may take before its partition abandons it and recovers without it; at least 100 ms.
-    /// Default 5 s.</summary>
+    /// <summary>
+    /// How long a command handler may run before it is abandoned and its partition restarts; at least 100 ms. Default 5 s.
+    /// </summary>
     public TimeSpan HandlerTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long <see cref="DaybookBuilder.OpenAsync"/> waits for another process to release the book before it fails with
-    /// <see cref="ErrorCode.NotOwner"/>; zero to a day. Default 30 s, longer than a killed owner keeps its leases. A host does not wait. A
-    /// folder that is in use fails immediately with <see cref="ErrorCode.AlreadyInUse"/>, but <see cref="DaybookBuilder.Start"/> waits for
-    /// it.
+    /// How long <see cref="DaybookBuilder.OpenAsync"/> waits for another process to release the book before failing with
+    /// <see cref="ErrorCode.NotOwner"/>; zero to a day. Default 30 s, longer than a crashed process keeps its locks. A .NET host waits only
+    /// if <see cref="StandBy"/> is false. A folder in use fails at once with <see cref="ErrorCode.AlreadyInUse"/>, but
+    /// <see cref="DaybookBuilder.Start"/> waits for it.
     /// </summary>
     public TimeSpan OwnershipTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
@@ -130,8 +131,8 @@ public sealed partial class DaybookOptions
     public bool WarmStandby { get; set; } = true;
 
     /// <summary>
-    /// The free space on the ledgers' disk, in bytes, below which the health checks tagged <c>progress</c> fail; 0 disables the check.
-    /// Default 1 GiB. Only the local disk is checked, not the disks of bookies.
+    /// The free space on the event log's disk, in bytes, below which the <c>progress</c> health checks fail; 0 disables the check. Default
+    /// 1 GiB. Only the local disk is checked, not remote storage servers.
     /// </summary>
     public long LowDiskBytes { get; set; } = 1L << 30;
 

@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace Daybook;
 
 /// <summary>
-/// Decides which streams form a group. A group is stored in one partition, so a command within it is a single append instead of a
-/// two-phase commit. Pass the rule to <see cref="PlacementExtensions.UsePlacement"/>.
+/// A rule that stores related streams in the same partition, so that a command that changes several of them needs no distributed
+/// transaction. Pass it to <see cref="PlacementExtensions.UsePlacement"/>.
 /// </summary>
 /// <remarks>A book keeps the rule that it was created with, until it is repartitioned. Rules are equal if their texts are.</remarks>
 public sealed class PlacementRule : IEquatable<PlacementRule>
@@ -44,8 +44,10 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a name is invalid, or there are too many.</exception>
     public static PlacementRule ByTenant(params string[] except) => new(new PlacementText(PlacementText.Names(except), null, []));
 
-    /// <summary>Groups the streams whose keys are the same up to the first separator. With <c>':'</c>, the streams <c>customer/17</c> and
-    /// <c>wallet/17:eur</c> are in the group <c>17</c>. Each tenant has its own groups.</summary>
+    /// <summary>
+    /// Stores streams in the same partition if their keys match up to the first separator. With <c>':'</c>, <c>customer/17</c> and
+    /// <c>wallet/17:eur</c> are stored together. Each tenant's streams are grouped separately.
+    /// </summary>
     /// <param name="separator">One of <c>: / - _ . | # ~</c>.</param>
     /// <param name="categories">The categories to group. With none, the rule covers all, including those that you add later.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the separator or a name is invalid.</exception>
@@ -74,8 +76,11 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
     /// <inheritdoc/>
     public override int GetHashCode() => _text.GetHashCode(StringComparison.Ordinal);
 
-    /// <summary>The rule as the book stores it and the tool accepts it, such as <c>spread</c>, <c>tenant except acme,globex</c> or
-    /// <c>tenant; prefix : of customer,wallet</c>.</summary>
+    /// <summary>
+    /// Returns the rule as text that <c>Parse</c> and the <c>daybook</c> command-line tool accept, such as <c>spread</c> or
+    /// <c>tenant except acme,globex</c>.
+    /// </summary>
+    /// <remarks>The book stores this text. A combined rule looks like <c>tenant; prefix : of customer,wallet</c>.</remarks>
     public override string ToString() => _text;
 
     /// <summary>The text for a stored member that is absent in a spread book.</summary>

@@ -16,17 +16,26 @@ public sealed class UpgradeStatus
     /// </summary>
     public Version Level { get; }
 
-    /// <summary>The compatibility level that the book will have once the upgrade is finalized.</summary>
+    /// <summary>
+    /// The oldest Daybook release that will be able to open the book once <c>FinalizeUpgradeAsync</c> has made the upgrade permanent.
+    /// </summary>
     public Version NewestLevel { get; }
 
-    /// <summary>Whether the book is at the newest compatibility level.</summary>
+    /// <summary>
+    /// Whether the upgrade to this Daybook release is permanent, so that there is no need to call <c>FinalizeUpgradeAsync</c>.
+    /// </summary>
     public bool IsFinalized => Level >= NewestLevel;
 
-    /// <summary>Whether a finalization is in progress or was interrupted. Older releases cannot start until it ends.</summary>
+    /// <summary>
+    /// Whether making the upgrade permanent (<c>FinalizeUpgradeAsync</c>) has started but not finished, possibly because it was
+    /// interrupted. Meanwhile, older Daybook releases cannot open the book.
+    /// </summary>
     public bool IsFinalizing { get; }
 
-    /// <summary>The running processes that do not support the newest level. Null if the book's coordinator cannot list its processes; all
-    /// built-in coordinators can.</summary>
+    /// <summary>
+    /// The processes that still run an older Daybook release, and so prevent making the upgrade permanent. Null if a custom coordination
+    /// store cannot list processes.
+    /// </summary>
     public IReadOnlyList<string>? OlderProcesses { get; }
 
     /// <summary>The upgrade steps that some partitions have not finished, in the order in which they run.</summary>
@@ -42,7 +51,7 @@ public sealed class UpgradeProgress
     /// <summary>What the step does.</summary>
     public string Name { get; }
 
-    /// <summary>The number of partitions that have finished it or do not need it.</summary>
+    /// <summary>The number of partitions that have finished this upgrade step or do not need it.</summary>
     public int Done { get; }
 
     /// <summary>The number of partitions.</summary>

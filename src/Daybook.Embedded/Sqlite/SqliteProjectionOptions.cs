@@ -4,7 +4,7 @@ using Daybook.Scheduling;
 
 namespace Daybook.Embedded.Sqlite;
 
-/// <summary>Options for read models in SQLite. They are copied when the sink is created.</summary>
+/// <summary>Options for read models in SQLite. They are copied when the store is created.</summary>
 public sealed record SqliteProjectionOptions
 {
     /// <summary>The database file; it and its folder are made when they do not exist. Required.</summary>

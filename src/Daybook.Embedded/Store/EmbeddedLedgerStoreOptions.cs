@@ -8,10 +8,10 @@ namespace Daybook.Embedded.Store;
 /// </summary>
 public sealed record EmbeddedLedgerStoreOptions
 {
-    /// <summary>Space reserved for each segment file, in bytes, from 64 KiB to 1 GiB. Default 64 MiB.</summary>
+    /// <summary>Disk space reserved for each log file, in bytes, from 64 KiB to 1 GiB. Default 64 MiB.</summary>
     public int SegmentBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>The largest entry, in bytes, at most a quarter of <see cref="SegmentBytes"/>. Default 8 MiB.</summary>
+    /// <summary>The maximum log entry size in bytes, up to a quarter of <see cref="SegmentBytes"/>. Default 8 MiB.</summary>
     public int MaxEntryBytes { get; init; } = 8 * 1024 * 1024;
 
     /// <summary>

@@ -17,8 +17,7 @@ public interface ISchemaProjection
     IReadOnlyCollection<Type> Stored { get; }
 
     /// <summary>
-    /// Creates the projection's tables, on the first start and for each rebuild. Put them in the schema that
-    /// <see cref="ProjectionSchemas.Build"/> names.
+    /// Creates the projection's tables, on the first start and for each rebuild. Put them in the schema given by <c>schemas.Build</c>.
     /// </summary>
     /// <remarks>It runs in the transaction that records the build.</remarks>
     /// <param name="connection">The connection, in that transaction.</param>

@@ -13,14 +13,14 @@ namespace Daybook.Postgres;
 /// </summary>
 public sealed record PostgresProjectionOptions
 {
-    /// <summary>The greatest length of a schema's name.</summary>
+    /// <summary>The maximum length of a schema name: 40 characters.</summary>
     public const int MaxSchemaLength = SchemaName.MaxLength;
 
-    /// <summary>
-    /// The smallest <c>Maximum Pool Size</c> allowed in the connection string: one connection listens for operator requests, and one reads
-    /// and writes. A small pool makes projections and queries wait for each other. A projection uses one connection per busy partition,
-    /// and by default all projections together use at most 17.
-    /// </summary>
+    /// <summary>The smallest <c>Maximum Pool Size</c> allowed in the connection string: 2 connections.</summary>
+    /// <remarks>
+    /// One connection listens for operator requests, and one reads and writes. A small pool makes projections and queries wait for each
+    /// other. A projection uses one connection per busy partition, and by default all projections together use at most 17.
+    /// </remarks>
     public const int MinPoolSize = 2;
 
     /// <summary>The Npgsql connection string: <c>Host=…;Database=…;Username=…;Password=…</c>. Required. Not part of

@@ -21,9 +21,10 @@ public sealed record PostgresOptions
     /// null.</summary>
     public NpgsqlDataSource? DataSource { get; init; }
 
-    /// <summary>The schema of the read models, one per book. Ledgers and coordination are stored in <c>NAME_store</c>, and the keys of
-    /// personal data in <c>NAME_keys</c>. Letters a-z, digits and underscores, starting with a letter, at most 40. Default
-    /// <c>daybook</c>.</summary>
+    /// <summary>
+    /// The schema for read models, one per book. Schemas with the suffixes <c>_store</c> and <c>_keys</c> hold events and metadata, and
+    /// personal data keys. Up to 40 letters a-z, digits and underscores, starting with a letter. Default <c>daybook</c>.
+    /// </summary>
     public string Schema { get; init; } = "daybook";
 
     /// <summary>Whether opening creates or migrates the store's schema. If false, run the output of <c>daybook schema</c> first.
@@ -54,7 +55,7 @@ public sealed record PostgresOptions
     /// <summary>The scheduler for background work. Default: the thread pool, or the book's scheduler.</summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
-    /// <summary>The clock of leases and timeouts. Default: the system's.</summary>
+    /// <summary>The clock for lock expiry and timeouts. Default: the system's.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>The logger factory. Default: no logging, or the book's logger factory.</summary>

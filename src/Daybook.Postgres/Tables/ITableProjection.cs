@@ -19,8 +19,10 @@ namespace Daybook.Postgres.Tables;
 public interface ITableProjection<TRow>
     where TRow : class
 {
-    /// <summary>The changes that an event makes, in order; none when the event is irrelevant. Must be a pure function. A key must not be
-    /// null.</summary>
+    /// <summary>
+    /// Returns the row changes for an event, in order; empty if the event is irrelevant. It must be deterministic and have no side effects.
+    /// A row's key must not be null.
+    /// </summary>
     IEnumerable<RowChange<TRow>> ChangesOf(ProjectedEvent projected);
 
     /// <summary>Statements that run after the table is created: indexes, constraints, grants.</summary>

@@ -101,7 +101,9 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         ServiceLifetime lifetime = ServiceLifetime.Singleton)
         where TPreparation : class => Register(model => model.AddPreparation(typeof(TPreparation), lifetime != ServiceLifetime.Singleton));
 
-    /// <summary>Registers an aggregate that is not a parameter of any handler, so that it can be read.</summary>
+    /// <summary>
+    /// Registers an aggregate type so that you can read its state. Needed only if no command handler takes it as a parameter.
+    /// </summary>
     [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
     public DaybookBuilder AddAggregate<TState>()
         where TState : class => Register(model => model.AddAggregate(typeof(TState)));
@@ -173,7 +175,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Sets how projections and reactions are run.</summary>
+    /// <summary>Configures batch sizes, retries and timeouts for projections and reactions (side-effect handlers).</summary>
     /// <param name="with">Receives the current options and returns the new ones: <c>o => o with { BatchRecords = 1024 }</c>.</param>
     public DaybookBuilder ConfigureProjections(Func<ProjectionOptions, ProjectionOptions> with)
     {
@@ -233,7 +235,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Sets the coordination store, which holds the book's leases and shared metadata.</summary>
+    /// <summary>Sets the store for the book's shared metadata and its leases, the locks that decide which process may write.</summary>
     /// <remarks>A disposable coordinator is disposed with the book.</remarks>
     public DaybookBuilder UseCoordinator(Func<CancellationToken, ValueTask<ICoordinator>> open)
     {

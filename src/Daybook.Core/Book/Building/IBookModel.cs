@@ -3,9 +3,8 @@ using Daybook.Generated;
 namespace Daybook;
 
 /// <summary>
-/// The handlers, states and events of a project, found when it was built. The source generator implements it for the class that is marked
-/// with
-/// <see cref="BookModelAttribute"/>; <see cref="ModelBuilderExtensions.AddModel{TModel}"/> registers them.
+/// Registers a project's handlers, states and events without reflection. The source generator implements it for the class marked with
+/// <see cref="BookModelAttribute"/>; pass that class to <see cref="ModelBuilderExtensions.AddModel{TModel}"/>.
 /// </summary>
 public interface IBookModel
 {

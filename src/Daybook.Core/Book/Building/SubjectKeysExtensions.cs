@@ -4,7 +4,7 @@ using Daybook.Subjects;
 
 namespace Daybook;
 
-/// <summary>Chooses where the keys of data subjects are kept.</summary>
+/// <summary>Extension methods that configure where the encryption keys for personal data are stored.</summary>
 public static class SubjectKeysExtensions
 {
     /// <summary>Chooses the store of the keys that encrypt <see cref="PersonalDataAttribute">personal data</see>. By default, a book in

@@ -6,10 +6,10 @@ using Daybook.Projections.Queries;
 
 namespace Daybook.Projections;
 
-/// <summary>
-/// A query over the documents of a projection, with the same results on every sink. It is immutable: each method returns a new query. As
-/// in LINQ, its lambdas are evaluated, and checked, each time it runs.
-/// </summary>
+/// <summary>A query that filters, sorts and pages a projection's documents. It is immutable: each method returns a new query.</summary>
+/// <remarks>
+/// Every read model store gives the same results. As in LINQ, the lambdas are evaluated, and checked, each time the query runs.
+/// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class DocumentQuery<TDocument>
     where TDocument : class

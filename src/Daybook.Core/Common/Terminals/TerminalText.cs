@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Terminals;
 
-/// <summary>Makes text safe to show on a terminal.</summary>
+/// <summary>Escapes control characters, so that untrusted text is safe to print to a terminal.</summary>
 /// <remarks>
 /// Control characters and the characters that reorder text are written as <c>\u001B</c>, so text from users cannot move the cursor, change
 /// the window's title or hide other output. JSON stays valid and keeps its meaning.

@@ -68,7 +68,7 @@ public sealed partial class DocumentFold<TDocument>(
         return new LookupFold<TDocument>(id.Name, (ILookupProjection<TDocument>)projection, form, _slots, _unplanned!).Steps(largestBytes);
     }
 
-    /// <summary>Asks the projection which documents a batch changes.</summary>
+    /// <summary>Prepares a batch of events to be applied, and returns the affected documents that the caller must load first.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="checkpoint">Events before it were applied already and are left out.</param>
     /// <returns>The slots that are new since the last <see cref="Clear"/> and must be loaded.</returns>

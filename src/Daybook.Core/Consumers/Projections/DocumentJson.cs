@@ -3,7 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Daybook.Projections;
 
-/// <summary>How a sink of read models writes documents as JSON.</summary>
+/// <summary>Provides the JSON options that read model stores use to serialize documents.</summary>
 public static class DocumentJson
 {
     /// <summary>The default System.Text.Json options. A trimmed program must use options with a source-generated context instead.</summary>

@@ -23,7 +23,9 @@ public sealed class DocumentSlot<TDocument>(string key)
 
     internal int PlannedFor { get; set; } = -1;
 
-    /// <summary>Sets the stored document, or null if there is none. The sink calls this before any event is applied.</summary>
+    /// <summary>
+    /// Sets the document that was loaded from storage, or null if there is none. A read model store calls this before applying events.
+    /// </summary>
     public void Load(TDocument? document)
     {
         Document = document;

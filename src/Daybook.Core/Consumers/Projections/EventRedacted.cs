@@ -8,9 +8,11 @@ namespace Daybook;
 /// It follows the redacted event in its partition, once for each stream that stores that event. A projection or reaction gets it if it
 /// handles this type; see <see cref="ReceivesEngineEventsAttribute"/>.
 /// </remarks>
-/// <param name="Stream">The stream of the event.</param>
+/// <param name="Stream">The stream that contains the redacted event.</param>
 /// <param name="Version">The version of the event.</param>
-/// <param name="Fields">The JSON of each new value, by its JSON Pointer in the stored body.</param>
+/// <param name="Fields">
+/// The overwritten fields. Each key is a field's path in the stored event (a JSON Pointer), and each value is the field's new JSON.
+/// </param>
 /// <param name="Reason">Why the fields were replaced.</param>
 /// <param name="User">Who was responsible; null if nobody was named.</param>
 /// <param name="At">When the redaction was started.</param>

@@ -12,7 +12,7 @@ public enum FailureKind
     /// </summary>
     RetryThenPark,
 
-    /// <summary>The failure needs an operator, so the projection parks.</summary>
+    /// <summary>The failure needs a manual fix, so the projection pauses (parks) until it is resumed.</summary>
     Park,
 
     /// <summary>The projection can no longer run on this partition in this process, so it stops.</summary>

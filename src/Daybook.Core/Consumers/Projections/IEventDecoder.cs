@@ -2,7 +2,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Projections;
 
-/// <summary>Deserializes and upcasts stored events for projections.</summary>
+/// <summary>Deserializes stored events for projections, and converts old event types to their current ones.</summary>
 public interface IEventDecoder
 {
     /// <summary>Reads the body of an event. Called from many threads concurrently.</summary>

@@ -38,7 +38,9 @@ public interface IRelationalProjection
     ValueTask ApplyAsync(DbConnection connection, ProjectionBatch batch, CancellationToken cancellationToken = default);
 }
 
-/// <summary>A sink in a relational database, which lets projections write through the connection of its transaction.</summary>
+/// <summary>
+/// A read model store in a relational database. It lets projections write their own tables inside the store's transaction.
+/// </summary>
 public interface IRelationalSink
 {
     /// <summary>Creates the writer that Daybook uses to apply events to a relational projection's tables. It does no I/O.</summary>

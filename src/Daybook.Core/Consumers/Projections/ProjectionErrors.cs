@@ -1,6 +1,6 @@
 namespace Daybook.Projections;
 
-/// <summary>Creates the standard exceptions of the projection contract, so that all sinks use the same messages.</summary>
+/// <summary>Creates the standard exceptions for implementers of read model stores, so that all stores use the same messages.</summary>
 public static class ProjectionErrors
 {
     private const string ForeignMark = "Daybook.ForeignReadModel";
@@ -12,7 +12,7 @@ public static class ProjectionErrors
     public static DaybookException Stale(ProjectionId projection, PartitionId partition, Epoch epoch, Epoch claimed) =>
         new CheckpointRules(projection).Stale(partition, epoch, claimed);
 
-    /// <summary>Creates the exception for a checkpoint that belongs to another book.</summary>
+    /// <summary>Creates the exception for a read model that was built from the events of a different event store (book).</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="place">A description of the read model's location.</param>
     /// <param name="found">The id of the book that its checkpoints belong to.</param>
@@ -28,7 +28,8 @@ public static class ProjectionErrors
         };
 
     /// <summary>
-    /// Returns the text to store with a checkpoint to mark it as invalid, after the book has lost events that were already applied.
+    /// Returns a text that marks a read model as invalid, because it contains events that the event log has since lost. Store it with the
+    /// projection's saved progress.
     /// </summary>
     /// <remarks>A sink stores the marker instead of the book's id.</remarks>
     /// <param name="book">The id of the book; null where the sink does not know it.</param>
@@ -46,7 +47,9 @@ public static class ProjectionErrors
     /// <summary>Whether an error is about a different book, and not about records that this book has lost.</summary>
     internal static bool IsForeign(Exception? error) => error is DaybookException && error.Data[ForeignMark] is true;
 
-    /// <summary>Creates the exception for a batch that starts after the checkpoint, and would skip records.</summary>
+    /// <summary>
+    /// Creates the exception for a batch that would skip events, because it starts beyond the projection's saved position.
+    /// </summary>
     public static DaybookException Gap(ProjectionId projection, ProjectionBatch batch, JournalOffset checkpoint)
     {
         ArgumentNullException.ThrowIfNull(batch);

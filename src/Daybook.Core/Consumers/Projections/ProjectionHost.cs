@@ -128,8 +128,8 @@ public sealed partial class ProjectionHost(
     }
 
     /// <summary>
-    /// Resumes one build of a projection that is parked (stopped by a failure). <see cref="Retry"/> and <see cref="Skip"/> do the same for
-    /// all builds.
+    /// Resumes a projection that a failure has stopped, for one partition and one copy (build) of its read model. <see cref="Retry"/> and
+    /// <see cref="Skip"/> do the same for all copies.
     /// </summary>
     /// <param name="projection">The name of the projection.</param>
     /// <param name="build">The build's number, see <see cref="IProjectionWriter.Build"/>.</param>

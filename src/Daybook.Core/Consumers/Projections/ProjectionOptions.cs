@@ -1,6 +1,7 @@
 namespace Daybook.Projections;
 
-/// <summary>How projections are run, set by <see cref="DaybookBuilder.ConfigureProjections"/>. Copied when a host is made.</summary>
+/// <summary>Batch sizes, retries and timeouts for projections. Set them with <see cref="DaybookBuilder.ConfigureProjections"/>.</summary>
+/// <remarks>They are copied when the projection host is created.</remarks>
 public sealed record ProjectionOptions
 {
     /// <summary>
@@ -9,14 +10,16 @@ public sealed record ProjectionOptions
     public int BatchRecords { get; init; } = 8192;
 
     /// <summary>
-    /// The approximate number of records per transaction while a projection is at least that far behind. Larger batches write each document
-    /// less often, but shrink to fit the memory budget. It must be at least 1, and <see cref="BatchRecords"/> applies if that is larger.
-    /// A document projection that merges several partitions takes up to 4 times as many. Default 32,768.
+    /// The approximate batch size, in event log records, for a projection that is at least this far behind; at least 1.
+    /// <see cref="BatchRecords"/> applies if larger. Larger batches write each document less often, but shrink to fit the memory budget. A
+    /// document projection that merges partitions takes up to 4 times as many. Default 32,768.
     /// </summary>
     public int CatchUpRecords { get; init; } = 32_768;
 
-    /// <summary>How often read models in SQLite and PostgreSQL are written under load. A lone event, or one that somebody waits for, is
-    /// written at once. From 0, which gives each batch its own transaction, to 1 h. Default 100 ms.</summary>
+    /// <summary>
+    /// How often read models in SQLite and PostgreSQL are written under load, from 0 (one transaction per batch) to 1 h. An event is
+    /// written at once if it arrives alone or a caller is waiting for it. Default 100 ms.
+    /// </summary>
     public TimeSpan WriteInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The pause after the first failed attempt; doubles with each further one. Default 100 ms.</summary>
@@ -26,7 +29,7 @@ public sealed record ProjectionOptions
     public TimeSpan MaxRetryDelay { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The maximum number of consecutive attempts after an unclassified error, before the projection is parked. It must be at least 1.
+    /// How many attempts in a row may fail with an unrecognized error before a projection parks (waits for an operator); at least 1.
     /// Default 10, about 45 s.
     /// </summary>
     public int AttemptsBeforeParking { get; init; } = 10;
@@ -43,8 +46,8 @@ public sealed record ProjectionOptions
     public TimeSpan FirstParkedDelay { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// How long a projection may be starting or retrying before it counts as overdue, and fails the <c>progress</c> health check. If it is
-    /// longer than a minute, it is also how long one call may take before its background job is reported as stuck. Default 30 s.
+    /// How long a projection may spend starting or retrying before the <c>progress</c> health check fails. A single call is reported as
+    /// stuck after this time or one minute, whichever is longer. Default 30 s.
     /// </summary>
     public TimeSpan OverdueAfter { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -57,10 +60,9 @@ public sealed record ProjectionOptions
     public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// During a deployment, how long a new replica or silo may fail the <c>ready</c> health check while it builds its read models and the
-    /// old release still runs. It stops waiting earlier if a projection parks (stops after a failure), or there is no progress for
-    /// <see cref="OverdueAfter"/>. With <c>Timeout.InfiniteTimeSpan</c> it never stops waiting, and with zero it does not wait. Default 600
-    /// s.
+    /// During a deployment, the longest time that a new process fails the <c>ready</c> health check to build its read models while the old
+    /// release still runs. The wait ends early if a failure stops a projection, or nothing progresses for <see cref="OverdueAfter"/>. Zero
+    /// disables the wait; with <c>Timeout.InfiniteTimeSpan</c> it never gives up. Default 600 s.
     /// </summary>
     public TimeSpan MaxReadinessDelay { get; init; } = TimeSpan.FromMinutes(10);
 

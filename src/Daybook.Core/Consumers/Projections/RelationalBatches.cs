@@ -1,6 +1,6 @@
 namespace Daybook.Projections;
 
-/// <summary>Helpers that sinks use to apply the batches of relational projections.</summary>
+/// <summary>Helpers for read model stores that apply batches of events to a projection's own SQL tables.</summary>
 public static class RelationalBatches
 {
     /// <summary>The part of a batch that is not applied yet.</summary>

@@ -31,7 +31,10 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
         QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default) =>
         new QueryScan<TDocument>(this, Json, plan).FindAsync(after, limit, cancellationToken);
 
-    /// <summary>Returns the matching documents that follow the first <paramref name="offset"/>, in the plan's order.</summary>
+    /// <summary>
+    /// Skips <paramref name="offset"/> matching documents and returns up to <paramref name="limit"/> more, in the query's sort order. By
+    /// default it returns null, meaning not supported.
+    /// </summary>
     /// <returns>Null to let the caller skip them with <see cref="FindAsync"/>.</returns>
     [Experimental("DAYBOOK900")]
     ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>?> FindAtAsync(

@@ -25,7 +25,7 @@ public sealed record QueryChoice(IReadOnlyList<IReadOnlyList<QueryFilter>> Alter
 
 /// <summary>A property in the JSON of a document. If it is missing, its value is null.</summary>
 /// <param name="Path">The JSON property names from the document's root to this property.</param>
-/// <param name="Kind">How its values are compared.</param>
+/// <param name="Kind">How the property's values are compared: as text, numbers or times.</param>
 public sealed record QueryProperty(IReadOnlyList<string> Path, QueryValueKind Kind)
 {
     internal bool IsSame(QueryProperty other) => Kind == other.Kind && Path.SequenceEqual(other.Path);
@@ -33,7 +33,7 @@ public sealed record QueryProperty(IReadOnlyList<string> Path, QueryValueKind Ki
 
 /// <summary>Compares a property with a value. As in C#, null equals only null, and is neither less nor greater than anything.</summary>
 /// <param name="Property">The document property to compare.</param>
-/// <param name="Operator">One of the six comparison operators.</param>
+/// <param name="Operator">The comparison to apply: <c>==</c>, <c>!=</c>, <c>&lt;</c>, <c>&lt;=</c>, <c>&gt;</c> or <c>&gt;=</c>.</param>
 /// <param name="Value">The value to compare the property with.</param>
 public sealed record QueryFilter(QueryProperty Property, ExpressionType Operator, string? Value);
 

@@ -14,7 +14,9 @@ public sealed class BookTransaction
     /// <summary>The id of the command.</summary>
     public CommandId CommandId => Events[0].Recorded.Metadata.CommandId;
 
-    /// <summary>The events that the filter selects; at least one. Those of each stream are in order.</summary>
+    /// <summary>
+    /// The transaction's events that match the reader's event filter; never empty. Events of the same stream are in order.
+    /// </summary>
     public IReadOnlyList<TransactionEvent> Events { get; }
 
     /// <summary>Whether all of the command's events are known to be available. False if some may have expired or been truncated.</summary>

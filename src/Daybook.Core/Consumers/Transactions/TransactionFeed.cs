@@ -3,7 +3,10 @@ using Daybook.Projections;
 
 namespace Daybook;
 
-/// <summary>The transactions of a book from a position on. Each enumeration reads them from that position.</summary>
+/// <summary>
+/// An asynchronous sequence of a book's committed transactions. Each enumeration starts again from the position that the feed was created
+/// with.
+/// </summary>
 public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
 {
     private const int UnitsOfRun = 128;

@@ -57,7 +57,8 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
             : text!;
 
     /// <summary>
-    /// Returns whether this bookmark is past all events of a command. Pass the <paramref name="position"/> from the command's outcome.
+    /// Returns whether all events of a command come before this position, and so have been read. Pass the <paramref name="position"/> from
+    /// the command's outcome.
     /// </summary>
     /// <param name="position">From <see cref="Outcome.Accepted.Position"/>, in the same book.</param>
     public bool Covers(Position position) => (uint)position.Partition.Value < (uint)Partitions

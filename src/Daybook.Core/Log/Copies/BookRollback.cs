@@ -22,7 +22,9 @@ public static class BookRollback
         return IdIn(await coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Gives a book a new id, and moves its named subscriptions to it. After a failure, retry with the same id.</summary>
+    /// <summary>
+    /// Gives a book a new id, and updates the saved positions of its named subscriptions to match. After a failure, retry with the same id.
+    /// </summary>
     public static async ValueTask ChangeIdAsync(ICoordinator coordinator, Guid id, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(coordinator);

@@ -32,11 +32,13 @@ public sealed record TenantStatus
     /// <summary>The tenant's lifecycle state.</summary>
     public TenantState State { get; init; }
 
-    /// <summary>When an operator suspended or deleted it; null for an active tenant.</summary>
+    /// <summary>When an operator suspended or deleted the tenant; null for an active tenant.</summary>
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>The step in progress: <c>commands</c>, <c>reactions</c>, <c>journals</c>, <c>keys</c> or <c>read models</c>; null if there
-    /// is none.</summary>
+    /// <summary>
+    /// The current step of the tenant's suspension or deletion: <c>commands</c>, <c>reactions</c>, <c>journals</c>, <c>keys</c> or
+    /// <c>read models</c>; null if there is none.
+    /// </summary>
     public string? Step { get; init; }
 
     /// <summary>The progress of the current <see cref="Step"/>, from 0 to 100.</summary>

@@ -6,7 +6,7 @@ namespace Daybook;
 /// </remarks>
 public enum KeyNaming
 {
-    /// <summary>Two keys give the same stream name only if they are equal, and equal keys always do. New books use this format.</summary>
+    /// <summary>Equal keys always give the same stream name, and different keys give different names. New books use this format.</summary>
     Exact = 0,
 
     /// <summary>

@@ -4,9 +4,15 @@ namespace Daybook;
 
 /// <summary>The status of one partition, as seen by this process.</summary>
 /// <param name="Partition">The partition.</param>
-/// <param name="Epoch">The owner's epoch (fencing token); null if this process is not the owner.</param>
-/// <param name="Head">The offset after the last durable record; null if this process is not the owner.</param>
-/// <param name="StalledFor">How long the oldest pending append has waited without progress; zero if none is pending.</param>
+/// <param name="Epoch">
+/// A number that increases each time a process takes ownership of the partition; null if this process is not the owner.
+/// </param>
+/// <param name="Head">
+/// The end of the partition's event log: the offset after its last durable record. Null if this process is not the owner.
+/// </param>
+/// <param name="StalledFor">
+/// How long the oldest pending write to the event log has waited without progress; zero if none is pending.
+/// </param>
 /// <param name="Error">Why the partition has no owner; null if this process or another silo owns it.</param>
 public sealed record PartitionStatus(PartitionId Partition, Epoch? Epoch, JournalOffset? Head, TimeSpan StalledFor, string? Error)
 {
@@ -14,7 +20,8 @@ public sealed record PartitionStatus(PartitionId Partition, Epoch? Epoch, Journa
     public string? OwnedBy { get; init; }
 
     /// <summary>
-    /// How long the partition's oldest prepared transaction has held its locks while waiting to commit or abort; zero if there is none.
+    /// How long the oldest undecided multi-partition transaction has held locks in this partition, waiting to commit or abort; zero if
+    /// there is none.
     /// </summary>
     /// <remarks>It grows while the coordinating partition has no owner. Updated about once a second.</remarks>
     public TimeSpan InDoubtFor { get; init; }

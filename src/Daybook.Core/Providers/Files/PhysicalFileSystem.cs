@@ -5,10 +5,10 @@ namespace Daybook.Files;
 
 #pragma warning disable RS0030 // implements IFileSystem, whose callers retry
 
-/// <summary>
-/// The local file system. On Linux a sync is fdatasync and folders are synced by fsync; macOS uses F_FULLFSYNC, and Windows
-/// FlushFileBuffers.
-/// </summary>
+/// <summary>The <see cref="IFileSystem"/> that reads and writes real files on the local disk.</summary>
+/// <remarks>
+/// To flush to disk, Linux uses fdatasync for files and fsync for folders, macOS uses F_FULLFSYNC, and Windows FlushFileBuffers.
+/// </remarks>
 public sealed class PhysicalFileSystem : IFileSystem
 {
     /// <summary>The same files for a program that only reads them: its locks are shared, and every change fails.</summary>

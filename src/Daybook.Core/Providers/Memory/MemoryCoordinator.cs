@@ -3,7 +3,7 @@ using Daybook.Scheduling;
 
 namespace Daybook.Memory;
 
-/// <summary>An in-memory coordination store, used in tests and as the contract's reference implementation.</summary>
+/// <summary>Stores a book's metadata and leases (ownership locks) in memory, for tests and as a reference for storage providers.</summary>
 public sealed class MemoryCoordinator : ICoordinator, IProcessList
 {
     private readonly Lock _lock = new();
@@ -77,7 +77,7 @@ public sealed class MemoryCoordinator : ICoordinator, IProcessList
     ValueTask<IReadOnlyList<RunningProcess>> IProcessList.ListProcessesAsync(CancellationToken cancellationToken) =>
         new([RunningProcess.Here]);
 
-    /// <summary>Takes a lease from its holder, as an expired session would, and gives it to the next in line.</summary>
+    /// <summary>Simulates the expiry of a lease (an ownership lock): its holder loses it, and the next waiting caller gets it.</summary>
     /// <param name="name">The lease; one that nobody holds is left alone.</param>
     /// <param name="tellHolder">
     /// Whether the holder is notified. Pass false to simulate a paused process that still believes it holds the lease.

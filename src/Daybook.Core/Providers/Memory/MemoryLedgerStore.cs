@@ -5,8 +5,8 @@ using Daybook.Scheduling;
 namespace Daybook.Memory;
 
 /// <summary>
-/// An in-memory ledger store, used in tests and as the contract's reference implementation. Data lasts as long as this object, and appends
-/// complete synchronously.
+/// Stores ledgers (append-only logs) in memory, for tests and as a reference for storage providers. Data lasts as long as this object, and
+/// appends complete synchronously.
 /// </summary>
 /// <param name="ordersAcrossLedgers">
 /// Whether the store reports that it orders appends across ledgers. In memory, that order costs nothing.

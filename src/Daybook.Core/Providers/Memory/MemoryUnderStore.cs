@@ -4,7 +4,7 @@ using Daybook.Tiering;
 
 namespace Daybook.Memory;
 
-/// <summary>An in-memory object store (<see cref="IUnderStore"/>), used in tests and as the contract's reference implementation.</summary>
+/// <summary>An in-memory object store (<see cref="IUnderStore"/>), for tests and as a reference for storage providers.</summary>
 public sealed class MemoryUnderStore : IUnderStore
 {
     private readonly ConcurrentDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);

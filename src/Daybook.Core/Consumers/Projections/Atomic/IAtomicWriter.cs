@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Daybook.Projections;
 
 /// <summary>
-/// An optional interface for an <see cref="IProjectionWriter"/> that can write <see cref="ProjectionAttribute.Atomic"/> projections.
+/// An optional interface for an <see cref="IProjectionWriter"/> that can apply all events of a transaction together, even across
+/// partitions. Projections marked <see cref="ProjectionAttribute.Atomic"/> need it.
 /// </summary>
 /// <remarks>One runner claims every partition of such a projection with the same epoch, partition 0 first.</remarks>
 public interface IAtomicWriter : IProjectionWriter
@@ -33,7 +34,9 @@ public interface IAtomicWriter : IProjectionWriter
 /// <see cref="Checkpoints"/> lists partition 0 first, then the other partitions whose checkpoints move, in order.
 /// </remarks>
 /// <param name="Whole">The events of all partitions, including skipped ones, merged into one batch.</param>
-/// <param name="Checkpoints">The checkpoint updates to store, each given as a batch without events.</param>
+/// <param name="Checkpoints">
+/// The projection's new progress (checkpoints) to store. Each item is a batch without events, for one partition.
+/// </param>
 /// <param name="From">The stored position that the batch continues from; empty for the first batch.</param>
 /// <param name="Position">The position to store. It is ASCII text of any length.</param>
 public sealed record AtomicBatch(ProjectionBatch Whole, IReadOnlyList<ProjectionBatch> Checkpoints, string From, string Position)

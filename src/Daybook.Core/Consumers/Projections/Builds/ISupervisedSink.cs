@@ -3,13 +3,15 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Projections;
 
 /// <summary>
-/// An optional interface that lets an <see cref="IProjectionSink"/> start and stop builds of its read models at run time, as for a rebuild.
+/// An optional interface for a read model store (<see cref="IProjectionSink"/>) that can rebuild read models while the application runs, by
+/// keeping several copies of each.
 /// </summary>
 /// <remarks>Such a sink also accepts requests for the projection host from other processes.</remarks>
 public interface ISupervisedSink
 {
     /// <summary>
-    /// Starts a background job that keeps the stored copies (builds) of each read model running on the host. Dispose the result to stop it.
+    /// Starts a background job that tells the host which stored copies of each read model to keep up to date. Dispose the result to stop
+    /// it.
     /// </summary>
     /// <remarks>
     /// It runs them with <see cref="ProjectionHost.RunAsync"/>. It is called before any partition is attached, and the result is disposed
@@ -23,7 +25,9 @@ public interface ISupervisedSink
     ValueTask<IAsyncDisposable> SuperviseAsync(ProjectionHost host, TimeProvider time, ILoggerFactory logging,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Requires all of these projections to be written by the same book, even if several books share the database.</summary>
+    /// <summary>
+    /// Reserves the given projections as a group, so that two books that share a database cannot each write some of them.
+    /// </summary>
     /// <remarks>
     /// Two books then cannot each take some of them. This matters when both books start concurrently. From this call on, a book without any
     /// checkpoint in the sink fails every claim of a first build as <see cref="ErrorCode.OtherBook"/> if one of them belongs to another
@@ -34,7 +38,8 @@ public interface ISupervisedSink
     }
 
     /// <summary>
-    /// Requests a new build of a projection, and returns without waiting for it. Readers switch to it once it has caught up.
+    /// Requests that a projection's read model be rebuilt as a new copy, and returns without waiting. Queries switch to the new copy once
+    /// it has caught up.
     /// </summary>
     /// <param name="projection">The name of the projection.</param>
     /// <param name="cancellationToken">Stops waiting; an order that was placed is carried out.</param>

@@ -1,19 +1,23 @@
 namespace Daybook.Projections;
 
-/// <summary>One build of a projection version: a read model with its own checkpoints. A host can run several concurrently.</summary>
-/// <param name="Writer">The build's writer, which distinguishes it from other builds of the version.</param>
+/// <summary>
+/// One copy of a projection's read model, with its own saved progress. Several copies can be updated at once, as during a rebuild.
+/// </summary>
+/// <param name="Writer">The writer that applies events to this copy of the read model. It also identifies the copy.</param>
 public sealed record ProjectionBuild(IProjectionWriter Writer)
 {
-    /// <summary>Whether readers of this version see this build. Each version has one current build. Default true.</summary>
+    /// <summary>Whether queries use this copy of the read model. Each version of a projection has one current copy. Default true.</summary>
     public bool IsCurrent { get; init; } = true;
 
     /// <summary>
-    /// Limits the processor time that the build uses while it catches up; null for no limit. Builds that share an instance share its limit.
+    /// Limits the processor time used while this copy of the read model catches up; null for no limit. Copies that share an instance share
+    /// its limit.
     /// </summary>
     public ProjectionPace? Pace { get; init; }
 
     /// <summary>
-    /// An optional function that substitutes the source of a partition's events for this build. Null reads the partition's feed directly.
+    /// A function that wraps or replaces the event feed that this copy of the read model reads. Default null: each partition's feed is read
+    /// directly.
     /// </summary>
     public Func<IEventFeed, IEventFeed>? Feed { get; init; }
 

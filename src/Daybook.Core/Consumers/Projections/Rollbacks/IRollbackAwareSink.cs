@@ -9,7 +9,10 @@ namespace Daybook.Projections;
 /// </remarks>
 public interface IRollbackAwareSink
 {
-    /// <summary>Whether the sink can lose commits while this process runs. If not, it is never checked. Default true.</summary>
+    /// <summary>
+    /// Whether the read model store can lose committed writes while this process runs, as in a database failover. If false, Daybook does
+    /// not check for such losses. Default true.
+    /// </summary>
     bool CanRollBack => true;
 
     /// <summary>Reads the projections' stored checkpoints, without taking ownership of their partitions.</summary>
@@ -25,7 +28,7 @@ public interface IRollbackAwareSink
         IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default) => default;
 }
 
-/// <summary>Identifies one checkpoint in a sink.</summary>
+/// <summary>Identifies a checkpoint: the saved progress of one copy of a projection's read model on one partition.</summary>
 /// <param name="Projection">The projection and its version.</param>
 /// <param name="Build">The number of the build (one copy of the projection's read model); see
 /// <see cref="IProjectionWriter.Build"/>.</param>

@@ -10,7 +10,7 @@ namespace Daybook.Projections.Queries;
 public interface IIndexSnapshot<TDocument>
     where TDocument : class
 {
-    /// <summary>The indexes that have an entry for every document.</summary>
+    /// <summary>The indexes that are fully built, with an entry for every document.</summary>
     IReadOnlyList<QueryIndex> Complete { get; }
 
     /// <summary>Reads the documents in an index range, ordered by index entry and then by key.</summary>

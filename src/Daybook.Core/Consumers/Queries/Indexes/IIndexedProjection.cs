@@ -8,6 +8,9 @@ namespace Daybook.Projections;
 public interface IIndexedProjection<TDocument>
     where TDocument : class
 {
-    /// <summary>Declares the indexes: <c>indexes.By(o => o.City).ThenByDescending(o => o.ListedAt)</c>. Pure.</summary>
+    /// <summary>
+    /// Declares the read model's indexes, such as <c>indexes.By(o => o.City).ThenByDescending(o => o.ListedAt)</c>. It must declare the
+    /// same indexes on every call, and have no side effects.
+    /// </summary>
     void DeclareIndexes(DocumentIndexes<TDocument> indexes);
 }

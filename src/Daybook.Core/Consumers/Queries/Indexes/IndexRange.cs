@@ -31,7 +31,9 @@ public sealed class IndexRange
     /// <summary>The index to read.</summary>
     public QueryIndex Index => _use.Index;
 
-    /// <summary>The query's key prefix, or null. The sink may omit documents whose keys do not start with it.</summary>
+    /// <summary>
+    /// The prefix that the query requires of document keys; null for none. The read model store may skip documents without it.
+    /// </summary>
     public string? KeyPrefix => _use.Plan.KeyPrefix;
 
     /// <summary>The lowest index entry of the range. It is never empty.</summary>

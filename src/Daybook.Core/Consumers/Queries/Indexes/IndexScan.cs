@@ -3,9 +3,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace Daybook.Projections.Queries;
 
 /// <summary>
-/// Runs a query plan in this process. Indexes select the candidate documents, and each is checked against the whole plan. Without a useful
-/// index, it scans the read model.
+/// Runs a document query in this process instead of in the database. It uses an index if one helps, and otherwise scans the read model.
 /// </summary>
+/// <remarks>Indexes only select candidate documents; each is then checked against the whole query.</remarks>
 /// <param name="model">The read model.</param>
 /// <param name="snapshot">Its indexes; null if it has none.</param>
 /// <param name="plan">The query.</param>

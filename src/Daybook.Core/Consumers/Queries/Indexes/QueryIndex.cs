@@ -6,7 +6,10 @@ using Daybook.Core.Model;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>A declared index, as a sink receives it. It orders documents by its columns, and then by ascending key.</summary>
+/// <summary>
+/// The definition of an index on a read model, for storage providers. It orders documents by the indexed properties, then by ascending
+/// document key.
+/// </summary>
 /// <param name="columns">At least one.</param>
 [Experimental("DAYBOOK900")]
 public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
@@ -14,7 +17,7 @@ public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
     /// <summary>The indexed properties, with their directions.</summary>
     public IReadOnlyList<QuerySort> Columns { get; } = columns ?? throw new ArgumentNullException(nameof(columns));
 
-    /// <summary>The indexes that a projection declares, each once.</summary>
+    /// <summary>Returns the indexes that a projection declares, without duplicates.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property cannot be indexed.</exception>
     public static IReadOnlyList<QueryIndex> Of<TDocument>(IDocumentProjection<TDocument> projection, JsonSerializerOptions json)
         where TDocument : class
@@ -63,7 +66,7 @@ public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
         return [.. entry];
     }
 
-    /// <summary>The definition as text, which is equal for equal indexes.</summary>
+    /// <summary>Returns the index definition as text. Identical definitions give the same text.</summary>
     public override string ToString() => string.Join(", ", Columns.Select(column =>
         $"{string.Concat(column.Property.Path.Select(name => $"[{JsonEncodedText.Encode(name)}]"))} {column.Property.Kind}" +
         (column.IsDescending ? " descending" : "")));

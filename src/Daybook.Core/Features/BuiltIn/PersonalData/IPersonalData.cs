@@ -25,8 +25,8 @@ public interface IPersonalData
     ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Scans the whole book for events with personal data about a subject. Use it to answer an access request, or to verify that a
-    /// forgotten subject's data is unreadable.
+    /// Scans the whole book for events that contain one person's personal data. Use it to answer a GDPR access request, or to verify that
+    /// erased data is unreadable.
     /// </summary>
     /// <param name="subject">The subject as events name it.</param>
     /// <param name="cancellationToken">Stops reading.</param>

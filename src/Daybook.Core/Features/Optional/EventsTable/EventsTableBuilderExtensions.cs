@@ -4,12 +4,12 @@ namespace Daybook;
 public static class EventsTableBuilderExtensions
 {
     /// <summary>
-    /// Adds the projection <c>events</c>, which keeps each event as a row of <c>projection_events</c> in the PostgreSQL or SQLite database
-    /// of the read models.
+    /// Copies every event to the table <c>projection_events</c> in the read model database (PostgreSQL or SQLite), so that you can query
+    /// events with SQL.
     /// </summary>
     /// <remarks>
-    /// Bodies are JSON, without personal data. Rows change or disappear when their events are redacted or deleted. With read models in
-    /// memory, as in a test, there is no table. A second call has no effect.
+    /// It adds a projection named <c>events</c>. Bodies are JSON, without personal data. Rows change or disappear when their events are
+    /// redacted or deleted. With read models in memory, as in a test, there is no table. A second call has no effect.
     /// </remarks>
     /// <param name="builder">The book.</param>
     /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>: another projection is named

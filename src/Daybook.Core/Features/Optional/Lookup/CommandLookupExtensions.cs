@@ -8,8 +8,10 @@ namespace Daybook;
 /// <remarks>In a tenant's scope, they find only that tenant's commands.</remarks>
 public static class CommandLookupExtensions
 {
-    /// <summary>Returns the outcome of a command with its time, type, aggregates and user. It reads more than
-    /// <c>OutcomeOfAsync</c>, so prefer that where the outcome is enough.</summary>
+    /// <summary>
+    /// Looks up a command by its id, and returns its outcome, time, type, aggregates and user; null if it is not found. If you need only
+    /// the outcome, <c>OutcomeOfAsync</c> is cheaper.
+    /// </summary>
     /// <param name="book">The opened or injected book, or a tenant's.</param>
     /// <param name="id">The id that the command was sent with.</param>
     /// <param name="aggregate">The command's first aggregate; null to ask all partitions.</param>

@@ -33,16 +33,18 @@ public sealed record CommandRecord
     /// </remarks>
     public bool HasAllAggregates { get; init; }
 
-    /// <summary>The <see cref="CommandOptions.User"/> that it was sent with; null for none.</summary>
+    /// <summary>The user who sent the command (<see cref="CommandOptions.User"/>); null for none.</summary>
     public string? User { get; init; }
 
-    /// <summary>The <see cref="CommandOptions.Tenant"/> that it was sent with, or whose scope it was sent in; null for none.</summary>
+    /// <summary>
+    /// The tenant that the command was sent for, from <see cref="CommandOptions.Tenant"/> or the caller's tenant scope; null for none.
+    /// </summary>
     public string? Tenant { get; init; }
 
-    /// <summary>The <see cref="CommandOptions.CorrelationId"/> that it was sent with; null for none.</summary>
+    /// <summary>The <see cref="CommandOptions.CorrelationId"/> that the command was sent with; null for none.</summary>
     public string? CorrelationId { get; init; }
 
-    /// <summary>The <see cref="CommandOptions.CausationId"/> that it was sent with; null for none.</summary>
+    /// <summary>The <see cref="CommandOptions.CausationId"/> that the command was sent with; null for none.</summary>
     public string? CausationId { get; init; }
 
     /// <summary>The application's <see cref="CommandOptions.Headers"/>; null for none.</summary>
@@ -63,12 +65,12 @@ public sealed record CommandRecord
     }
 }
 
-/// <summary>The rejections and conflicts of an aggregate.</summary>
+/// <summary>The commands for one aggregate that were rejected or had a version conflict.</summary>
 /// <remarks>
-/// Examples are the rejections recorded below compatibility level 0.3.0. They are not listed, and may concern this aggregate.
+/// Rejections that name no aggregate, such as those recorded below compatibility level 0.3.0, are not listed but may concern this one.
 /// </remarks>
 /// <param name="Commands">The commands, newest first.</param>
-/// <param name="HasMore">Whether the limit was reached, so that there may be older ones.</param>
+/// <param name="HasMore">Whether the list reached the requested maximum length, so older rejected commands may exist.</param>
 /// <param name="HasUnattributed">
 /// Whether the list may be incomplete, because some stored rejections do not say which aggregate they were for.
 /// </param>

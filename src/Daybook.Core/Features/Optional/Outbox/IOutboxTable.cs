@@ -10,10 +10,16 @@ namespace Daybook.Outboxes;
 [Experimental("DAYBOOK900")]
 public interface IOutboxTable
 {
-    /// <summary>Reads the first rows whose keys are at least <paramref name="first"/>, in key order and from one snapshot.</summary>
+    /// <summary>
+    /// Reads up to <paramref name="limit"/> rows in key order, starting at the key <paramref name="first"/> (inclusive). All rows come from
+    /// one consistent snapshot.
+    /// </summary>
     IAsyncEnumerable<OutboxRow> ReadAsync(string first, int limit, CancellationToken cancellationToken);
 
-    /// <summary>Reads the first rows from one snapshot, in the order in which they were inserted. By default that is key order.</summary>
+    /// <summary>
+    /// Reads up to <paramref name="limit"/> of the oldest rows in insertion order, from one consistent snapshot. The default implementation
+    /// uses key order.
+    /// </summary>
     IAsyncEnumerable<OutboxRow> ReadInOrderAsync(int limit, CancellationToken cancellationToken) => ReadAsync("", limit, cancellationToken);
 
     /// <summary>Counts the rows.</summary>
@@ -32,7 +38,7 @@ public interface IOutboxTable
     /// <summary>Checks whether a row with the given key exists.</summary>
     Task<bool> ContainsAsync(string key, CancellationToken cancellationToken);
 
-    /// <summary>Replaces the content of the rows with a key, if there are any.</summary>
+    /// <summary>Replaces the content of every stored row that has the given row's key. Does nothing if there is none.</summary>
     Task UpdateAsync(OutboxRow row, CancellationToken cancellationToken);
 
     /// <summary>Deletes the rows with these keys.</summary>

@@ -86,7 +86,7 @@ public sealed class OutboxDraft
     /// <summary>Logs that a different command with the same id replaced this one.</summary>
     public void WarnReplaced() => Site.WarnReplaced(Entry);
 
-    /// <summary>Whether both commands have the same type and content.</summary>
+    /// <summary>Returns whether another draft holds a command of the same type and content as this one.</summary>
     public bool HasSameCommand(OutboxDraft other)
     {
         ArgumentNullException.ThrowIfNull(other);

@@ -23,7 +23,8 @@ public sealed class OutboxTables
     }
 
     /// <summary>
-    /// Adds a table that is created from the service provider. <paramref name="addServices"/> receives the book's service key.
+    /// Registers an outbox table that is created through dependency injection. The optional <paramref name="addServices"/> callback
+    /// registers extra services, and receives the book's service key.
     /// </summary>
     public static void Register(
         DaybookBuilder builder, string name, Func<IServiceProvider, IOutboxTable> table, Action<IServiceCollection, string?>? addServices)

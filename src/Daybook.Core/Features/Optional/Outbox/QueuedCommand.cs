@@ -25,8 +25,10 @@ public sealed class QueuedCommand
     /// </exception>
     public ValueTask<Outcome> OutcomeAsync(CancellationToken cancellationToken = default) => _wait.RunAsync(cancellationToken);
 
-    /// <summary>Drops the command's dead letter. Call it once you have handled the rejection or failure that
-    /// <see cref="OutcomeAsync"/> reported.</summary>
+    /// <summary>
+    /// Deletes the failure record (dead letter) that is kept for this command. Call it once you have handled the rejection or failure that
+    /// <see cref="OutcomeAsync"/> reported.
+    /// </summary>
     /// <returns>False if it has none.</returns>
     public ValueTask<bool> DismissAsync(CancellationToken cancellationToken = default) => _wait.DismissAsync(cancellationToken);
 }

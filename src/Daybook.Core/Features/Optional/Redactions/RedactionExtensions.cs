@@ -4,7 +4,8 @@ using Daybook.Core.Partition;
 
 namespace Daybook;
 
-/// <summary>Replaces fields of stored events. It works in every process of a book, and in a tenant's scope.</summary>
+/// <summary>Extension methods that permanently overwrite (redact) fields of stored events, for example to remove a leaked secret.</summary>
+/// <remarks>They work in every process of a book, and in a tenant's scope.</remarks>
 public static class RedactionExtensions
 {
     /// <summary>

@@ -3,9 +3,9 @@ using System.Globalization;
 namespace Daybook;
 
 /// <summary>Describes the changes that a redaction makes. It never contains the old values.</summary>
-/// <param name="Streams">The streams that store the events. It is empty if the fields already have the new values.</param>
+/// <param name="Streams">The streams whose events the redaction changes. Empty if the fields already have the new values.</param>
 /// <param name="Remains">
-/// Descriptions of the places that still contain an old value afterwards. All of the tenant's data in the book is searched.
+/// Describes where the values being removed still appear after the redaction. All of the tenant's data in the book is searched.
 /// </param>
 public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IReadOnlyList<string> Remains)
 {

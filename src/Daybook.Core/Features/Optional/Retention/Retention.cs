@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Daybook;
 
-/// <summary>How long the events of a category are kept.</summary>
+/// <summary>Specifies how long the events of an aggregate type are kept before they are deleted.</summary>
 public sealed record Retention
 {
     private Retention()

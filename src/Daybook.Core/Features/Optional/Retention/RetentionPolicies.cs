@@ -3,8 +3,9 @@ using Daybook.Core.Model;
 
 namespace Daybook;
 
-/// <summary>Which events of a book expire, by the category of their aggregates; see
-/// <see cref="RetentionBuilderExtensions.WithRetention"/>.</summary>
+/// <summary>
+/// Configures how long the events of each aggregate type are kept; see <see cref="RetentionBuilderExtensions.WithRetention"/>.
+/// </summary>
 public sealed class RetentionPolicies : IPeriodicSettings
 {
     private readonly Dictionary<Type, Retention> _policies = [];

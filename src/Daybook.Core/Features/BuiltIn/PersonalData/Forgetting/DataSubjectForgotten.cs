@@ -4,10 +4,10 @@ using Daybook.Projections;
 namespace Daybook;
 
 /// <summary>
-/// The event recorded in every partition when a data subject is forgotten. Handle it in a projection to remove the subject's personal data
-/// from the read model.
+/// The event recorded in every partition when a person's (data subject's) personal data is erased. Handle it in a projection to remove that
+/// data from the read model.
 /// </summary>
-/// <param name="Subject">The name of the subject, such as <c>customer/17</c>.</param>
+/// <param name="Subject">Identifies the person whose data was erased, such as <c>customer/17</c>.</param>
 /// <param name="At">When the data subject's encryption key was erased.</param>
 [EventType(Type, ChangesState = false)]
 public sealed record DataSubjectForgotten(string Subject, DateTimeOffset At) : IAboutName

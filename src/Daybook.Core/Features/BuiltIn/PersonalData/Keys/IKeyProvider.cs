@@ -1,8 +1,8 @@
 namespace Daybook;
 
 /// <summary>
-/// Supplies the master keys that encrypt object storage (under-stores) and data subjects' keys, for example from a vault. It is called on
-/// every use, so implementations should cache the keys.
+/// Supplies master encryption keys, for example from a vault. They encrypt data in object storage, and the per-person keys for personal
+/// data. It is called on every use, so implementations should cache the keys.
 /// </summary>
 public interface IKeyProvider
 {

@@ -13,16 +13,18 @@ public interface ISubjectKeyStore
     /// <summary>Whether other processes use this store. If true, the book polls it for erased keys.</summary>
     bool IsShared { get; }
 
-    /// <summary>Looks up the keys of the given subjects.</summary>
+    /// <summary>Looks up the encryption keys of the given people (data subjects).</summary>
     /// <returns>The entries that exist, including erased ones, in any order.</returns>
     ValueTask<IReadOnlyList<SubjectKey>> FindAsync(IReadOnlyCollection<string> subjects, CancellationToken cancellationToken = default);
 
-    /// <summary>Stores keys for subjects that have none. The keys are durable when the call completes.</summary>
+    /// <summary>
+    /// Stores encryption keys for people (data subjects) who have none yet. The keys are durable when the call completes.
+    /// </summary>
     /// <returns>The stored entry of each subject, in any order. An existing or erased key is never replaced.</returns>
     ValueTask<IReadOnlyList<SubjectKey>> AddAsync(IReadOnlyCollection<SubjectKey> keys, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Erases a subject's key from all of the store's files, and marks the subject as forgotten even if it had no key. The change is
+    /// Erases a person's encryption key from all of the store's files, and records the erasure even if there was no key. The change is
     /// durable when the call completes.
     /// </summary>
     /// <returns>The subject's entry. If it was already forgotten, the entry keeps the original time.</returns>
@@ -42,13 +44,15 @@ public interface ISubjectKeyStore
             await EraseAsync(key.Subject, at, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Lists one page of subjects, including forgotten ones, in a stable order by name. Used to copy a store.</summary>
+    /// <summary>
+    /// Lists one page of the store's keys, including the entries of erased keys, in a stable order by subject name. Used to copy a store.
+    /// </summary>
     /// <param name="after">The last name of the previous page; empty for the first page.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>The next page; empty at the end.</returns>
     ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default);
 
-    /// <summary>Lists the forgotten subjects in the order in which they were forgotten.</summary>
+    /// <summary>Lists the people (data subjects) whose encryption keys were erased, in the order of erasure.</summary>
     /// <param name="after">The number of entries to skip.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default);
@@ -64,8 +68,8 @@ public interface ISubjectKeyStore
 }
 
 /// <summary>The key that encrypts one person's (data subject's) personal data.</summary>
-/// <param name="Subject">The name of the subject, such as <c>customer/17</c>.</param>
-/// <param name="Key">Up to 100 opaque bytes; empty after the key is erased.</param>
+/// <param name="Subject">Identifies the person whose data this key encrypts, such as <c>customer/17</c>.</param>
+/// <param name="Key">The key material, up to 100 bytes that the store must not interpret; empty after the key is erased.</param>
 /// <param name="ForgottenAt">When the key was erased; null if it still exists.</param>
 public sealed record SubjectKey(string Subject, ReadOnlyMemory<byte> Key, DateTimeOffset? ForgottenAt = null)
 {

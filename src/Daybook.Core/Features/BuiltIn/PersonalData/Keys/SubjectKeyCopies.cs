@@ -2,7 +2,7 @@ using Daybook.Core.Features;
 
 namespace Daybook.Subjects;
 
-/// <summary>Copies the keys of data subjects from one store to another, to back them up or to move a book.</summary>
+/// <summary>Copies the encryption keys for personal data from one store to another, to back them up or to move a book.</summary>
 public static class SubjectKeyCopies
 {
     /// <summary>Copies all data subjects' keys to another key store. Encrypted keys stay encrypted.</summary>

@@ -12,7 +12,7 @@ public sealed record UniqueBackfill(int Claimed, IReadOnlyList<UniqueConflict> C
 /// <param name="Kind">What is wrong.</param>
 /// <param name="Aggregate">The aggregate.</param>
 /// <param name="Property">The name of the property.</param>
-/// <param name="Message">The problem in words. It does not quote the value, which may be personal data.</param>
+/// <param name="Message">A description of the problem. It does not include the property's value, which may be personal data.</param>
 public sealed record UniqueConflict(UniqueConflictKind Kind, StreamId Aggregate, string Property, string Message)
 {
     /// <summary>The aggregate that has the same value; null unless this is a <see cref="UniqueConflictKind.Duplicate"/>.</summary>

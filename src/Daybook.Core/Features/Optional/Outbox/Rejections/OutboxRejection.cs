@@ -15,10 +15,10 @@ public sealed class OutboxRejection<TCommand>
     /// <summary>The command's outcome. Its id is the same on every retry, so you can use it as an idempotency key.</summary>
     public Outcome Outcome { get; }
 
-    /// <summary>The reason of the rejection, or <c>conflict</c>.</summary>
+    /// <summary>Why the command was rejected; the text <c>conflict</c> for a version conflict.</summary>
     public string Reason { get; }
 
-    /// <summary>A scope of the host's container, which lasts for this call.</summary>
+    /// <summary>A scoped service provider, valid until the rejection callback completes.</summary>
     /// <exception cref="DaybookException">The book has no container.</exception>
     public IServiceProvider Services => _services.Value;
 }
