@@ -11,12 +11,13 @@ using Daybook.ZooKeeper;
 namespace Daybook.BookKeeper;
 
 /// <summary>
-/// A client for Apache BookKeeper. It uses the bookies' wire protocol and stores ledger metadata in ZooKeeper as the Java client does. It
-/// is thread-safe, and one instance is enough for a process.
+/// A client for Apache BookKeeper, which stores replicated, append-only logs (ledgers) on storage servers (bookies). It is thread-safe, and
+/// one instance is enough for a process.
 /// </summary>
 /// <remarks>
-/// Errors are thrown as <see cref="BookKeeperException"/>, which names the ledger, entry and bookie. The client replaces lost ZooKeeper
-/// sessions and connections. Operations that were in flight fail; an append fails with <see cref="InDoubtException"/>.
+/// It uses the bookies' wire protocol and stores ledger metadata in ZooKeeper as the Java client does. Errors are thrown as
+/// <see cref="BookKeeperException"/>, which names the ledger, entry and bookie. The client replaces lost ZooKeeper sessions and
+/// connections. Operations that were in flight fail; an append fails with <see cref="InDoubtException"/>.
 /// </remarks>
 /// <example>
 /// <code>

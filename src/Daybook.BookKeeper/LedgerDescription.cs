@@ -8,13 +8,13 @@ public sealed record LedgerDescription
     /// <summary>The ledger's id.</summary>
     public required LedgerId Ledger { get; init; }
 
-    /// <summary>The ensemble size (E): the number of bookies that the entries are striped across.</summary>
+    /// <summary>The number of bookies (storage servers) that the ledger's entries are spread across.</summary>
     public required int Ensemble { get; init; }
 
-    /// <summary>The write quorum (Qw): the number of bookies that each entry is written to.</summary>
+    /// <summary>The number of bookies (storage servers) that each entry is written to.</summary>
     public required int WriteQuorum { get; init; }
 
-    /// <summary>The ack quorum (Qa): the number of bookies that must store an entry before it is acknowledged.</summary>
+    /// <summary>The number of bookies (storage servers) that must store an entry before the write succeeds.</summary>
     public required int AckQuorum { get; init; }
 
     /// <summary>The checksum type of the entries, or null for version 1 metadata, which does not record it.</summary>
@@ -23,7 +23,10 @@ public sealed record LedgerDescription
     /// <summary>Whether the ledger is closed. The last entry of a closed ledger never changes.</summary>
     public required bool IsClosed { get; init; }
 
-    /// <summary>Whether a recovery has started but not completed. It may still be running, or it may have failed.</summary>
+    /// <summary>
+    /// Whether a client has started to force the ledger closed (recovery), usually after its writer crashed, and has not finished. The
+    /// recovery may still be running, or may have failed.
+    /// </summary>
     public required bool IsInRecovery { get; init; }
 
     /// <summary>The id of the last entry, or <see cref="EntryId.None"/> if the ledger is empty or not closed.</summary>
@@ -32,7 +35,7 @@ public sealed record LedgerDescription
     /// <summary>The total size of the entries in bytes, or 0 if the ledger is not closed.</summary>
     public required long Length { get; init; }
 
-    /// <summary>The ledger's fragments, ordered by first entry. Each names the bookies that store a range of entries.</summary>
+    /// <summary>Which bookies (storage servers) hold each range of the ledger's entries, in entry order.</summary>
     public required IReadOnlyList<LedgerFragment> Fragments { get; init; }
 
     /// <summary>The application-defined metadata that the ledger was created with.</summary>

@@ -42,7 +42,7 @@ public enum BookKeeperError
     /// <summary>The request timed out. A write may still have taken effect.</summary>
     Timeout = -23,
 
-    /// <summary>ZooKeeper holds no metadata of that ledger: it never existed, or was deleted.</summary>
+    /// <summary>The ledger was not found in ZooKeeper: it never existed, or was deleted.</summary>
     NoSuchLedgerMetadata = -25,
 
     /// <summary>The writer can no longer append, because another client has started to recover the ledger.</summary>

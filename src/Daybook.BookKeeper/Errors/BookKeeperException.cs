@@ -18,7 +18,10 @@ public sealed class BookKeeperException : DaybookException
         : base(CodeOf(error), Sentence(error, WithCause(problem, inner), ledger, entry, bookie), inner) =>
         (Error, Ledger, Entry, Bookie, TlsProblem) = (error, ledger, entry, bookie, (inner as BookKeeperException)?.TlsProblem);
 
-    /// <summary>The BookKeeper error code. <see cref="DaybookException.Code"/> has the equivalent store-independent code.</summary>
+    /// <summary>
+    /// The BookKeeper-specific error code. For a general code that is the same for every storage provider, use
+    /// <see cref="DaybookException.Code"/>.
+    /// </summary>
     public BookKeeperError Error { get; }
 
     /// <summary>The id of the affected ledger, or null if there is none.</summary>

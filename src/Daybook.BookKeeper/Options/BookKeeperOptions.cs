@@ -73,9 +73,10 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// The scheduler that runs continuations and supplies random numbers for placement, creation tokens and retry jitter. Default: the
-    /// thread pool, or the book's scheduler.
+    /// Runs the client's background work and supplies its random numbers. Tests can replace it. Default: the thread pool, or the book's
+    /// scheduler.
     /// </summary>
+    /// <remarks>The random numbers are used for placement, creation tokens and retry jitter.</remarks>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <summary>The logger factory. Default: no logging, or the book's logger factory.</summary>

@@ -18,10 +18,13 @@ public interface IEnsemblePlacement
     BookieId? ChooseReplacement(PlacementRequest request, int position);
 }
 
-/// <summary>The quorum sizes and candidate bookies that are passed to an <see cref="IEnsemblePlacement"/>.</summary>
-/// <param name="Count">The number of bookies that the ledger is spread across (the ensemble size, E).</param>
-/// <param name="WriteQuorum">The number of bookies that each entry is written to (Qw).</param>
-/// <param name="AckQuorum">The number of bookies that must store an entry before it is acknowledged (Qa).</param>
+/// <summary>
+/// The input to an <see cref="IEnsemblePlacement"/> policy: how many bookies (storage servers) a ledger needs, and which ones are
+/// available.
+/// </summary>
+/// <param name="Count">The number of bookies (storage servers) that the ledger is spread across.</param>
+/// <param name="WriteQuorum">The number of bookies (storage servers) that each entry is written to.</param>
+/// <param name="AckQuorum">The number of bookies (storage servers) that must store an entry before the write succeeds.</param>
 /// <param name="Candidates">The writable bookies that have not failed recently, in ordinal order of their ids.</param>
 /// <param name="Ensemble">The bookies that currently store the ledger, in order, when one is being replaced. Otherwise empty.</param>
 public sealed record PlacementRequest(int Count, int WriteQuorum, int AckQuorum, IReadOnlyList<BookieId> Candidates,

@@ -1,6 +1,6 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>A bookie's registration in ZooKeeper.</summary>
+/// <summary>The address and status of a bookie (a BookKeeper storage server), as registered in ZooKeeper.</summary>
 /// <param name="Id">The bookie's id.</param>
 /// <param name="Host">The host that the bookie listens on.</param>
 /// <param name="Port">The port that the bookie listens on.</param>

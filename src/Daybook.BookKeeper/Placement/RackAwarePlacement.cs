@@ -34,10 +34,13 @@ public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsembl
     public bool Strict { get; init; }
 
     /// <summary>
-    /// Whether an entry is acknowledged only when bookies in <see cref="MinRacks"/> racks have it, in addition to the ack quorum. Appends
-    /// fail while too few racks are available. It implies <see cref="Strict"/>, and corresponds to the Java client's
-    /// <c>enforceMinNumFaultDomainsForWrite</c>. Default false: all acknowledged copies may be in one rack.
+    /// Whether an append succeeds only after its entry is stored in <see cref="MinRacks"/> different racks. If true, appends fail while too
+    /// few racks are available. Default false: all acknowledged copies may be in one rack.
     /// </summary>
+    /// <remarks>
+    /// The ack quorum must also be met. This setting implies <see cref="Strict"/>, and corresponds to the Java client's
+    /// <c>enforceMinNumFaultDomainsForWrite</c>.
+    /// </remarks>
     public bool AcksSpanRacks { get; init; }
 
     private bool IsEnforced => Strict || AcksSpanRacks;

@@ -1,6 +1,9 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>The result of <see cref="BookKeeperClient.RepairAsync"/>.</summary>
+/// <summary>
+/// The result of <see cref="BookKeeperClient.RepairAsync"/>: how many missing copies of ledger entries were restored, and what could not be
+/// repaired.
+/// </summary>
 /// <param name="Ledgers">The number of ledgers in which missing copies of entries were restored.</param>
 /// <param name="Entries">How many copies of entries were written.</param>
 /// <param name="LeftOpen">

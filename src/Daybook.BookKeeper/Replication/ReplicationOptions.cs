@@ -1,6 +1,9 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>How <see cref="BookKeeperClient.ReplicateAsync"/> and <see cref="BookKeeperClient.RepairAsync"/> treat open ledgers.</summary>
+/// <summary>
+/// Options for restoring lost copies of ledger entries with <see cref="BookKeeperClient.ReplicateAsync"/> or
+/// <see cref="BookKeeperClient.RepairAsync"/>.
+/// </summary>
 public sealed record ReplicationOptions
 {
     /// <summary>

@@ -1,7 +1,7 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>The result of re-replicating a lost bookie's entries.</summary>
-/// <param name="Lost">The lost bookie.</param>
+/// <summary>The result of copying the entries that a permanently lost bookie (storage server) held to other bookies.</summary>
+/// <param name="Lost">The id of the permanently lost bookie (storage server) whose entries were to be restored.</param>
 /// <param name="Ledgers">The number of ledgers that used the lost bookie.</param>
 /// <param name="Fragments">The number of ledger fragments (ranges of entries) in which the lost bookie was replaced.</param>
 /// <param name="Entries">The number of entries copied.</param>
@@ -24,7 +24,7 @@ public sealed record ReplicationReport(
     public bool IsComplete => LeftToWriters is { Count: 0 } && Failures is { Count: 0 };
 }
 
-/// <summary>A ledger or fragment that could not be re-replicated.</summary>
+/// <summary>A ledger, or a range of its entries, whose missing copies could not be restored.</summary>
 /// <param name="Ledger">The id of the ledger that could not be copied.</param>
 /// <param name="FirstEntry">The first entry of the range that could not be copied, or null if the whole ledger failed.</param>
 /// <param name="Error">The cause. It names the entry that could not be read, or the bookie that could not be written to.</param>

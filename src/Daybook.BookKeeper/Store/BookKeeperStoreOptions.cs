@@ -3,26 +3,27 @@ using Daybook.BookKeeper.Quorums;
 namespace Daybook.BookKeeper.Store;
 
 /// <summary>
-/// How a book keeps its ledgers on BookKeeper, given to
+/// Options for storing a book's events in Apache BookKeeper, such as the number of copies. Pass them to
 /// <see cref="BookKeeperBuilderExtensions.UseBookKeeper{TBuilder}(TBuilder, BookKeeperOptions, BookKeeperStoreOptions, string)"/>.
 /// </summary>
 public sealed record BookKeeperStoreOptions
 {
-    /// <summary>The ensemble size (E): the number of bookies that a ledger's entries are striped across. Default 3.</summary>
+    /// <summary>The number of bookies (storage servers) that a ledger's entries are spread across. Default 3.</summary>
     public int Ensemble { get; init; } = 3;
 
-    /// <summary>The write quorum (Qw): the number of bookies that each entry is written to. Default 3.</summary>
+    /// <summary>The number of bookies (storage servers) that each entry is written to. Default 3.</summary>
     public int WriteQuorum { get; init; } = 3;
 
     /// <summary>
-    /// The ack quorum (Qa): the number of bookies that must have an entry on disk before it is acknowledged. Default 2. Acknowledged
-    /// entries survive the loss of Qa - 1 bookies.
+    /// The number of bookies (storage servers) that must have an entry on disk before the write succeeds. Default 2, so a successful write
+    /// survives the loss of one bookie.
     /// </summary>
+    /// <remarks>Acknowledged entries survive the loss of <c>AckQuorum - 1</c> bookies.</remarks>
     public int AckQuorum { get; init; } = 2;
 
     /// <summary>
-    /// Whether a new ledger may use fewer bookies than <see cref="Ensemble"/>, down to <see cref="AckQuorum"/>, when too few are writable.
-    /// The ack quorum stays the same, but the ledger's writer tolerates fewer additional failures. Default true.
+    /// Whether a new ledger may use fewer bookies than <see cref="Ensemble"/> when too few are writable. Each write still needs
+    /// <see cref="AckQuorum"/> copies, so the writer tolerates fewer further bookie failures. Default true.
     /// </summary>
     public bool AllowSmallerEnsembles { get; init; } = true;
 

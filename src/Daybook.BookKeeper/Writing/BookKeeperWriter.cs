@@ -23,7 +23,7 @@ public sealed class BookKeeperWriter : ILedgerWriter
     /// <inheritdoc/>
     public EntryId LastAddConfirmed => _driver.LastAddConfirmed;
 
-    /// <summary>The total size in bytes of the entries up to <see cref="LastAddConfirmed"/>.</summary>
+    /// <summary>The total size, in bytes, of the entries that have been appended and acknowledged so far.</summary>
     public long Length => _driver.Length;
 
     /// <summary>Appends an entry. Entries get consecutive ids from 0 in call order, and are acknowledged in that order.</summary>

@@ -1,20 +1,19 @@
 namespace Daybook.BookKeeper;
 
 /// <summary>
-/// Options for <see cref="BookKeeperClient.CreateAsync"/>. With the defaults, a ledger survives the loss of one of its three bookies.
+/// Options for creating a ledger (an append-only log). With the defaults, it is stored on three bookies (storage servers) and survives the
+/// loss of one.
 /// </summary>
 public sealed record CreateLedgerOptions
 {
-    /// <summary>The ensemble size (E): the number of bookies that the entries are striped across. Default 3.</summary>
+    /// <summary>The number of bookies (storage servers) that the entries are spread across. Default 3.</summary>
     public int Ensemble { get; init; } = 3;
 
-    /// <summary>
-    /// The write quorum (Qw): the number of bookies that each entry is written to, at most <see cref="Ensemble"/>. Default 3.
-    /// </summary>
+    /// <summary>The number of bookies (storage servers) that each entry is written to, at most <see cref="Ensemble"/>. Default 3.</summary>
     public int WriteQuorum { get; init; } = 3;
 
     /// <summary>
-    /// The ack quorum (Qa): the number of bookies that must store an entry before it is acknowledged, at most <see cref="WriteQuorum"/>.
+    /// The number of bookies (storage servers) that must store an entry before the write succeeds, at most <see cref="WriteQuorum"/>.
     /// Default 2.
     /// </summary>
     public int AckQuorum { get; init; } = 2;

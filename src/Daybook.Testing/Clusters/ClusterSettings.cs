@@ -10,28 +10,35 @@ public sealed record ClusterSettings
     public int Nodes { get; init; } = 3;
 
     /// <summary>
-    /// Whether the partitions are spread over the processes, as on a cluster of silos, so that transactions cross the network. False, the
-    /// default: one process owns the whole book and the others stand by.
+    /// Whether the book's partitions are spread over all simulated processes, so that transactions cross the network. Default false: one
+    /// process owns every partition and the others stand by.
     /// </summary>
     public bool IsSpread { get; init; }
 
     /// <summary>
-    /// Whether the simulated store makes appends durable in call order across all ledgers, as a single-machine store does. Default null:
-    /// the seed decides.
+    /// Whether the simulated storage persists all writes in call order, even writes to different ledgers (logs), as a single-machine store
+    /// does. Default null: chosen at random from the test's seed.
     /// </summary>
     public bool? IsOrdered { get; init; }
 
     /// <summary>
-    /// The mean time between two faults: crashes, pauses and restarts of processes, lost leases, failed and slow appends. Default 3 s;
-    /// <see cref="Timeout.InfiniteTimeSpan"/> for none.
+    /// The average simulated time between injected faults, such as process crashes. Default 3 s; <see cref="Timeout.InfiniteTimeSpan"/>
+    /// disables them.
     /// </summary>
+    /// <remarks>The faults are crashes, pauses and restarts of processes, lost leases, and failed or slow appends.</remarks>
     public TimeSpan FaultEvery { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Selects which of the run's random faults are injected, by sequence number from 1. Default null: all.</summary>
+    /// <summary>
+    /// Limits a run to some of its random faults, to reproduce a failure. Faults are numbered in order from 1. Default null: all are
+    /// injected.
+    /// </summary>
     /// <remarks>After a failure is minimized, its report lists the faults that reproduce it.</remarks>
     public IReadOnlyCollection<int>? Faults { get; init; }
 
-    /// <summary>Selects which clients <see cref="SimulatedCluster.RunClientsAsync"/> runs, by number from 1. Default null: all.</summary>
+    /// <summary>
+    /// Limits <see cref="SimulatedCluster.RunClientsAsync"/> to some of its clients, to reproduce a failure. Clients are numbered from 1.
+    /// Default null: all run.
+    /// </summary>
     public IReadOnlyCollection<int>? Clients { get; init; }
 
     /// <summary>Whether messages between partitions and processes are lost, duplicated and reordered. Default true.</summary>

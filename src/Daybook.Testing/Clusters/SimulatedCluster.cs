@@ -106,7 +106,7 @@ public sealed class SimulatedCluster
         return SettleAsync(book => book.SendAsync(command, IdOf(known)));
     }
 
-    /// <summary>Sends a command once, to some process.</summary>
+    /// <summary>Sends a command to one of the simulated processes, without retrying.</summary>
     /// <returns>The outcome, which may be in doubt; null when this attempt wrote nothing and never will.</returns>
     /// <exception cref="DaybookException">The command or its handler caused a permanent error.</exception>
     public async ValueTask<Outcome?> TrySendAsync<TCommand>(TCommand command, CommandId id)
@@ -153,7 +153,10 @@ public sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Ends the faults, heals the cluster and waits until every partition has an owner.</summary>
+    /// <summary>
+    /// Stops injecting faults and waits for the cluster to recover, until every partition is served by a process. Call it before the test's
+    /// final assertions.
+    /// </summary>
     /// <returns>The book as opened by one of its owners, for inspecting projections and streams.</returns>
     public async ValueTask<Book> RestAsync()
     {

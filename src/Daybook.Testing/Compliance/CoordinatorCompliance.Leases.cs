@@ -4,7 +4,7 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class CoordinatorCompliance
 {
-    /// <summary>Checks that a lease has one holder at a time, and the next caller waits for it.</summary>
+    /// <summary>Checks that a lease (an exclusive lock) has one holder at a time, and that the next caller waits for it.</summary>
     public async Task Lease_has_one_holder_and_the_next_waits_for_it()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -21,7 +21,8 @@ public abstract partial class CoordinatorCompliance
         Expect.True(second.Epoch > first.Epoch);
     }
 
-    /// <summary>Checks that disposing a lease a second time does not take it from its next holder (invariant F6).</summary>
+    /// <summary>Checks that disposing a lease a second time does not take it from its next holder.</summary>
+    /// <remarks>Covers invariant F6.</remarks>
     public async Task F6_second_disposal_does_not_take_the_lease_from_the_next_holder()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -35,7 +36,9 @@ public abstract partial class CoordinatorCompliance
         await (await Expect.SoonAsync(third)).DisposeAsync();
     }
 
-    /// <summary>Checks that a wait in the queue can be cancelled and does not block those behind it.</summary>
+    /// <summary>
+    /// Checks that a caller can cancel its wait for a lease (an exclusive lock), and that the next waiting caller still gets the lease.
+    /// </summary>
     public async Task Waiting_for_a_lease_can_be_cancelled()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -52,7 +55,10 @@ public abstract partial class CoordinatorCompliance
         Expect.True(second.Epoch > first.Epoch);
     }
 
-    /// <summary>Checks that a lease's epoch increases with every holder, even across restarts (invariant F3).</summary>
+    /// <summary>
+    /// Checks that each new holder of a lease (an exclusive lock) gets a higher ownership number (epoch), even after a restart.
+    /// </summary>
+    /// <remarks>Covers invariant F3.</remarks>
     public async Task F3_epochs_strictly_increase_over_holders_and_restarts()
     {
         var coordinator = await OpenCoordinatorAsync();

@@ -5,10 +5,16 @@ namespace Daybook.Testing.Compliance;
 /// <summary>The compliance suite for implementations of <see cref="ICoordinator"/>.</summary>
 public abstract partial class CoordinatorCompliance : ComplianceSuite
 {
-    /// <summary>Opens a coordinator; the first call in a test gives an empty one. The suite does not dispose of it.</summary>
+    /// <summary>
+    /// Opens the coordinator (metadata and lock store) under test. The first call in each test must return an empty one. The suite does not
+    /// dispose of it.
+    /// </summary>
     protected abstract ValueTask<ICoordinator> OpenCoordinatorAsync();
 
-    /// <summary>Simulates a process crash and reopens the coordinator. Returns null, the default, if its data is not persistent.</summary>
+    /// <summary>
+    /// Override this to simulate a process crash and return the reopened coordinator. By default it returns null, which skips the checks
+    /// that data survives a restart.
+    /// </summary>
     /// <param name="coordinator">The coordinator as it was opened.</param>
     protected virtual ValueTask<ICoordinator?> RestartAsync(ICoordinator coordinator) => ValueTask.FromResult<ICoordinator?>(null);
 
@@ -26,7 +32,8 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, emptied, []);
     }
 
-    /// <summary>Checks that creating a record that already exists fails and leaves it unchanged (invariant C2).</summary>
+    /// <summary>Checks that creating a record that already exists fails and leaves it unchanged.</summary>
+    /// <remarks>Covers invariant C2.</remarks>
     public async Task Create_of_a_record_that_exists_loses()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -87,7 +94,8 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         Expect.Equal(0, (await coordinator.ListAsync("journal")).Count);
     }
 
-    /// <summary>Checks that invalid keys and oversized values are rejected (invariant J10).</summary>
+    /// <summary>Checks that invalid keys and oversized values are rejected.</summary>
+    /// <remarks>Covers invariant J10.</remarks>
     public async Task J10_bad_keys_and_values_are_refused()
     {
         var coordinator = await OpenCoordinatorAsync();

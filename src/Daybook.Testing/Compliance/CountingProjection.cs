@@ -7,18 +7,25 @@ namespace Daybook.Testing.Compliance;
 /// <param name="Amount">The amount to add. A document whose sum reaches zero is deleted.</param>
 public sealed record Added(decimal Amount, params string[] Keys);
 
-/// <summary>An event that the projection fails on.</summary>
+/// <summary>
+/// A test event that makes the sample <see cref="CountingProjection"/> throw, to check how a read model store handles errors.
+/// </summary>
 /// <param name="Inside">The document key for which the projection's <c>Apply</c> throws. If null, <c>KeysOf</c> throws instead.</param>
 public sealed record Broken(string? Inside = null);
 
-/// <summary>A test event whose keys the projection returns unchanged, even if they are invalid.</summary>
-/// <param name="Keys">The keys to return, which may be null.</param>
+/// <summary>
+/// A test event that makes the sample <see cref="CountingProjection"/> use the given document keys, to check that invalid keys are
+/// rejected.
+/// </summary>
+/// <param name="Keys">The document keys that the sample projection uses for this event. They may be null or invalid.</param>
 public sealed record Keyed(IEnumerable<string>? Keys);
 
-/// <summary>The document type of the compliance suite's projection.</summary>
-/// <param name="Sum">The sum, exact.</param>
-/// <param name="Count">The number of events applied, which reveals duplicates.</param>
-/// <param name="Note">Any text.</param>
+/// <summary>A sample document with a running total and an event count, used to test read model stores.</summary>
+/// <param name="Sum">The total of the amounts that events have added to this test document.</param>
+/// <param name="Count">The number of events applied to this test document. It shows whether an event was applied twice.</param>
+/// <param name="Note">
+/// Optional text that a test can store in this sample document. Default null; the sample projections never set it.
+/// </param>
 public sealed record Tally(decimal Sum, long Count, string? Note = null);
 
 /// <summary>The sample projection that the compliance suite uses to test read model stores.</summary>

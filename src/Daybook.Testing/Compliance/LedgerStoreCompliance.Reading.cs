@@ -62,7 +62,8 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await store.OpenAsync(writer.Id), 10);
     }
 
-    /// <summary>Checks that a waiting reader wakes up when an entry is appended or the ledger is closed (invariant L19).</summary>
+    /// <summary>Checks that a waiting reader wakes up when an entry is appended or the ledger is closed.</summary>
+    /// <remarks>Covers invariant L19.</remarks>
     public async Task L19_waiting_ends_with_the_entry_or_with_the_close()
     {
         var store = await OpenStoreAsync();

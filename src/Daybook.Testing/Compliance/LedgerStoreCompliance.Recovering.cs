@@ -4,7 +4,10 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class LedgerStoreCompliance
 {
-    /// <summary>Checks that after a ledger is recovered, every append by its old writer fails as fenced (invariants F1, L14).</summary>
+    /// <summary>
+    /// Checks that once another client has taken over (recovered) a ledger, every append by the old writer fails with <c>LedgerFenced</c>.
+    /// </summary>
+    /// <remarks>Covers invariants F1, L14.</remarks>
     public async Task F1_writer_of_a_recovered_ledger_is_fenced_for_good()
     {
         var store = await OpenStoreAsync();
@@ -18,8 +21,10 @@ public abstract partial class LedgerStoreCompliance
     }
 
     /// <summary>
-    /// Checks that a recovery during appends keeps every acknowledged entry, and no later entry is acknowledged (invariants L1, L4).
+    /// Checks that taking over (recovering) a ledger while it is being written keeps every successful append, and that no append past the
+    /// recovered end succeeds.
     /// </summary>
+    /// <remarks>Covers invariants L1, L4.</remarks>
     public async Task L1_recovery_amid_appends_keeps_every_acknowledged_entry_and_acknowledges_none_after()
     {
         var store = await OpenStoreAsync();
@@ -38,7 +43,8 @@ public abstract partial class LedgerStoreCompliance
     }
 
     /// <summary>
-    /// Checks that an append to a fenced or deleted ledger fails synchronously, if the store orders appends across ledgers.
+    /// Checks that appending to a deleted or recovered (forcibly closed) ledger returns an already failed task. It applies only to stores
+    /// whose <c>OrdersAcrossLedgers</c> is true.
     /// </summary>
     /// <remarks>Transaction votes rely on an accepted append never being rejected later.</remarks>
     public async Task T3_ordered_store_refuses_an_append_to_an_ended_ledger_in_the_call()
@@ -66,7 +72,8 @@ public abstract partial class LedgerStoreCompliance
         await Expect.FailsAsync(ErrorCode.LedgerClosed, () => writer.AppendAsync(Bytes(4)));
     }
 
-    /// <summary>Checks that concurrent recoveries agree on the ledger's last entry (invariant L10).</summary>
+    /// <summary>Checks that concurrent recoveries agree on the ledger's last entry.</summary>
+    /// <remarks>Covers invariant L10.</remarks>
     public async Task L10_recoveries_at_once_agree_on_the_last_entry()
     {
         var store = await OpenStoreAsync();
@@ -80,7 +87,8 @@ public abstract partial class LedgerStoreCompliance
             TaskScheduler.Default);
     }
 
-    /// <summary>Checks that a writer can close a ledger that a recovery has already closed at the same entry (invariant L11).</summary>
+    /// <summary>Checks that a writer can close a ledger that a recovery has already closed at the same entry.</summary>
+    /// <remarks>Covers invariant L11.</remarks>
     public async Task L11_closing_after_a_recovery_at_the_same_entry_succeeds()
     {
         var store = await OpenStoreAsync();
@@ -113,7 +121,8 @@ public abstract partial class LedgerStoreCompliance
         await store.DeleteAsync(unknown);
     }
 
-    /// <summary>Checks that a deleted ledger cannot be read or written (invariant L22).</summary>
+    /// <summary>Checks that a deleted ledger cannot be read or written.</summary>
+    /// <remarks>Covers invariant L22.</remarks>
     public async Task L22_deleted_ledger_is_gone_for_readers_and_its_zombie_writer()
     {
         var store = await OpenStoreAsync();

@@ -12,7 +12,8 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await store.OpenAsync(writer.Id), 20);
     }
 
-    /// <summary>Checks that pipelined appends are acknowledged in order (invariant L2).</summary>
+    /// <summary>Checks that pipelined appends are acknowledged in order.</summary>
+    /// <remarks>Covers invariant L2.</remarks>
     public async Task L2_entries_in_flight_are_acknowledged_in_order()
     {
         var store = await OpenStoreAsync();

@@ -5,10 +5,15 @@ namespace Daybook.Testing.Compliance;
 /// <summary>The compliance suite for implementations of <see cref="ILedgerStore"/>.</summary>
 public abstract partial class LedgerStoreCompliance : ComplianceSuite
 {
-    /// <summary>Opens a store; the first call in a test gives an empty one. The suite does not dispose of it.</summary>
+    /// <summary>
+    /// Opens the ledger store under test. The first call in each test must return an empty store. The suite does not dispose of it.
+    /// </summary>
     protected abstract ValueTask<ILedgerStore> OpenStoreAsync();
 
-    /// <summary>Simulates a process crash and reopens the store. Returns null, the default, if its data is not persistent.</summary>
+    /// <summary>
+    /// Override this to simulate a process crash and return the reopened store. By default it returns null, which means that the store's
+    /// data does not survive a restart.
+    /// </summary>
     /// <param name="store">The store as it was opened.</param>
     protected virtual ValueTask<ILedgerStore?> RestartAsync(ILedgerStore store) => ValueTask.FromResult<ILedgerStore?>(null);
 

@@ -4,7 +4,10 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
-    /// <summary>Checks that a batch with a stale epoch is rejected and has no effect (invariant F2).</summary>
+    /// <summary>
+    /// Checks that after a new process takes over a partition, a batch of events from the previous owner is rejected and changes nothing.
+    /// </summary>
+    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_a_batch_of_an_overtaken_epoch_is_refused_and_has_no_effect()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -19,7 +22,11 @@ public abstract partial class ProjectionCompliance
         Expect.Equal(new JournalOffset(1), await writer.StartAsync(default, new Epoch(3)));
     }
 
-    /// <summary>Checks that a writer cannot claim a partition with a stale epoch (invariant F2).</summary>
+    /// <summary>
+    /// Checks that after a new process takes over a partition, the previous owner cannot start writing to it again with its old ownership
+    /// number (epoch).
+    /// </summary>
+    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_a_start_with_an_overtaken_epoch_is_refused()
     {
         var (_, writer, _) = await OpenAsync(0);
@@ -29,8 +36,10 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// Checks that a batch is rejected if its writer has not claimed the partition first, however high its epoch is (invariant F2).
+    /// Checks that a batch of events is rejected unless its writer has first registered as the partition's owner by calling
+    /// <c>StartAsync</c>.
     /// </summary>
+    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_a_batch_without_a_claim_is_refused()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -41,7 +50,8 @@ public abstract partial class ProjectionCompliance
         await ExpectNoneAsync(model);
     }
 
-    /// <summary>Checks that claiming one partition does not affect the others (invariant F2).</summary>
+    /// <summary>Checks that when a new process takes over one partition, the owners of other partitions can still write.</summary>
+    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_a_claim_of_one_partition_leaves_the_others_alone()
     {
         var (_, writer, model) = await OpenAsync(0, 1);
@@ -50,7 +60,11 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 1, 1);
     }
 
-    /// <summary>Checks that rows, checkpoint and epoch are committed together, and agree after a restart (invariant F8).</summary>
+    /// <summary>
+    /// Checks that a projection's documents, its saved position (checkpoint) and the partition's ownership number (epoch) all survive a
+    /// restart and match each other.
+    /// </summary>
+    /// <remarks>Covers invariant F8.</remarks>
     public async Task F8_rows_checkpoint_and_epoch_are_found_together_after_a_restart()
     {
         var (sink, writer, _) = await OpenAsync(0);
@@ -67,7 +81,8 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(restarted.ReadModel(Code), "b", 2, 1);
     }
 
-    /// <summary>Checks that a redelivered batch has no second effect (invariant F8).</summary>
+    /// <summary>Checks that a batch of events that is delivered twice is applied only once.</summary>
+    /// <remarks>Covers invariant F8.</remarks>
     public async Task F8_a_batch_delivered_again_has_no_second_effect()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -80,7 +95,7 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 7, 3);
     }
 
-    /// <summary>Checks that a batch that starts after the checkpoint is rejected, so that no event is skipped.</summary>
+    /// <summary>Checks that a batch of events is rejected if earlier events have not been applied yet, so that none is skipped.</summary>
     public async Task F8_a_batch_behind_the_checkpoint_is_refused_so_that_nothing_is_skipped()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -92,9 +107,10 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// Checks that with any batch boundaries, redeliveries and takeovers, the documents reflect exactly the events up to the checkpoint
-    /// (invariant F8).
+    /// Checks that each event is applied exactly once, even with random batch sizes, repeated deliveries and changes of the partition's
+    /// owner.
     /// </summary>
+    /// <remarks>Covers invariant F8.</remarks>
     public async Task F8_random_pieces_redelivery_and_takeovers_give_the_fold_of_a_prefix()
     {
         var (_, writer, model) = await OpenAsync(0);

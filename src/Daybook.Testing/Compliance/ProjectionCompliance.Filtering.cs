@@ -76,7 +76,7 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// Checks that unsupported queries are rejected by every sink, even before the projection starts. Valid ones return nothing then.
+    /// Checks that an unsupported query throws even if the read model is still empty, while a supported query returns no results.
     /// </summary>
     public async Task Query_that_is_not_supported_is_rejected_even_without_documents()
     {

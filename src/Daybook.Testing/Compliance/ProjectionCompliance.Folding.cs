@@ -5,9 +5,8 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
-    /// <summary>
-    /// Checks that a batch with an event that cannot be applied has no effect, and the error names the event (invariant J8).
-    /// </summary>
+    /// <summary>Checks that a batch with an event that cannot be applied has no effect, and the error names the event.</summary>
+    /// <remarks>Covers invariant J8.</remarks>
     public async Task J8_poison_leaves_nothing_behind_and_is_named()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -24,9 +23,8 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 1, 1);
     }
 
-    /// <summary>
-    /// Checks that a failing event in one partition does not affect concurrent batches from other partitions (invariant J8).
-    /// </summary>
+    /// <summary>Checks that a failing event in one partition does not affect concurrent batches from other partitions.</summary>
+    /// <remarks>Covers invariant J8.</remarks>
     public async Task J8_poison_of_one_partition_does_not_touch_the_others()
     {
         var (_, writer, model) = await OpenAsync(0, 1, 2, 3);
@@ -44,9 +42,10 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// Checks that an event fails if one of its keys cannot be stored, or would be sorted or stored differently by different sinks
-    /// (invariant J8).
+    /// Checks that applying an event fails if the projection returns an invalid document key: one that is null, empty or too long, or
+    /// contains U+0000 or an unpaired surrogate.
     /// </summary>
+    /// <remarks>Covers invariant J8.</remarks>
     public async Task J8_bad_keys_are_poison()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -80,7 +79,9 @@ public abstract partial class ProjectionCompliance
         await ExpectAsync(model, "a", 2, 2);
     }
 
-    /// <summary>Checks that returning null deletes a document, whether it was stored earlier or created in the same batch.</summary>
+    /// <summary>
+    /// Checks that a document is deleted when the projection's <c>Apply</c> returns null, and that a later event can create it again.
+    /// </summary>
     public async Task A_document_folded_to_null_is_gone_and_may_come_again()
     {
         var (_, writer, model) = await OpenAsync(0);

@@ -9,7 +9,10 @@ public abstract partial class ProjectionCompliance
 {
     private static readonly DateTimeOffset Noon = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Checks that texts sort by code point, numbers exactly, times by their value, and enums as they are stored.</summary>
+    /// <summary>
+    /// Checks ascending and descending sorting for each property type: strings by Unicode code point, numbers and times by value, and enums
+    /// by their stored form.
+    /// </summary>
     public async Task Query_sorts_each_kind_of_value_in_both_directions()
     {
         string?[] titles = ["", "B", "a", "a ", "ab", "é", "\uFFFD", "😀", null];

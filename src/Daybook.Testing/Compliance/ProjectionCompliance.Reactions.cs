@@ -7,8 +7,10 @@ public abstract partial class ProjectionCompliance
     private const string Reaction = "reaction:mail";
 
     /// <summary>
-    /// Checks that an owner with a stale epoch can neither record a reaction's progress nor reclaim the partition (invariant F2).
+    /// Checks that after a new process takes over a partition, the previous owner can neither save a reaction's progress nor take the
+    /// partition back.
     /// </summary>
+    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_an_overtaken_owner_records_no_progress_of_a_reaction()
     {
         if (await OpenSinkAsync() is not ICheckpointSink sink)
@@ -28,7 +30,8 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// Checks that a reaction's start offset applies only to a partition without recorded progress, even after a restart.
+    /// Checks that a reaction uses its given start position only the first time, and afterwards resumes from its saved position, even after
+    /// a restart.
     /// </summary>
     public async Task A_reaction_starts_where_it_is_told_once_and_then_where_it_stood_over_a_restart_too()
     {
@@ -49,7 +52,7 @@ public abstract partial class ProjectionCompliance
             async () => await progress.AdvanceAsync(default, new Epoch(1), new JournalOffset(8), new JournalOffset(9)));
     }
 
-    /// <summary>Checks that reactions and projections in the same sink have independent progress.</summary>
+    /// <summary>Checks that reactions and projections that share a store each keep their own position in the event log.</summary>
     public async Task A_reaction_beside_a_projection_has_progress_of_its_own()
     {
         var (opened, writer, model) = await OpenAsync(0);

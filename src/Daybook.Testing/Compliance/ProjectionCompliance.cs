@@ -3,15 +3,20 @@ using Daybook.Projections;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>The compliance suite for implementations of <see cref="IProjectionSink"/>.</summary>
+/// <summary>The contract tests that every read model store (<see cref="IProjectionSink"/>) must pass.</summary>
 public abstract partial class ProjectionCompliance : ComplianceSuite
 {
     private static readonly CountingProjection Code = new();
 
-    /// <summary>Opens a sink; the first call in a test gives an empty one. The suite does not dispose of it.</summary>
+    /// <summary>
+    /// Opens the read model store under test. The first call in each test must return an empty store. The suite does not dispose of it.
+    /// </summary>
     protected abstract ValueTask<IProjectionSink> OpenSinkAsync();
 
-    /// <summary>Simulates a process crash and reopens the sink. Returns null, the default, if its data is not persistent.</summary>
+    /// <summary>
+    /// Override this to simulate a process crash and return the reopened read model store. By default it returns null, which skips the
+    /// checks that data survives a restart.
+    /// </summary>
     /// <param name="sink">The sink as it was opened.</param>
     protected virtual ValueTask<IProjectionSink?> RestartAsync(IProjectionSink sink) => ValueTask.FromResult<IProjectionSink?>(null);
 

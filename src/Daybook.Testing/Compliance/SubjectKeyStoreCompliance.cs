@@ -16,7 +16,9 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
     /// </summary>
     protected abstract ValueTask<ISubjectKeyStore> OpenStoreAsync();
 
-    /// <summary>Checks that adding a second key for a subject keeps the first key.</summary>
+    /// <summary>
+    /// Checks that if a second encryption key is added for the same person (data subject), the store keeps the first key.
+    /// </summary>
     public async Task First_key_of_a_subject_stays()
     {
         var store = await OpenStoreAsync();
@@ -29,7 +31,7 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         ExpectKey(first, (await store.FindAsync([first.Subject, "carl"])).Single());
     }
 
-    /// <summary>Checks that subject names are compared exactly, and may contain any character.</summary>
+    /// <summary>Checks that the names that identify people (data subjects) are compared exactly, and may contain any character.</summary>
     public async Task Subjects_differ_by_every_character()
     {
         var store = await OpenStoreAsync();
@@ -39,7 +41,9 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
             ExpectKey(key, (await store.FindAsync([key.Subject])).Single());
     }
 
-    /// <summary>Checks that an erased key is gone for every process, and no other takes its place.</summary>
+    /// <summary>
+    /// Checks that a person's erased encryption key is gone for every process, and that no new key can be added for that person.
+    /// </summary>
     public async Task Erased_key_never_comes_back()
     {
         var store = await OpenStoreAsync();
@@ -51,7 +55,9 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         Expect.True((await store.FindAsync(["bob"])).Single().ForgottenAt is null);
     }
 
-    /// <summary>Checks that a subject that has no key can be forgotten.</summary>
+    /// <summary>
+    /// Checks that a person (data subject) who has no encryption key yet can be marked as erased, and cannot get a key afterwards.
+    /// </summary>
     public async Task Subject_without_a_key_can_be_forgotten()
     {
         var store = await OpenStoreAsync();
@@ -59,7 +65,10 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
         ExpectForgotten((await store.AddAsync([NewKey("ann")])).Single());
     }
 
-    /// <summary>Checks that paging through forgotten subjects misses none, even if many are forgotten concurrently.</summary>
+    /// <summary>
+    /// Checks that paging through the people whose encryption keys were erased returns each one once, even while more keys are being
+    /// erased.
+    /// </summary>
     public async Task Forgotten_are_listed_in_order()
     {
         var (store, seen) = (await OpenStoreAsync(), new List<string>());

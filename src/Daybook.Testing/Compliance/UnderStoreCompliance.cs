@@ -2,13 +2,18 @@ using Daybook.Tiering;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>The compliance suite for implementations of <see cref="IUnderStore"/>.</summary>
+/// <summary>The contract tests that every object store (<see cref="IUnderStore"/>) must pass.</summary>
 public abstract class UnderStoreCompliance : ComplianceSuite
 {
-    /// <summary>Opens an under-store; the first call in a test gives an empty one. The suite does not dispose of it.</summary>
+    /// <summary>
+    /// Opens the object store under test. The first call in each test must return an empty store. The suite does not dispose of it.
+    /// </summary>
     protected abstract ValueTask<IUnderStore> OpenStoreAsync();
 
-    /// <summary>Simulates a process crash and reopens the under-store. Returns null, the default, if its data is not persistent.</summary>
+    /// <summary>
+    /// Override this to simulate a process crash and return the reopened object store. By default it returns null, which means that the
+    /// store's data does not survive a restart.
+    /// </summary>
     /// <param name="store">The under-store as it was opened.</param>
     protected virtual ValueTask<IUnderStore?> RestartAsync(IUnderStore store) => ValueTask.FromResult<IUnderStore?>(null);
 
@@ -126,7 +131,10 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         Expect.Equal(10, await store.ListAsync("o").CountAsync());
     }
 
-    /// <summary>Checks that object names must be valid coordination keys, so that every provider accepts the same names.</summary>
+    /// <summary>
+    /// Checks that the store rejects invalid object names, such as those with spaces, empty path segments or more than 200 characters.
+    /// </summary>
+    /// <remarks>Names follow the rules of <c>CoordinationKey</c>, so that every provider accepts the same names.</remarks>
     public async Task Names_have_the_form_of_coordination_keys()
     {
         var store = await OpenStoreAsync();

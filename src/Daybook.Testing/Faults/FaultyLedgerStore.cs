@@ -4,7 +4,7 @@ using Daybook.Scheduling;
 
 namespace Daybook.Testing.Faults;
 
-/// <summary>Wraps a ledger store to inject faults.</summary>
+/// <summary>Wraps a ledger store (the storage for append-only logs), so that a test can delay, fail or lose its writes.</summary>
 /// <remarks>
 /// It can hold back, fail or lose appends, hold back acknowledgements, or violate the contract to test a checker. Held appends of all
 /// ledgers form one queue. If the store orders across ledgers, no append overtakes a held one.
@@ -32,33 +32,46 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
         (inner as IPurgingStore)?.PurgeAsync(cancellationToken) ?? default;
 
     /// <summary>
-    /// Injects a bug: recovering a ledger reports its last entry, but neither closes the ledger nor blocks (fences) its old writer.
+    /// Whether to simulate a buggy store in which a ledger's old writer can still append after another client has taken over (recovered)
+    /// the ledger. Default false.
     /// </summary>
+    /// <remarks>Recovery reports the ledger's last entry, but does not close the ledger.</remarks>
     public bool DropFence { get; set; }
 
-    /// <summary>Injects a bug: held appends are acknowledged immediately, so <see cref="LoseHeld"/> loses acknowledged entries.</summary>
+    /// <summary>
+    /// Whether to simulate a buggy store that reports success before data is written. Appends paused by <see cref="Hold"/> then succeed
+    /// immediately, although <see cref="LoseHeld"/> can still discard them. Default false.
+    /// </summary>
     public bool AcknowledgeEarly { get; set; }
 
     /// <summary>
-    /// Creates an exception that appends throw synchronously, violating the contract, instead of returning a failed task. Null disables
-    /// this.
+    /// Makes appends throw the exception that this function creates. They throw synchronously, whereas a correct store returns a failed
+    /// task. Default null: disabled.
     /// </summary>
     public Func<Exception>? ThrowFromAppends { get; set; }
 
-    /// <summary>A task that blocks all entry reads until it completes, even if they are cancelled. Null disables this.</summary>
+    /// <summary>
+    /// Simulates hanging reads: every read of an entry waits for this task, even if the read is cancelled. Default null: disabled.
+    /// </summary>
     public Task? StuckReads { get; set; }
 
-    /// <summary>Returns the exception that reads of a ledger throw. If it is null or returns null, reads proceed.</summary>
+    /// <summary>
+    /// Makes reads fail. The function receives a ledger's id and returns the exception to throw, or null to allow the read. Default null:
+    /// disabled.
+    /// </summary>
     public Func<LedgerId, Exception?>? ThrowFromReads { get; set; }
 
     /// <summary>The number of appends that the store is currently holding back.</summary>
     public int HeldCount => _held.Count;
 
-    /// <summary>Holds appends back from now on: accepted, but neither written nor acknowledged before <see cref="Release"/>.</summary>
+    /// <summary>Pauses new appends: they write nothing and do not complete until you call <see cref="Release"/>.</summary>
     /// <param name="ledger">Null for every ledger.</param>
     public void Hold(LedgerId? ledger = null) => For(ledger).Holds = HoldMode.Writes;
 
-    /// <summary>Holds acknowledgements back from now on: entries are written, but not acknowledged before <see cref="Release"/>.</summary>
+    /// <summary>
+    /// Delays the responses to new appends: their entries are written, but their tasks do not complete until you call
+    /// <see cref="Release"/>.
+    /// </summary>
     /// <param name="ledger">Null for every ledger.</param>
     public void HoldAcknowledgements(LedgerId? ledger = null) => For(ledger).Holds = HoldMode.Acknowledgements;
 
@@ -77,7 +90,9 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
         _held.Release(ledger: null, count);
     }
 
-    /// <summary>Waits until the given number of appends is held.</summary>
+    /// <summary>
+    /// Waits until the given number of appends have been paused by <see cref="Hold"/> or <see cref="HoldAcknowledgements"/>.
+    /// </summary>
     public Task WhenHeldAsync(int count, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
@@ -101,7 +116,9 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
         }
     }
 
-    /// <summary>Fails the next append with an unknown outcome, and all later appends to its ledger, as the contract allows.</summary>
+    /// <summary>
+    /// Makes appends fail from now on with <c>InDoubtException</c>, so the caller cannot tell whether the entry was written.
+    /// </summary>
     /// <param name="ledger">Null for every ledger.</param>
     /// <param name="written">Whether the first failed append is still written.</param>
     public void FailAppends(LedgerId? ledger = null, bool written = false) =>

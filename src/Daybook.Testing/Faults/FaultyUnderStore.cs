@@ -12,23 +12,31 @@ public sealed class FaultyUnderStore(IUnderStore inner) : IUnderStore
     private int _reads;
 
     /// <summary>
-    /// Returns the exception that a call throws, given its object name or prefix. If it is null or returns null, the call proceeds.
+    /// Makes calls to the store fail. The function receives the object's name (or a listing's prefix) and returns the exception to throw,
+    /// or null to allow the call. Default null: disabled.
     /// </summary>
     public Func<string, Exception?>? Throw { get; set; }
 
     /// <summary>A task that blocks new writes and reads until it completes. Null disables this.</summary>
     public Task? Stuck { get; set; }
 
-    /// <summary>Injects a bug: selects objects whose uploads report success but store nothing. Null for none.</summary>
+    /// <summary>
+    /// Simulates lost uploads. If this function returns true for an object's name, the upload reports success but stores nothing. Default
+    /// null: disabled.
+    /// </summary>
     public Func<string, bool>? Loses { get; set; }
 
     /// <summary>
-    /// Injects a bug: selects, by name, objects that the store loses right after their upload is verified. Null for none.
+    /// Simulates data loss after a successful upload. If this function returns true for an object's name, the object is deleted after it
+    /// has been read twice. Default null: disabled.
     /// </summary>
-    /// <remarks>The effect is as if their ledgers had been offloaded without verification.</remarks>
+    /// <remarks>Verifying an upload uses those two reads, so the effect is as if the ledger had been offloaded unverified.</remarks>
     public Func<string, bool>? Forgets { get; set; }
 
-    /// <summary>Injects a bug: selects, by name, the objects whose reads return a flipped bit. Null for none.</summary>
+    /// <summary>
+    /// Simulates data corruption. If this function returns true for an object's name, reads of that object return data with one bit
+    /// flipped. Default null: disabled.
+    /// </summary>
     public Func<string, bool>? Changes { get; set; }
 
     /// <summary>The number of reads so far.</summary>

@@ -6,7 +6,10 @@ public sealed class FileFaults
     private readonly Dictionary<FileOperation, (int Skip, Exception With)> _failures = [];
     private int? _mutationsLeft;
 
-    /// <summary>Injects a bug: a sync reports success, but makes nothing durable.</summary>
+    /// <summary>
+    /// Whether to simulate a faulty disk on which a flush (fsync) reports success, but the data can still be lost in a crash. Default
+    /// false.
+    /// </summary>
     public bool LyingSync { get; set; }
 
     /// <summary>Whether locking a file succeeds even if it is already locked, as on some network file systems.</summary>
@@ -40,8 +43,10 @@ public sealed class FileFaults
         _failures[operation] = (skip, with ?? new IOException($"Injected: {operation} failed."));
 
     /// <summary>
-    /// Crashes the simulated machine during the n-th mutating operation from now. See <see cref="SimulatedFileSystem.Crash"/>.
+    /// Schedules a simulated power failure during a later file operation. Pass 1 for the next operation, 2 for the one after it, and so on;
+    /// reads do not count.
     /// </summary>
+    /// <remarks>That operation throws <see cref="SimulatedCrashException"/>. See <see cref="SimulatedFileSystem.Crash"/>.</remarks>
     public void CrashAfter(int mutations) => _mutationsLeft = mutations;
 
     /// <summary>Forgets every planned failure and crash.</summary>

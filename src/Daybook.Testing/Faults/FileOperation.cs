@@ -9,10 +9,10 @@ public enum FileOperation
     /// <summary>Reading from a file.</summary>
     Read,
 
-    /// <summary>Writing; a part of the bytes may have been written before it fails.</summary>
+    /// <summary>Writing to a file. A failed write may still have written some of its bytes.</summary>
     Write,
 
-    /// <summary>Reserving space.</summary>
+    /// <summary>Reserving disk space for a file.</summary>
     Allocate,
 
     /// <summary>Truncating or extending a file.</summary>

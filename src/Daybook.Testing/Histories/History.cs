@@ -1,6 +1,9 @@
 namespace Daybook.Testing.Histories;
 
-/// <summary>The recorded operations of concurrent clients, in order of invocation.</summary>
+/// <summary>
+/// The calls that concurrent clients made during a test, with their results, in the order they started. Pass it to a checker to find
+/// consistency bugs.
+/// </summary>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
 public sealed class History<TCall, TReturn>

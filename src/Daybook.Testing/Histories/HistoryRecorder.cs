@@ -25,7 +25,9 @@ public sealed class HistoryRecorder<TCall, TReturn>
     /// <remarks>The client switches to a new process id after each unknown outcome.</remarks>
     public HistoryClient<TCall, TReturn> NewClient() => new(this);
 
-    /// <summary>Records an invocation; call it before the request is sent.</summary>
+    /// <summary>
+    /// Records the start of a call in the test history. Call it before sending the request, then record the outcome on the returned object.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The process has an operation open, or one that ended with an unknown
     /// outcome.</exception>
     public PendingOperation<TCall, TReturn> Invoke(ProcessId process, TCall call)

@@ -4,10 +4,10 @@ namespace Daybook.Testing.Histories;
 /// <typeparam name="TReturn">The answer.</typeparam>
 /// <param name="Completion">Whether the operation succeeded, failed or has an unknown outcome, as seen by its caller. The default value is
 /// an unknown outcome.</param>
-/// <param name="Return">The operation's result. It is meaningful only for <see cref="Completion.Ok"/>.</param>
+/// <param name="Return">The value that the operation returned. It is meaningful only if the operation succeeded.</param>
 public readonly record struct Observed<TReturn>(Completion Completion, TReturn? Return = default);
 
-/// <summary>Makes <see cref="Observed{TReturn}"/> values.</summary>
+/// <summary>Creates the outcome of a call (succeeded, failed or unknown), for recording in a test history.</summary>
 public static class Observed
 {
     /// <summary>Reports that the operation took effect and returned a result.</summary>

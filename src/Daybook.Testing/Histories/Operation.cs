@@ -3,14 +3,16 @@ namespace Daybook.Testing.Histories;
 /// <summary>One call in a recorded test history, with its request, its result, and when it started and ended.</summary>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
-/// <param name="Index">The operation's place in its history, which is in order of invocation.</param>
+/// <param name="Index">The operation's zero-based position in the test history, which is sorted by start time.</param>
 /// <param name="Process">The id of the client that made the call.</param>
-/// <param name="Call">The request.</param>
+/// <param name="Call">The request that the test client sent.</param>
 /// <param name="Completion">Whether the operation succeeded, failed or has an unknown outcome, as seen by its caller.</param>
-/// <param name="Return">The operation's result. It is meaningful only for <see cref="Completion.Ok"/>.</param>
-/// <param name="Invoked">When the operation was invoked.</param>
-/// <param name="Completed">When the response arrived, or <see cref="LogicalTime.Never"/> if the outcome is unknown
-/// (<see cref="Completion.Info"/>).</param>
+/// <param name="Return">The value that the operation returned. It is meaningful only if the operation succeeded.</param>
+/// <param name="Invoked">When the call started, as a sequence number in the test history rather than a clock time.</param>
+/// <param name="Completed">
+/// When the call ended, as a sequence number in the test history rather than a clock time. If the call's outcome is unknown, the value is
+/// <see cref="LogicalTime.Never"/>.
+/// </param>
 public sealed record Operation<TCall, TReturn>(
     int Index, ProcessId Process, TCall Call, Completion Completion, TReturn? Return, LogicalTime Invoked, LogicalTime Completed)
 {

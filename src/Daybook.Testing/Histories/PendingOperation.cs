@@ -1,6 +1,8 @@
 namespace Daybook.Testing.Histories;
 
-/// <summary>An operation that was invoked. If it is never completed, its outcome stays unknown.</summary>
+/// <summary>
+/// A call in a test history that has started. Use this object to record how the call ended; until then, its outcome counts as unknown.
+/// </summary>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
 public readonly record struct PendingOperation<TCall, TReturn>

@@ -6,7 +6,8 @@ public static class SettlingExtensions
     private static readonly TimeSpan s_defaultTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Waits until every projection, reaction and outlet has handled all events, and every timer that is due has sent its command.
+    /// Waits until the book's background work is done: projections, reactions and message publishers (outlets) have handled all events, and
+    /// due timers have sent their commands. Throws <see cref="TimeoutException"/> after 30 seconds by default.
     /// </summary>
     /// <remarks>
     /// That includes the commands that reactions and timers send meanwhile, and whatever those cause. It covers all tenants and processes

@@ -5,7 +5,8 @@ using Daybook.Scheduling;
 namespace Daybook.Testing.Projections;
 
 /// <summary>
-/// A thread-safe, in-memory event feed for tests. Event bodies are stored as objects, which <see cref="Decoder"/> returns.
+/// A thread-safe, in-memory source of one partition's events, for testing code that consumes events. Events are not serialized; use
+/// <see cref="Decoder"/> to get the original objects back.
 /// </summary>
 /// <param name="partition">The partition.</param>
 /// <param name="epoch">The epoch of its owner; default 1.</param>
@@ -20,7 +21,7 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
     private readonly Signal _changed = new(scheduler ?? Scheduler.ThreadPool);
     private Exception? _failure;
 
-    /// <summary>The decoder for the events of any in-memory feed.</summary>
+    /// <summary>A decoder that returns the original event objects that were appended to any <see cref="MemoryEventFeed"/>.</summary>
     public static IEventDecoder Decoder { get; } = new BodyDecoder();
 
     /// <inheritdoc/>
@@ -30,7 +31,8 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
     public Epoch Epoch { get; } = new(epoch);
 
     /// <summary>
-    /// The simulated offset at which the event log ended when the partition's current owner took over. Default 0, the start of the log.
+    /// Simulates a failover: events before this log offset count as written by the process that previously owned the partition. Default 0,
+    /// the start of the log.
     /// </summary>
     /// <remarks>See <see cref="IEventFeed.TakenOverAt"/>.</remarks>
     public JournalOffset TakenOverAt { get; init; }
@@ -45,7 +47,7 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
         }
     }
 
-    /// <summary>Appends a record with events of one stream. If no bodies are given, the record contains no events.</summary>
+    /// <summary>Adds events for one stream to the feed, as a single log record. With no events, it adds an empty record.</summary>
     /// <returns>The record's position.</returns>
     public Position Append(string stream, params object[] bodies)
     {

@@ -49,7 +49,7 @@ public static class StoredEvents
 
 /// <summary>A stored event that the application cannot read, or cannot apply to its aggregate's state.</summary>
 /// <param name="EventType">The event's stored type name.</param>
-/// <param name="Stream">Its stream.</param>
-/// <param name="Version">Its version in the stream.</param>
-/// <param name="Error">The reason, in a sentence.</param>
+/// <param name="Stream">The id of the stream that contains the failing event.</param>
+/// <param name="Version">The failing event's version (its sequence number) in its stream.</param>
+/// <param name="Error">A message that explains why the event could not be read or applied.</param>
 public sealed record StoredEventFailure(string EventType, StreamId Stream, StreamVersion Version, string Error);

@@ -5,13 +5,16 @@ namespace Daybook.Testing.Scenarios;
 /// <summary>
 /// Tests a workflow of aggregates, reactions and timers with the production engine. The book is in memory, and its clock advances only when
 /// the scenario advances it. After each step, the scenario waits until all work is done. Await the last step to run it.
-/// Where production can deliver events in several orders, the latest event comes first; see <see cref="InManyOrders"/>.
 /// <code>
 /// await ProcessScenario.For(book => book.AddHandlersFrom&lt;Place&gt;().AddReaction&lt;OrderSteps&gt;())
 ///     .When(new Place("o1", 10)).ThenSent(new Charge("o1", 10))
 ///     .After(TimeSpan.FromMinutes(15)).ThenState&lt;Order&gt;("o1", order => order.Stage == Stage.Failed);
 /// </code>
 /// </summary>
+/// <remarks>
+/// If production could deliver pending events in several orders, the scenario delivers the newest first. Use <see cref="InManyOrders"/> to
+/// try other orders.
+/// </remarks>
 public sealed class ProcessScenario
 {
     private readonly Action<DaybookBuilder> _configure;
@@ -83,7 +86,8 @@ public sealed class ProcessScenario
     }
 
     /// <summary>
-    /// Expects the last step to leave a reaction or projection parked (stopped at a failed event). Unexpected parking fails the scenario.
+    /// Expects the preceding step to leave a reaction or projection parked: stopped at an event that it failed to handle. Without this
+    /// call, such a stop fails the scenario.
     /// </summary>
     /// <param name="message">The expected error message, or a part of it.</param>
     /// <exception cref="ScenarioException">There is no step yet.</exception>
@@ -95,8 +99,10 @@ public sealed class ProcessScenario
         return this;
     }
 
-    /// <summary>Expects that an event becomes a dead letter in the last step; call it once for each. One that is not expected fails the
-    /// scenario.</summary>
+    /// <summary>
+    /// Expects the preceding step to produce a dead letter: an event that is set aside because handling it failed. Call this once per dead
+    /// letter; an unexpected one fails the scenario.
+    /// </summary>
     /// <inheritdoc cref="ThenParked"/>
     public ProcessScenario ThenDeadLetter(string message)
     {
@@ -105,8 +111,10 @@ public sealed class ProcessScenario
         return this;
     }
 
-    /// <summary>Runs the scenario several times, with different orders in which production can deliver events to reactions. Each run has a
-    /// new book, but the same services.</summary>
+    /// <summary>
+    /// Runs the scenario several times (20 by default), varying the order in which reactions receive events, to find race conditions.
+    /// </summary>
+    /// <remarks>Only orders that can occur in production are used. Each run has a new book, but the same services.</remarks>
     /// <param name="runs">The number of runs. The default is 20.</param>
     /// <exception cref="ArgumentOutOfRangeException">The number is less than 1.</exception>
     public ProcessScenario InManyOrders(int runs = 20)

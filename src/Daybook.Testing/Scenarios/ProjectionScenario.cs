@@ -16,7 +16,10 @@ public static class ProjectionScenario
         where TDocument : class => new(projection);
 }
 
-/// <summary>A scenario of one projection.</summary>
+/// <summary>
+/// A given-then test of a projection: add events with <c>Given</c>, state the expected documents with <c>Then</c>, and await the scenario
+/// to run it.
+/// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class ProjectionScenario<TDocument>
     where TDocument : class
@@ -77,7 +80,7 @@ public sealed class ProjectionScenario<TDocument>
         return this;
     }
 
-    /// <summary>Expects the projection to be parked at an event that it cannot apply.</summary>
+    /// <summary>Expects the projection to be parked: stopped at an event that it failed to apply.</summary>
     /// <param name="message">The expected error message, or a part of it.</param>
     public ProjectionScenario<TDocument> ThenParked(string message)
     {

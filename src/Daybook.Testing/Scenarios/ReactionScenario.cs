@@ -77,7 +77,10 @@ public sealed class ReactionScenario
         return this;
     }
 
-    /// <summary>Expects that an event becomes a dead letter; call it once for each. One that is not expected fails the scenario.</summary>
+    /// <summary>
+    /// Expects a dead letter: an event that is set aside because the reaction failed to handle it. Call this once per dead letter; an
+    /// unexpected one fails the scenario.
+    /// </summary>
     /// <param name="message">The expected error message, or a part of it.</param>
     public ReactionScenario ThenDeadLetter(string message)
     {

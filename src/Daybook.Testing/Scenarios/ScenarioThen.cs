@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.Testing.Scenarios;
 
-/// <summary>A complete scenario: await it to run it once, or <see cref="UnderFaults"/> to run it many times under faults.</summary>
+/// <summary>
+/// A test scenario that is ready to run. Await it to run it once, or call <see cref="UnderFaults"/> to run it many times with simulated
+/// failures.
+/// </summary>
 public sealed class ScenarioThen
 {
     private readonly ScenarioScript _script;
@@ -18,7 +21,7 @@ public sealed class ScenarioThen
     public ScenarioThen And<TState>(object key, params object[] events)
         where TState : class => Add([new KeyedEvents(key, typeof(TState), events)]);
 
-    /// <summary>Expects the aggregate's state, read from the book after the command, to satisfy <paramref name="holds"/>.</summary>
+    /// <summary>Expects the aggregate's state after the command to satisfy a predicate.</summary>
     /// <param name="key">The key as it appears in commands.</param>
     /// <param name="holds">The predicate that the state must satisfy.</param>
     /// <param name="text">Filled in by the compiler.</param>
@@ -39,10 +42,13 @@ public sealed class ScenarioThen
         return this;
     }
 
-    /// <summary>Continues the scenario at a later time; see <see cref="Scenario.At"/>.</summary>
+    /// <summary>
+    /// Sets the clock for the scenario's next command. Throws <see cref="ArgumentOutOfRangeException"/> if the time is earlier than the
+    /// previous command's.
+    /// </summary>
     public Scenario At(DateTimeOffset time) => new Scenario(_script).At(time);
 
-    /// <summary>Continues the scenario after a delay; see <see cref="Scenario.After"/>.</summary>
+    /// <summary>Advances the clock before the scenario's next command, without waiting in real time.</summary>
     public Scenario After(TimeSpan span) => new Scenario(_script).After(span);
 
     /// <summary>

@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.Testing.Scenarios;
 
-/// <summary>A scenario that has its command. Call one of its methods to state the expected outcome.</summary>
+/// <summary>
+/// The step of a test scenario that follows <c>When</c>. Call one of its <c>Then</c> methods to state the command's expected outcome.
+/// </summary>
 public sealed class ScenarioWhen
 {
     private readonly ScenarioScript _script;
@@ -30,12 +32,14 @@ public sealed class ScenarioWhen
     /// <param name="reason">The expected reason, such as <c>insufficient-funds</c>, or <c>not-found</c> for a missing aggregate.</param>
     public ScenarioThen ThenRejected(string reason) => Expect($"rejected: {reason}");
 
-    /// <summary>Expects a conflict with the expected version in the command's options, and no new events.</summary>
+    /// <summary>
+    /// Expects a concurrency conflict: the aggregate is not at the version that the command's options require, so no events are written.
+    /// </summary>
     /// <param name="actual">The aggregate's actual version.</param>
     public ScenarioThen ThenConflict(long actual) => Expect($"conflict: version {actual}");
 
     /// <summary>
-    /// Expects the command to be accepted, and the aggregate's new state to satisfy <paramref name="holds"/>. Events are not compared.
+    /// Expects the command to be accepted, and the aggregate's new state to satisfy a predicate. Events are not compared.
     /// </summary>
     /// <param name="key">The key as it appears in commands.</param>
     /// <param name="holds">The predicate that the state must satisfy.</param>

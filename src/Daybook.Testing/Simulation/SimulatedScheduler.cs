@@ -33,11 +33,15 @@ public sealed class SimulatedScheduler : Scheduler
         _time = new SimulatedTime(this, _thread);
     }
 
-    /// <summary>The clock and the timers of the program. It begins on 1 January 2026.</summary>
+    /// <summary>
+    /// The simulated clock that the code under test should use for the current time and for timers. It starts on 1 January 2026.
+    /// </summary>
     public TimeProvider Time => _time;
 
-    /// <summary>The simulated time that each work item takes. Default 1 µs. With zero only timers move the clock, as if there were
-    /// unlimited processors.</summary>
+    /// <summary>
+    /// How far the simulated clock advances for each work item that runs. Default 1 µs. If it is zero, work takes no time and only timers
+    /// advance the clock.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">It is negative.</exception>
     public TimeSpan WorkTime
     {

@@ -10,10 +10,10 @@ namespace Daybook.ZooKeeper;
 public sealed partial record ZooKeeperOptions(string ConnectString)
 {
     /// <summary>
-    /// The requested session timeout. The server clamps it to its own limits, and all timers use the negotiated value. Default 10 s. A dead
-    /// client's session expires this long after its last heartbeat, plus up to one <c>tickTime</c>. Other clients can then acquire its
-    /// leases.
+    /// How long a session survives without a heartbeat. When it expires, other clients can acquire its leases (locks). Default 10 s. The
+    /// server clamps the value to its own limits, and may expire a session up to one <c>tickTime</c> late.
     /// </summary>
+    /// <remarks>All of the client's timers use the value that the server grants.</remarks>
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The time limit for the first connection. Default 15 s.</summary>
@@ -26,9 +26,10 @@ public sealed partial record ZooKeeperOptions(string ConnectString)
     public SslClientAuthenticationOptions? Tls { get; init; }
 
     /// <summary>
-    /// The credentials to authenticate with, before anything else is sent and again after each reconnect. At most one of them is of the
-    /// scheme <c>sasl</c>. Default: none.
+    /// The credentials that the client authenticates with whenever it connects or reconnects. At most one may use the <c>sasl</c> scheme.
+    /// Default: none.
     /// </summary>
+    /// <remarks>They are sent before any other request.</remarks>
     public IReadOnlyList<ZooKeeperCredentials> Credentials { get; init; } = [];
 
     /// <summary>
@@ -41,8 +42,8 @@ public sealed partial record ZooKeeperOptions(string ConnectString)
     public int MaxOutstanding { get; init; } = 1000;
 
     /// <summary>
-    /// The maximum size of a sent frame, in bytes. Match the server's <c>jute.maxbuffer</c>. A received frame may be 1 KiB larger, because
-    /// a read also returns the node's metadata. Default 1,048,575 bytes, as on the server.
+    /// The maximum size of a request, in bytes. Match the server's <c>jute.maxbuffer</c> setting. A response may be 1 KiB larger, because a
+    /// read also returns the node's metadata. Default 1,048,575 bytes, as on the server.
     /// </summary>
     public int MaxFrameBytes { get; init; } = 0xfffff;
 
@@ -50,9 +51,10 @@ public sealed partial record ZooKeeperOptions(string ConnectString)
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// The scheduler that runs continuations and supplies random numbers for host order and retry jitter. Default: the thread pool, or the
-    /// book's scheduler.
+    /// Runs the client's background work and supplies its random numbers. Tests can replace it. Default: the thread pool, or the book's
+    /// scheduler.
     /// </summary>
+    /// <remarks>The random numbers determine host order and retry jitter.</remarks>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <summary>The logger factory. Default: no logging, or the book's logger factory.</summary>

@@ -161,7 +161,7 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordLi
         return keys;
     }
 
-    /// <summary>Closes the session; every lease ends with it.</summary>
+    /// <summary>Closes the ZooKeeper session, which releases all leases (locks) that this coordinator holds.</summary>
     public ValueTask DisposeAsync() => _sessions.DisposeAsync();
 
     /// <summary>A server limits requests, not replies. No request here is much longer than a record, so a limit above that can be raised

@@ -9,16 +9,18 @@ public enum ZooKeeperError
     /// <summary>An internal server error occurred.</summary>
     SystemError = -1,
 
-    /// <summary>The operation was not attempted, because an earlier operation in the same multi request failed.</summary>
+    /// <summary>
+    /// The operation was not attempted, because an earlier operation in the same atomic batch (<c>MultiAsync</c>) failed.
+    /// </summary>
     RuntimeInconsistency = -2,
 
-    /// <summary>The connection broke before the answer came. A write may have been carried out.</summary>
+    /// <summary>The connection was lost before the response arrived. A write may still have taken effect.</summary>
     ConnectionLoss = -4,
 
     /// <summary>A request or response could not be serialized or parsed.</summary>
     MarshallingError = -5,
 
-    /// <summary>The server does not know this operation, or it is switched off there.</summary>
+    /// <summary>The server does not support this operation, or has it disabled.</summary>
     Unimplemented = -6,
 
     /// <summary>The operation timed out. A write may still have taken effect.</summary>
@@ -63,7 +65,7 @@ public enum ZooKeeperError
     /// <summary>An ephemeral node cannot be created in a local session, which is a session known to only one server.</summary>
     EphemeralOnLocalSession = -120,
 
-    /// <summary>There is no such watch.</summary>
+    /// <summary>The server has no matching watch (a subscription to a node's changes).</summary>
     NoWatcher = -121,
 
     /// <summary>The server abandoned the request.</summary>

@@ -33,7 +33,7 @@ public sealed record NodeChildren(IReadOnlyList<string> Names, NodeStat Stat);
 public sealed record CreatedNode(string Path, NodeStat Stat);
 
 /// <summary>A node's access control list and metadata.</summary>
-/// <param name="Entries">The permissions of each identity.</param>
+/// <param name="Entries">The entries of the node's access control list. Each grants permissions to a user or address.</param>
 /// <param name="Stat">The node's metadata.</param>
 public sealed record NodeAcl(IReadOnlyList<ZooKeeperAcl> Entries, NodeStat Stat);
 

@@ -7,16 +7,16 @@ public enum ZooKeeperPermissions
     /// <summary>No permissions.</summary>
     None = 0,
 
-    /// <summary>Read data and children.</summary>
+    /// <summary>Permission to read the node's data and list its children.</summary>
     Read = 1,
 
-    /// <summary>Set data.</summary>
+    /// <summary>Permission to change the node's data.</summary>
     Write = 2,
 
-    /// <summary>Create children.</summary>
+    /// <summary>Permission to create child nodes.</summary>
     Create = 4,
 
-    /// <summary>Delete children.</summary>
+    /// <summary>Permission to delete child nodes.</summary>
     Delete = 8,
 
     /// <summary>Permission to change the node's access control list.</summary>

@@ -19,8 +19,8 @@ public enum CreateMode
     Container = 4,
 
     /// <summary>
-    /// The server deletes the node when it has no children and has not changed within its time to live. The server must have extended types
-    /// enabled.
+    /// The server deletes the node when it has no children and has not changed within its time to live. Requires the server setting
+    /// <c>zookeeper.extendedTypesEnabled</c>.
     /// </summary>
     PersistentWithTtl = 5,
 

@@ -1,6 +1,8 @@
 namespace Daybook.ZooKeeper;
 
-/// <summary>The exception thrown when an operation in a multi request fails. None of the operations took effect.</summary>
+/// <summary>
+/// The exception thrown when an operation in an atomic batch (<c>MultiAsync</c>) fails. None of the operations took effect.
+/// </summary>
 public sealed class ZooKeeperMultiException : ZooKeeperException
 {
     internal ZooKeeperMultiException(ZooKeeperOperation failed, int index, IReadOnlyList<ZooKeeperError> errors)
@@ -12,8 +14,12 @@ public sealed class ZooKeeperMultiException : ZooKeeperException
     public int Index { get; }
 
     /// <summary>
-    /// An error for each operation: the cause at <see cref="Index"/>, <see cref="ZooKeeperError.None"/> for those before it, which were
-    /// rolled back, and <see cref="ZooKeeperError.RuntimeInconsistency"/> for those after it, which were not tried.
+    /// The error code of each operation in the failed batch, in request order. The code at position <see cref="Index"/> is the cause of the
+    /// failure.
     /// </summary>
+    /// <remarks>
+    /// Earlier operations were rolled back and have <see cref="ZooKeeperError.None"/>. Later ones were not tried and have
+    /// <see cref="ZooKeeperError.RuntimeInconsistency"/>.
+    /// </remarks>
     public IReadOnlyList<ZooKeeperError> Errors { get; }
 }

@@ -27,7 +27,10 @@ public abstract record ZooKeeperOperation(string Path)
     /// <param name="Data">The new node's data.</param>
     /// <param name="Mode">The new node's lifetime, and whether a sequence number is appended to its name.</param>
     /// <param name="Acl">The new node's access control list, or null for the client's default (<see cref="ZooKeeperOptions.Acl"/>).</param>
-    /// <param name="TimeToLive">The node's time to live, for the modes that have one.</param>
+    /// <param name="TimeToLive">
+    /// How long the node may stay unchanged before the server deletes it, if it has no children. Required for the <c>WithTtl</c> create
+    /// modes, and must be null for the others.
+    /// </param>
     public sealed record Create(
         string Path, ReadOnlyMemory<byte> Data = default, CreateMode Mode = CreateMode.Persistent, IReadOnlyList<ZooKeeperAcl>? Acl = null,
         TimeSpan? TimeToLive = null) : ZooKeeperOperation(Path)
@@ -85,7 +88,7 @@ public abstract record ZooKeeperOperation(string Path)
         internal override void WriteTo(JuteWriter body, string serverPath) => body.Text(serverPath).Buffer(Data.Span).Int(Version);
     }
 
-    /// <summary>Fails the multi request unless a node exists and has the expected data version.</summary>
+    /// <summary>A condition that fails the whole batch of operations unless a node exists and has the expected data version.</summary>
     /// <param name="Path">The node's path.</param>
     /// <param name="Version">The expected data version, or -1 to check only that the node exists.</param>
     public sealed record Require(string Path, int Version = -1) : ZooKeeperOperation(Path)

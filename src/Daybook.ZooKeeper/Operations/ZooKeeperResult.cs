@@ -1,10 +1,13 @@
 namespace Daybook.ZooKeeper;
 
-/// <summary>The result of one operation in a multi request.</summary>
+/// <summary>The result of one operation in a batch sent with <c>MultiAsync</c> or <c>MultiReadAsync</c>.</summary>
 /// <param name="Error">The error code, or <see cref="ZooKeeperError.None"/> on success.</param>
 public sealed record ZooKeeperResult(ZooKeeperError Error)
 {
-    /// <summary>The path of the node created, with its number if it is sequential; null for other operations.</summary>
+    /// <summary>
+    /// The path of the node that a create operation made, including any sequence number that the server appended. Null for other
+    /// operations.
+    /// </summary>
     public string? CreatedPath { get; init; }
 
     /// <summary>The node's metadata after a set or create operation; null for other operations.</summary>

@@ -9,7 +9,7 @@ public enum ZooKeeperState
     /// <summary>Connected to a server that takes writes.</summary>
     Connected,
 
-    /// <summary>Connected to a server that has lost its quorum and serves reads only.</summary>
+    /// <summary>Connected to a server that serves only reads, because it cannot reach a majority of the ZooKeeper cluster.</summary>
     ConnectedReadOnly,
 
     /// <summary>The connection is lost, and requests wait until the client reconnects.</summary>

@@ -34,7 +34,7 @@ public sealed class NodeWatch : IAsyncEnumerable<WatchEvent>, IAsyncDisposable
     public IAsyncEnumerator<WatchEvent> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
         ReadAllAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
 
-    /// <summary>Ends the watch, at the server too if it can be reached.</summary>
+    /// <summary>Stops watching for changes. The watch is also removed from the server, if the server is reachable.</summary>
     public ValueTask DisposeAsync() => _remove(this);
 
     /// <summary>Set when the watch is disposed, or never came to be.</summary>

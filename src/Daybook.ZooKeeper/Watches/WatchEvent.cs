@@ -24,7 +24,7 @@ public enum WatchEventType
 }
 
 /// <summary>A change to a node.</summary>
-/// <param name="Type">What happened.</param>
+/// <param name="Type">The kind of change, such as the node being created or deleted.</param>
 /// <param name="Path">The path of the changed node. For <see cref="WatchEventType.Resync"/>, it is the watched path.</param>
 public sealed record WatchEvent(WatchEventType Type, string Path);
 

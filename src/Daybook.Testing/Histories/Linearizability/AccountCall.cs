@@ -1,8 +1,11 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>A call to an account that may not be overdrawn: a positive amount deposits, a negative one withdraws, zero reads.</summary>
-/// <param name="Account">Which account.</param>
-/// <param name="Amount">What to add to the balance.</param>
+/// <summary>
+/// A request to a sample bank account in a consistency test. A positive amount deposits, a negative amount withdraws, and zero reads the
+/// balance.
+/// </summary>
+/// <param name="Account">The name of the bank account to read or change.</param>
+/// <param name="Amount">The amount to deposit (positive) or withdraw (negative). Zero only reads the balance.</param>
 public readonly record struct AccountCall(string Account, decimal Amount)
 {
     /// <inheritdoc />

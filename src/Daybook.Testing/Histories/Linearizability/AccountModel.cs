@@ -1,6 +1,9 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>A model of bank accounts for linearizability checks. Each account starts at zero and rejects overdrafts.</summary>
+/// <summary>
+/// Describes how correct bank accounts behave, so that <see cref="LinearizabilityChecker"/> can verify recorded calls. Each account starts
+/// at zero and rejects overdrafts.
+/// </summary>
 public sealed class AccountModel : ISequentialModel<decimal, AccountCall, AccountReturn>
 {
     /// <inheritdoc />

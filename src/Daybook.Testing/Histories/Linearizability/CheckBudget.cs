@@ -1,11 +1,13 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
 /// <summary>
-/// The limits after which a linearizability check gives up with an unknown verdict. They are needed because the problem is NP-complete.
+/// Limits on the time and work that <see cref="LinearizabilityChecker"/> may spend. If it reaches a limit, it gives up and reports
+/// <c>Unknown</c>.
 /// </summary>
+/// <remarks>Limits are needed because the problem is NP-complete.</remarks>
 public sealed record CheckBudget
 {
-    /// <summary>The default limits.</summary>
+    /// <summary>The default limits for checking a test history: 20 million search steps and one minute.</summary>
     public static readonly CheckBudget Default = new();
 
     /// <summary>

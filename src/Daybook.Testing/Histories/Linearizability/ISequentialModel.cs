@@ -1,9 +1,10 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
 /// <summary>
-/// A specification of how an object behaves when it is called sequentially. It must be deterministic and pure, and its states and results
-/// must compare by value.
+/// Describes how a correct object behaves when it is called one call at a time, so that <see cref="LinearizabilityChecker"/> can verify
+/// recorded concurrent calls.
 /// </summary>
+/// <remarks>An implementation must be deterministic and free of side effects, and its states and results must compare by value.</remarks>
 /// <typeparam name="TState">The state of one key; immutable.</typeparam>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>

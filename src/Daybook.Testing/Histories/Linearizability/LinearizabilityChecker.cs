@@ -5,7 +5,10 @@ namespace Daybook.Testing.Histories.Linearizability;
 /// </summary>
 public static class LinearizabilityChecker
 {
-    /// <summary>Checks whether a recorded history is linearizable according to a model. Each key is checked separately.</summary>
+    /// <summary>
+    /// Checks whether recorded concurrent calls behaved as if they ran one at a time (linearizability). The model defines the correct
+    /// results, and each object is checked separately.
+    /// </summary>
     /// <remarks>
     /// Failed operations did not happen; those with an unknown outcome may take effect at any time after their invocation, or never.
     /// </remarks>

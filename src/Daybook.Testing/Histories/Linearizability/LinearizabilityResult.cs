@@ -1,26 +1,29 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>The verdict of a linearizability check.</summary>
+/// <summary>Whether recorded concurrent calls behaved as if they ran one at a time (linearizability).</summary>
 public enum LinearizabilityVerdict
 {
-    /// <summary>The check exhausted its budget before it reached a verdict.</summary>
+    /// <summary>The check reached its time or step limit (<see cref="CheckBudget"/>) before it could decide.</summary>
     Unknown,
 
     /// <summary>
-    /// The history is linearizable: some sequential order of the operations explains all results and agrees with real time.
+    /// The check passed: the calls behaved as if they ran one at a time, each at some moment between its request and its response.
     /// </summary>
     Linearizable,
 
-    /// <summary>For at least one key, no order of the operations explains the results and agrees with real time.</summary>
+    /// <summary>
+    /// The check failed: the results are impossible if the calls ran one at a time, each at some moment between its request and its
+    /// response.
+    /// </summary>
     NotLinearizable,
 }
 
-/// <summary>The result of a linearizability check.</summary>
+/// <summary>The result of checking whether recorded concurrent calls behaved as if they ran one at a time (linearizability).</summary>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
-/// <param name="Verdict">Whether the history is linearizable.</param>
-/// <param name="Violation">The details of the violation if the history is not linearizable; otherwise null.</param>
-/// <param name="Steps">The number of search steps used.</param>
+/// <param name="Verdict">Whether the check passed, failed, or gave up at its time or step limit.</param>
+/// <param name="Violation">The details of the inconsistency if the check failed; otherwise null.</param>
+/// <param name="Steps">How much work the check did, in search steps. Each step tries one operation as the next in a possible order.</param>
 public sealed record LinearizabilityResult<TCall, TReturn>(
     LinearizabilityVerdict Verdict, LinearizabilityViolation<TCall, TReturn>? Violation, long Steps)
 {

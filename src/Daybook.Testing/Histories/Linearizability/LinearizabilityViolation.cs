@@ -2,16 +2,16 @@ using System.Text;
 
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>Why a history is not linearizable.</summary>
+/// <summary>Explains a failed check: which recorded call returned a result that is impossible if the calls ran one at a time.</summary>
 /// <remarks><see cref="LongestPrefix"/> explains the history up to the completion of <see cref="Unplaceable"/>.</remarks>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
-/// <param name="Key">The key whose results no order of operations explains.</param>
-/// <param name="LongestPrefix">The longest valid order of operations that the checker found before it got stuck at
-/// <paramref name="Unplaceable"/>.</param>
-/// <param name="Unplaceable">The completed operation that must come next after <paramref name="LongestPrefix"/>, but whose result the model
-/// does not allow there.</param>
-/// <param name="State">The model's state after the operations in <paramref name="LongestPrefix"/>.</param>
+/// <param name="Key">The key of the object, such as an account, that returned inconsistent results.</param>
+/// <param name="LongestPrefix">
+/// The calls that the checker could arrange in a valid order before it reached the call with the impossible result.
+/// </param>
+/// <param name="Unplaceable">The call with the impossible result: the checker could not fit it into any valid order of the calls.</param>
+/// <param name="State">The object's expected state, as text, at the point where the checker found the impossible result.</param>
 public sealed record LinearizabilityViolation<TCall, TReturn>(
     string Key,
     IReadOnlyList<Operation<TCall, TReturn>> LongestPrefix,

@@ -1,6 +1,6 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>The operations that a register supports.</summary>
+/// <summary>The operations on a register (a single stored value) in a consistency test.</summary>
 public enum RegisterFunction
 {
     /// <summary>Read the value.</summary>
@@ -14,7 +14,7 @@ public enum RegisterFunction
 }
 
 /// <summary>A read, write or compare-and-set of a register (a single stored value), for linearizability tests.</summary>
-/// <param name="Function">The operation.</param>
+/// <param name="Function">Whether the call is a read, a write or a compare-and-set.</param>
 /// <param name="Key">The register's name. Use the empty string if there is only one register.</param>
 /// <param name="Value">The new value of a write or compare-and-set.</param>
 /// <param name="Expected">The value that a compare-and-set expects to find. Null expects an empty register.</param>

@@ -1,6 +1,9 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>A model of registers (single values, by key) for linearizability checks. Each register starts empty.</summary>
+/// <summary>
+/// Describes how correct registers (single stored values, by key) behave, so that <see cref="LinearizabilityChecker"/> can verify recorded
+/// calls. Each register starts empty.
+/// </summary>
 public sealed class RegisterModel : ISequentialModel<long?, RegisterCall, RegisterReturn>
 {
     /// <inheritdoc />

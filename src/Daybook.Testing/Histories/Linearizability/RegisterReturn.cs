@@ -1,6 +1,6 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
-/// <summary>The result of a call to a register.</summary>
+/// <summary>The result of reading or writing a register (a single stored value) in a consistency test.</summary>
 /// <param name="Value">The value read. Null for an empty register, and for calls other than reads.</param>
 /// <param name="Applied">Whether a write or compare-and-set replaced the value.</param>
 public readonly record struct RegisterReturn(long? Value, bool Applied)

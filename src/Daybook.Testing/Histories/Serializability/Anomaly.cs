@@ -2,12 +2,19 @@ using System.Text;
 
 namespace Daybook.Testing.Histories.Serializability;
 
-/// <summary>A violation of strict serializability.</summary>
+/// <summary>
+/// A consistency bug found in a test history: evidence that transactions did not behave as if they ran one at a time, in real-time order.
+/// </summary>
 /// <param name="Kind">The kind of anomaly.</param>
-/// <param name="Key">The key of the affected list, or null for a cycle.</param>
-/// <param name="Explanation">What was seen, in one sentence.</param>
-/// <param name="Transactions">The transactions that take part.</param>
-/// <param name="Cycle">The dependencies between transactions that form the cycle, in order. Empty if the anomaly is not a cycle.</param>
+/// <param name="Key">
+/// The key of the list that was read with inconsistent contents. Null if the anomaly is a circular dependency between transactions.
+/// </param>
+/// <param name="Explanation">A one-line description of the inconsistency that was found.</param>
+/// <param name="Transactions">The transactions involved in the inconsistency.</param>
+/// <param name="Cycle">
+/// The circular chain of dependencies that makes the transactions impossible to order, such as A before B and B before A. Empty for other
+/// kinds of anomalies.
+/// </param>
 public sealed record Anomaly(
     AnomalyKind Kind,
     string? Key,
@@ -15,7 +22,7 @@ public sealed record Anomaly(
     IReadOnlyList<Operation<ListTransaction, ListTransaction>> Transactions,
     IReadOnlyList<Dependency> Cycle)
 {
-    /// <summary>The anomaly's conventional name, such as <c>G-single</c>.</summary>
+    /// <summary>The name that database literature uses for this kind of consistency bug, such as <c>G-single</c> for read skew.</summary>
     /// <remarks>
     /// It ends in <c>-process</c> if the cycle depends on process order, or in <c>-realtime</c> if it depends on real-time order (the
     /// history is then serializable, but not strictly).

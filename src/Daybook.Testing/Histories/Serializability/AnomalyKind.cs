@@ -1,18 +1,24 @@
 namespace Daybook.Testing.Histories.Serializability;
 
-/// <summary>The kinds of anomalies that violate strict serializability. Names that start with G follow Adya's classification.</summary>
+/// <summary>
+/// The kinds of consistency bugs that <see cref="StrictSerializabilityChecker"/> finds in test transactions, which read lists and append to
+/// them.
+/// </summary>
+/// <remarks>Names that start with G follow Adya's classification of isolation anomalies.</remarks>
 public enum AnomalyKind
 {
-    /// <summary>A list holds the same value twice.</summary>
+    /// <summary>A transaction read a list that contained the same value twice, although a test appends each value only once.</summary>
     DuplicateElements,
 
-    /// <summary>A list holds a value that nobody appended.</summary>
+    /// <summary>A transaction read a value that no transaction had appended to that list.</summary>
     GarbageRead,
 
-    /// <summary>Aborted read: a list contains a value from a failed transaction.</summary>
+    /// <summary>A transaction read a value that was written by a failed transaction (an aborted read).</summary>
     G1a,
 
-    /// <summary>Intermediate read: a read saw some of another transaction's appends to a list, but not its last.</summary>
+    /// <summary>
+    /// A transaction saw another one half finished: it read some of the other's appends to a list, but not the last (an intermediate read).
+    /// </summary>
     G1b,
 
     /// <summary>
@@ -23,18 +29,35 @@ public enum AnomalyKind
     /// <summary>Two reads of a list disagree: neither is a prefix of the other.</summary>
     IncompatibleOrder,
 
-    /// <summary>A transaction's append to a list appears before, or without, its earlier append to that list.</summary>
+    /// <summary>
+    /// A transaction was applied partly or out of order: a list contains one of its values, but a value that it appended earlier is missing
+    /// or comes later.
+    /// </summary>
     TornTransaction,
 
-    /// <summary>A cycle of write-write dependencies.</summary>
+    /// <summary>
+    /// Transactions' writes were applied in contradictory orders. For example, A wrote before B in one list, but after B in another.
+    /// </summary>
+    /// <remarks>The dependency cycle has no write-read or read-write dependency.</remarks>
     G0,
 
-    /// <summary>A cycle of write-write and write-read dependencies.</summary>
+    /// <summary>
+    /// A transaction read data from another transaction that must have run after it. For example, A and B each read what the other wrote.
+    /// </summary>
+    /// <remarks>The dependency cycle has at least one write-read dependency, and no read-write dependency.</remarks>
     G1c,
 
-    /// <summary>A cycle with one read-write dependency, such as read skew.</summary>
+    /// <summary>
+    /// A transaction missed a write by another transaction that must have run before it. For example, it saw only one side of a transfer
+    /// (read skew).
+    /// </summary>
+    /// <remarks>The dependency cycle has exactly one read-write dependency.</remarks>
     GSingle,
 
-    /// <summary>A cycle with several read-write dependencies, such as write skew.</summary>
+    /// <summary>
+    /// Several transactions missed each other's writes, so none of them can have run last. For example, A and B each appended to a list
+    /// that the other read as empty (write skew).
+    /// </summary>
+    /// <remarks>The dependency cycle has two or more read-write dependencies.</remarks>
     G2,
 }

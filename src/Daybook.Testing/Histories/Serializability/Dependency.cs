@@ -1,10 +1,15 @@
 namespace Daybook.Testing.Histories.Serializability;
 
-/// <summary>Transaction <paramref name="From"/> must come before transaction <paramref name="To"/>.</summary>
+/// <summary>
+/// An ordering constraint found in a test history: one transaction must have run before another, for example because the second read what
+/// the first wrote.
+/// </summary>
 /// <param name="From">The earlier transaction.</param>
 /// <param name="To">The later transaction.</param>
-/// <param name="Kind">The kind of dependency, as a single flag.</param>
-/// <param name="Key">The key of the list that causes the dependency, or null for process and real-time order.</param>
+/// <param name="Kind">The reason why one transaction must come before the other. Exactly one flag is set.</param>
+/// <param name="Key">
+/// The key of the list that both transactions accessed. Null if they are ordered only because one ended before the other started.
+/// </param>
 public sealed record Dependency(
     Operation<ListTransaction, ListTransaction> From, Operation<ListTransaction, ListTransaction> To, DependencyKind Kind, string? Key)
 {

@@ -16,7 +16,7 @@ public enum DependencyKind
     /// <summary>Read-write (rw): the first transaction's read did not see what the second appended.</summary>
     ReadWrite = 4,
 
-    /// <summary>The same process invoked the second transaction after the first had completed.</summary>
+    /// <summary>The same test client started the second transaction after the first had completed.</summary>
     Process = 8,
 
     /// <summary>The second transaction was invoked after the first had completed.</summary>

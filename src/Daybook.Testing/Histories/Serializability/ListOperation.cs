@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Daybook.Testing.Histories.Serializability;
 
 /// <summary>One step of a transaction on append-only lists: a read of a whole list, or an append to its end.</summary>
-/// <param name="Key">Which list. Lists are empty at first.</param>
+/// <param name="Key">The name of the list to read or append to. Every list starts empty.</param>
 /// <param name="Appended">The value appended; null for a read. No value is appended to the same key twice in a history.</param>
 /// <param name="Seen">The values that a read returned. Null for an append, or if the read's result is unknown.</param>
 public readonly record struct ListOperation(string Key, long? Appended, ImmutableArray<long>? Seen)

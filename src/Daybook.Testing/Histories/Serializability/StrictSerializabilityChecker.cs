@@ -10,7 +10,10 @@ namespace Daybook.Testing.Histories.Serializability;
 /// </remarks>
 public static class StrictSerializabilityChecker
 {
-    /// <summary>Checks a recorded history of transactions for violations of strict serializability.</summary>
+    /// <summary>
+    /// Checks whether recorded transactions behaved as if they ran one at a time, in real-time order, and returns the inconsistencies
+    /// found.
+    /// </summary>
     /// <remarks>
     /// Failed transactions did not happen. One with an unknown outcome counts as committed from its invocation on if a read shows any of
     /// its appends, and as not committed otherwise.

@@ -5,13 +5,16 @@ namespace Daybook.Testing.Histories.Text;
 /// <typeparam name="TReturn">The response type.</typeparam>
 public interface IHistoryFormat<TCall, TReturn>
 {
-    /// <summary>Returns the call's function name without a colon, such as <c>read</c>.</summary>
+    /// <summary>
+    /// Returns the operation name to write to a history file for a request, such as <c>read</c>. Omit the leading colon that the file
+    /// format adds.
+    /// </summary>
     string FunctionOf(TCall call);
 
-    /// <summary>Formats the value of an invocation, on one line and without tabs.</summary>
+    /// <summary>Formats a request's arguments for a history file, on one line and without tabs.</summary>
     string WriteCall(TCall call);
 
-    /// <summary>Formats the value of a completion, on one line and without tabs.</summary>
+    /// <summary>Formats a successful call's result for a history file, on one line and without tabs.</summary>
     string WriteReturn(TCall call, TReturn answer);
 
     /// <summary>Parses a request from the text that <see cref="FunctionOf"/> and <see cref="WriteCall"/> produce.</summary>

@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>Elects a leader among processes. The leader is the holder of a lease, and other processes can observe who that is.</summary>
+/// <summary>
+/// Elects one leader among several processes, using an exclusive lock (lease) in ZooKeeper. Any process can look up or watch the current
+/// leader.
+/// </summary>
 /// <param name="leases">The provider of the lease.</param>
 /// <param name="name">The election's name, which is also the name of its lease.</param>
 /// <param name="payload">What this process publishes about itself when it leads; at most 64 KiB.</param>

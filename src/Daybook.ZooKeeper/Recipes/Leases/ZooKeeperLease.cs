@@ -39,7 +39,7 @@ public sealed class ZooKeeperLease : ILease
     public CancellationToken Lost { get; }
 
     /// <summary>
-    /// Checks that make a <c>MultiAsync</c> call fail if this lease has passed to a new holder. Put them before the call's writes.
+    /// Operations to put at the start of a <c>MultiAsync</c> batch, so that its writes succeed only while this lease (lock) is still held.
     /// </summary>
     /// <remarks>They require that the lease's <c>lock-</c> node exists and that its epoch record is unchanged (invariant F2).</remarks>
     public IReadOnlyList<ZooKeeperOperation> Guard { get; }

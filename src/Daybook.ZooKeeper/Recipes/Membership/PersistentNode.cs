@@ -1,6 +1,9 @@
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>An ephemeral node that is recreated with its latest data in every new session. It does not exist between sessions.</summary>
+/// <summary>
+/// Keeps an ephemeral ZooKeeper node (one that is deleted when its session ends) available by recreating it, with its latest data, in each
+/// new session. The node does not exist between sessions.
+/// </summary>
 /// <remarks>
 /// If another session, such as that of an earlier run of this process, has a node at the path, this class waits for it to expire (invariant
 /// F6). If the node is deleted, it is recreated.
@@ -25,7 +28,7 @@ public sealed class PersistentNode : IAsyncDisposable
     /// <remarks>It is true once the node has been created, until its session is known to have ended.</remarks>
     public bool IsRegistered => _owner is { Ended.IsCancellationRequested: false };
 
-    /// <summary>Creates the node, and keeps it until this is disposed of.</summary>
+    /// <summary>Creates an ephemeral node, and recreates it whenever it is lost, until the returned object is disposed.</summary>
     /// <param name="sessions">The provider of the sessions that own the node.</param>
     /// <param name="path">The node's path. Missing parents are created.</param>
     /// <param name="data">Its data.</param>

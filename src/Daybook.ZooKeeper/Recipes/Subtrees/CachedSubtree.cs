@@ -27,7 +27,7 @@ public sealed class CachedSubtree : IAsyncDisposable
     /// </summary>
     public bool IsCurrent => _readOn is { } on && on.Client.State == ZooKeeperState.Connected && on.Client.Connections == on.Connection;
 
-    /// <summary>Reads the subtree for the first time and keeps it up to date until this is disposed of.</summary>
+    /// <summary>Loads a node and its descendants into a cache, which stays up to date until it is disposed.</summary>
     /// <param name="sessions">The provider of the sessions that watch the subtree.</param>
     /// <param name="path">The path of the subtree's root. The node need not exist.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -83,7 +83,7 @@ public sealed class CachedSubtree : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops watching.</summary>
+    /// <summary>Stops watching ZooKeeper for changes, so the cache is no longer updated.</summary>
     public ValueTask DisposeAsync() => _keeping.DisposeAsync();
 
     private async Task KeepAsync(ZooKeeperClient client, CancellationToken stop)
