@@ -5,6 +5,10 @@ namespace Daybook.Postgres.Schema;
 /// <summary>Short commands for set-up; hot paths have dedicated commands.</summary>
 internal static class Commands
 {
+    /// <summary>An argument of <c>unnest</c>, with one value of each row.</summary>
+    internal static NpgsqlParameter<T[]> Column<TRow, T>(this TRow[] rows, Converter<TRow, T> value) =>
+        new() { TypedValue = Array.ConvertAll(rows, value) };
+
     internal static async Task<int> ExecuteAsync(this NpgsqlConnection connection, string sql, CancellationToken cancellationToken,
         params object[] parameters)
     {

@@ -43,25 +43,33 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
     internal NpgsqlBatchCommand Advance(ProjectionBatch batch, JournalOffset from) =>
         At(_advance, batch.Partition, batch.Epoch.Value, from.Value, batch.Next.Value);
 
-    /// <summary>The same for many checkpoints, each from the start of its batch. They are locked in the order of their partitions, as a
-    /// switch of builds locks them.</summary>
+    /// <summary>The same for many checkpoints, each from the start of its batch. They are locked in any order, so the caller needs
+    /// a short lock timeout.</summary>
     internal static NpgsqlBatchCommand AdvanceAll(SchemaName schema, IEnumerable<(BuildKey Build, ProjectionBatch Batch)> batches)
     {
-        var moves = batches.OrderBy(each => each.Batch.Partition.Value).ToArray();
+        var moves = batches.ToArray();
         return new(
-            $"select count({schema}.advance(name, version, part, epoch, first, next, build)) " +
-            "from unnest($1, $2, $3, $4, $5, $6, $7) as moved (name, version, part, epoch, first, next, build)")
+            $"""
+            with advanced as (
+                update {schema}.checkpoints c set next_offset = m.next
+                from unnest($1, $2, $3, $4, $5, $6, $7) as m (name, version, part, epoch, first, next, build)
+                where (c.projection, c.version, c.build, c.partition) = (m.name, m.version, m.build, m.part)
+                    and c.epoch = m.epoch and c.next_offset = m.first
+                returning 1)
+            select 1 / (count(*) = cardinality($1))::integer from advanced
+            """)
         {
             Parameters =
             {
-                Column(each => each.Build.Projection.Name), Column(each => each.Build.Projection.Version),
-                Column(each => each.Batch.Partition.Value), Column(each => each.Batch.Epoch.Value), Column(each => each.Batch.First.Value),
-                Column(each => each.Batch.Next.Value), Column(each => each.Build.Number),
+                moves.Column(each => each.Build.Projection.Name),
+                moves.Column(each => each.Build.Projection.Version),
+                moves.Column(each => each.Batch.Partition.Value),
+                moves.Column(each => each.Batch.Epoch.Value),
+                moves.Column(each => each.Batch.First.Value),
+                moves.Column(each => each.Batch.Next.Value),
+                moves.Column(each => each.Build.Number),
             },
         };
-
-        NpgsqlParameter<T[]> Column<T>(Converter<(BuildKey Build, ProjectionBatch Batch), T> value) =>
-            new() { TypedValue = Array.ConvertAll(moves, value) };
     }
 
     /// <summary>Lets every later claim find another book's checkpoint.</summary>

@@ -47,9 +47,26 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
 
     internal NpgsqlBatchCommand Write(string position) => Of(_write, position);
 
-    /// <summary>The same without a read before it: the statement fails unless the batch continues from the stored position.</summary>
-    internal NpgsqlBatchCommand Move(AtomicBatch batch) =>
-        Of($"with moved as ({_write} and position = $5 returning 1) select 1 / count(*) from moved", batch.Position, batch.From);
+    /// <summary>The same for many builds, without a read: it fails unless each batch continues from its stored position.</summary>
+    internal static NpgsqlBatchCommand MoveAll(SchemaName schema, (BuildKey Build, AtomicBatch Batch)[] moves) => new(
+        $"""
+        with moved as (
+            update {schema}.positions p set position = m.next
+            from unnest($1, $2, $3, $4, $5) as m (name, version, build, first, next)
+            where (p.projection, p.version, p.build) = (m.name, m.version, m.build) and p.position = m.first
+            returning 1)
+        select 1 / (count(*) = cardinality($1))::integer from moved
+        """)
+    {
+        Parameters =
+        {
+            moves.Column(each => each.Build.Projection.Name),
+            moves.Column(each => each.Build.Projection.Version),
+            moves.Column(each => each.Build.Number),
+            moves.Column(each => each.Batch.From),
+            moves.Column(each => each.Batch.Position),
+        },
+    };
 
     /// <summary>Whether the build follows the book's order; null if it is new, and locked until the caller has decided.</summary>
     internal async Task<bool?> IsOrderedAsync(NpgsqlConnection connection, CancellationToken cancellationToken)

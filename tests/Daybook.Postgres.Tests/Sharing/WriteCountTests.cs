@@ -19,7 +19,8 @@ namespace Daybook.Postgres.Tests.Sharing;
 public sealed class WriteCountTests(ITestOutputHelper output) : IAsyncLifetime
 {
     /// <summary>Each transaction of a read model has one statement that moves its checkpoints.</summary>
-    private const string Commits = "select coalesce(sum(calls), 0) from pg_stat_statements where query like '%.advance(%'";
+    private const string Commits =
+        "select coalesce(sum(calls), 0) from pg_stat_statements where query like '%.advance(%' or query like 'with advanced %'";
 
     private readonly OpenedParts _parts = new();
     private NpgsqlConnection _admin = null!;

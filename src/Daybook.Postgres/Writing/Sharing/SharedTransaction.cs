@@ -1,5 +1,6 @@
 using System.Data;
 using System.Globalization;
+using Daybook.Postgres.Schema;
 using Daybook.Postgres.Watching;
 using Npgsql;
 
@@ -13,8 +14,14 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
 {
     private const string Settings = "select set_config('statement_timeout', $1, true), set_config('lock_timeout', '20', true)";
 
+    /// <summary>Documents are loaded by key. Otherwise the server plans each load again, and scans a table of 10,000 rows for 80 of them.
+    /// The history check must still scan its one row, and the penalty for that must not start the JIT compiler.</summary>
+    private const string ByKey = ", set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true), "
+        + "set_config('jit', 'off', true)";
+
     private readonly List<SharedPart> _folding = parts.FindAll(part => part.Events > 0);
     private SharedPart? _current;
+    private bool _lacksResult;
 
     /// <summary>How long one step of a build may take. It is short if other builds with events would wait.</summary>
     private int PatienceMilliseconds => _folding.Count > 1 ? 100 : 500;
@@ -56,21 +63,19 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         // sent with the next command
         await using var transaction = await connection.BeginTransactionAsync(IsolationLevel.RepeatableRead, cancellationToken)
             .ConfigureAwait(false);
-        if (!await TryLoadAsync(connection, cancellationToken).ConfigureAwait(false))
+        if (!await TryFoldAsync(transaction, check, cancellationToken).ConfigureAwait(false))
         {
-            connection.UnprepareAll();
+            if (_lacksResult)
+                connection.UnprepareAll();
             return false;
         }
-        if (!await TryEachAsync(part => part.FoldAsync(transaction)).ConfigureAwait(false))
-            return false;
         await using var commit = new NpgsqlBatch(connection);
-        if (check.Length > 0)
-            commit.BatchCommands.Add(new(check));
         var batches = parts.SelectMany(part => part.Batches).ToList();
         commit.BatchCommands.Add(CheckpointCommands.AdvanceAll(database.Schema, batches.SelectMany(
             each => each.Atomic?.Checkpoints ?? [each.Batch], (each, moved) => (each.Build.Target.Build, moved))));
-        foreach (var each in batches.Where(each => each.Atomic is not null))
-            commit.BatchCommands.Add(new PositionCommands(each.Build.Target.Build, database.Schema).Move(each.Atomic!));
+        var positions = batches.Where(each => each.Atomic is not null).Select(each => (each.Build.Target.Build, each.Atomic!)).ToArray();
+        if (positions.Length > 0)
+            commit.BatchCommands.Add(PositionCommands.MoveAll(database.Schema, positions));
         foreach (var write in _folding.SelectMany(part => part.Writes))
             commit.BatchCommands.Add(write);
         commit.BatchCommands.Add(new("commit"));
@@ -78,29 +83,42 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         return true;
     }
 
-    /// <summary>If a query is cancelled while Npgsql prepares it, Npgsql later skips its result whenever that is empty. Each build from
-    /// there on has then got the rows of the next one.</summary>
-    /// <returns>False if a result was missing.</returns>
-    private async Task<bool> TryLoadAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    /// <summary>Loads the rows, and folds them while the server checks its history.</summary>
+    private async Task<bool> TryFoldAsync(NpgsqlTransaction transaction, string check, CancellationToken cancellationToken)
     {
-        var settings = database.Options.SynchronousCommit ? Settings : Settings + ", set_config('synchronous_commit', 'off', true)";
-        var patience = new NpgsqlParameter<string> { TypedValue = PatienceMilliseconds.ToString(CultureInfo.InvariantCulture) };
-        await using var begin = new NpgsqlBatch(connection)
-        {
-            BatchCommands = { connection.Mark(), new NpgsqlBatchCommand(settings) { Parameters = { patience } } },
-        };
+        await using var begin = new NpgsqlBatch(transaction.Connection) { BatchCommands = { transaction.Connection!.Mark(), Configure() } };
         var loading = _folding.FindAll(part => part.Load is not null);
         loading.ForEach(part => begin.BatchCommands.Add(part.Load!));
+        begin.BatchCommands[^1].AppendErrorBarrier = true; // makes the server send the rows before it continues
+        if (check.Length > 0)
+            begin.BatchCommands.Add(new(check));
         await using var reader = await begin.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         await reader.NextResultAsync(cancellationToken).ConfigureAwait(false); // past the mark
         foreach (var part in loading)
         {
-            if (!await reader.NextResultAsync(cancellationToken).ConfigureAwait(false))
+            if (!await TryNextAsync(reader, cancellationToken).ConfigureAwait(false))
                 return false;
             await (_current = part).LoadedAsync(reader, cancellationToken).ConfigureAwait(false);
             _current = null;
         }
-        return true;
+        var isFolded = await TryEachAsync(part => part.FoldAsync(transaction)).ConfigureAwait(false);
+        return (check.Length == 0 || await TryNextAsync(reader, cancellationToken).ConfigureAwait(false)) && isFolded;
+    }
+
+    /// <summary>If a query is cancelled while Npgsql prepares it, Npgsql later skips its result whenever that is empty. Each build from
+    /// there on has then got the rows of the next one.</summary>
+    private async ValueTask<bool> TryNextAsync(NpgsqlDataReader reader, CancellationToken cancellationToken)
+    {
+        _lacksResult = !await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
+        return !_lacksResult;
+    }
+
+    private NpgsqlBatchCommand Configure()
+    {
+        var flush = database.Options.SynchronousCommit ? "" : ", set_config('synchronous_commit', 'off', true)";
+        var plans = _folding.TrueForAll(static part => part.Build.Target.Kind == ProjectionKind.Document) ? ByKey : "";
+        var patience = new NpgsqlParameter<string> { TypedValue = PatienceMilliseconds.ToString(CultureInfo.InvariantCulture) };
+        return new(Settings + flush + plans) { Parameters = { patience } };
     }
 
     /// <summary>Runs the projections' code as separate work, so that code that does not return can be left behind.</summary>
