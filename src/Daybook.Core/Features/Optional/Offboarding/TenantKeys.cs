@@ -12,8 +12,10 @@ internal static class TenantKeys
     /// <summary>Call it once the tenant's events are gone: a check of the key store would otherwise report the keys as lost.</summary>
     public static async Task DeleteAsync(CheckedBook book, TenantScope scope, DateTimeOffset at, CancellationToken cancellationToken)
     {
-        if (book.Models.Now.Codec.Personal.Keys is not { } keys
-            || await TenantSubjects.ListAsync(keys.Store, scope, cancellationToken).ConfigureAwait(false) is not { Count: > 0 } subjects)
+        if (book.Models.Now.Codec.Personal.Keys is not { } keys)
+            return;
+        await keys.CheckStoreAsync(cancellationToken).ConfigureAwait(false); // the wrong store has nothing to delete either
+        if (await TenantSubjects.ListAsync(keys.Store, scope, cancellationToken).ConfigureAwait(false) is not { Count: > 0 } subjects)
             return;
         await keys.NoteDeletedAsync(scope, at, cancellationToken).ConfigureAwait(false);
         await keys.Store.DeleteAsync(subjects, at, cancellationToken).ConfigureAwait(false);

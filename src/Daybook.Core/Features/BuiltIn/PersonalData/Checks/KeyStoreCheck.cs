@@ -76,19 +76,24 @@ internal sealed partial class KeyStoreCheck(
     public ValueTask BeforeCreatingAsync(CancellationToken cancellationToken) => WaitAsync(JoinAsync(), cancellationToken);
 
     /// <summary>Fails if the store is not the one that the other processes use. An erasure there would erase nothing.</summary>
-    public async ValueTask BeforeWritingAsync(bool erases, CancellationToken cancellationToken)
+    public async ValueTask BeforeErasingAsync(CancellationToken cancellationToken)
     {
-        if (!erases && (_probe.IsProven || book.Node is not { Ownership.IsWhole: false }))
-            return;
         var records = await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false);
         if (await _probe.MatchesAsync(records, cancellationToken).ConfigureAwait(false) != false)
             return;
         await BeforeCreatingAsync(cancellationToken).ConfigureAwait(false); // the opening check may still accept an older copy
+        await _probe.CheckAsync(records, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The same check before a key is added. It runs on one of several owners, until its store is proven.</summary>
+    public async ValueTask BeforeAddingAsync(CancellationToken cancellationToken)
+    {
         try
         {
-            await _probe.CheckAsync(records, cancellationToken).ConfigureAwait(false);
+            if (!_probe.IsProven && book.Node is { Ownership.IsWhole: false })
+                await BeforeErasingAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (!erases && e.Code == ErrorCode.OtherBook)
+        catch (DaybookException e) when (e.Code == ErrorCode.OtherBook)
         {
             throw new DaybookException(ErrorCode.Unavailable, e.Message, e); // the next owner can run the command
         }
@@ -170,8 +175,7 @@ internal sealed partial class KeyStoreCheck(
     {
         await book.Scheduler.YieldAsync().ConfigureAwait(false);
         var coordinator = await book.CoordinatorAsync(closing).ConfigureAwait(false);
-        var record = await CheckRecords.Keys.ReadAsync(coordinator, closing).ConfigureAwait(false);
-        var witnesses = CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses);
+        var witnesses = await KeyStoreProbe.ReadWitnessesAsync(coordinator, closing).ConfigureAwait(false);
         if (witnesses is not null && await witnesses.AreInAsync(keys.Store, closing).WaitAsync(closing).ConfigureAwait(false))
             return true;
         var forgotten = (witnesses?.Erased ?? []).ToAsyncEnumerable().Concat(KeyAudit.ForgottenAsync(book, closing));

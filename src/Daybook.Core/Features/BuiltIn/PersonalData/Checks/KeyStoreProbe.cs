@@ -23,13 +23,15 @@ internal sealed class KeyStoreProbe(CheckedBook book, SubjectKeyRing keys) : INo
             await keys.Store.FindAsync([SubjectKeyRing.OwnPrefix + "probe"], cancellationToken).ConfigureAwait(false);
     }
 
+    public static async Task<KeyWitnesses?> ReadWitnessesAsync(ICoordinator records, CancellationToken token) =>
+        CheckRecords.Parse(await CheckRecords.Keys.ReadAsync(records, token).ConfigureAwait(false), WitnessJson.Default.KeyWitnesses);
+
     /// <returns>Null if the book has recorded no key to compare.</returns>
     public async Task<bool?> MatchesAsync(ICoordinator records, CancellationToken cancellationToken)
     {
         if (!book.Models.Now.Codec.Transforms)
             return null;
-        var record = await CheckRecords.Keys.ReadAsync(records, cancellationToken).ConfigureAwait(false);
-        if (CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses) is not { } witnesses || witnesses.IsEmpty())
+        if (await ReadWitnessesAsync(records, cancellationToken).ConfigureAwait(false) is not { } witnesses || witnesses.IsEmpty())
             return null;
         var matches = await witnesses.AreInAsync(keys.Store, cancellationToken).ConfigureAwait(false);
         IsProven |= matches;

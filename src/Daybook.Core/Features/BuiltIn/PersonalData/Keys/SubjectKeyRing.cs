@@ -135,6 +135,10 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
     public async ValueTask NoteDeletedAsync(TenantScope scope, DateTimeOffset at, CancellationToken cancellationToken) =>
         await EraseInStoreAsync(TenantSubjects.MarkOf(scope), at, cancellationToken).ConfigureAwait(false);
 
+    /// <inheritdoc cref="KeyStoreCheck.BeforeErasingAsync"/>
+    public ValueTask CheckStoreAsync(CancellationToken cancellationToken) =>
+        Volatile.Read(ref _guard)?.BeforeErasingAsync(cancellationToken) ?? default;
+
     /// <summary>Notes subjects whose keys were erased from the store. Nothing that was read there before comes back after this.</summary>
     public void Forget(IEnumerable<SubjectKey> forgotten)
     {
@@ -166,7 +170,7 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
     {
         var guard = Volatile.Read(ref _guard);
         if (guard is not null)
-            await guard.BeforeWritingAsync(erases: true, cancellationToken).ConfigureAwait(false);
+            await guard.BeforeErasingAsync(cancellationToken).ConfigureAwait(false);
         var erased = await Store.EraseAsync(subject, at, cancellationToken).ConfigureAwait(false);
         await (guard?.NoteAsync([erased]) ?? Task.CompletedTask).ConfigureAwait(false);
         return erased;
@@ -187,7 +191,7 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
     private async ValueTask CreateAsync(IReadOnlyCollection<string> subjects, KeyStoreCheck? guard, CancellationToken cancellationToken)
     {
         if (guard is not null)
-            await guard.BeforeWritingAsync(erases: false, cancellationToken).ConfigureAwait(false);
+            await guard.BeforeAddingAsync(cancellationToken).ConfigureAwait(false);
         var changes = Volatile.Read(ref _changes);
         var kept = await Store.AddAsync([.. subjects.Select(NewKey)], cancellationToken).ConfigureAwait(false);
         if (subjects.Except(kept.Select(key => key.Subject)).FirstOrDefault() is { } lost)
