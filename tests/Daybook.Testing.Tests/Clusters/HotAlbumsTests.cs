@@ -60,8 +60,10 @@ public sealed class HotAlbumsTests
     private async Task ExpectHotAsync(SimulatedCluster cluster)
     {
         cluster.CrashAll(); // nothing is in memory now
-        var book = await cluster.RestAsync().ConfigureAwait(false);
+        var epoch = (await cluster.RestAsync().ConfigureAwait(false)).Partitions[0].Epoch!.Value.Value;
         await Task.Delay(TimeSpan.FromMinutes(3), cluster.Time).ConfigureAwait(false); // ledgers leave their own store
+        var book = await cluster.RestAsync().ConfigureAwait(false); // another process may have tried the failing uploads
+        Expect(book.Partitions[0].Epoch!.Value.Value - epoch <= 2, "the book moved more than twice");
         Take();
         (_under.Changes, var lies) = (null, _under.Changes);
         await Task.WhenAll(Enumerable.Range(0, 30).Select(i => LookAsync(book, s_hot[i % s_hot.Length]))).ConfigureAwait(false);
