@@ -34,6 +34,8 @@ jobs:
           global-json-file: global.json
       # The filter adds the slow tests to the quick tier.
       - run: dotnet test Framework.sln --configuration Release --filter "Tier!=Integration&Tier!=Soak"
+        env:
+          DAYBOOK_TIER: quick
 
   default:
     runs-on: ubuntu-latest

@@ -60,9 +60,8 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>Shuts the server down in order, as a planned switchover does. Its standbys receive all of its WAL.</summary>
     public async Task StopAsync()
     {
-        var (program, args) = Unprivileged.Command(
+        await Unprivileged.RunAsync(
             await PostgresBinaries.RequireAsync("pg_ctl", _options.Version), ["stop", "-D", _folder["data"], "-m", "fast", "-W"]);
-        await RunAsync(program, args);
         await Running().WaitForExitAsync().WaitAsync(Wait.Limit);
     }
 
@@ -135,7 +134,7 @@ public sealed class PostgresServer : IAsyncDisposable
         }
     }
 
-    private static async Task<string> RunAsync(string program, IReadOnlyList<string> args)
+    internal static async Task<string> RunAsync(string program, IReadOnlyList<string> args)
     {
         using var limit = new CancellationTokenSource(Wait.Limit);
         try

@@ -21,8 +21,7 @@ internal static class Unprivileged
     internal static async Task RunAsync(string program, IReadOnlyList<string> args)
     {
         var command = Command(program, args);
-        using var limit = new CancellationTokenSource(Wait.Limit);
-        (await Tool.RunAsync(command.Program, command.Args, limit.Token)).Succeeded();
+        await PostgresServer.RunAsync(command.Program, command.Args);
     }
 
     /// <summary>The program and arguments that run a program as that user. It still ends with this process:
