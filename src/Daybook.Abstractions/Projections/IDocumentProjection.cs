@@ -6,7 +6,7 @@ namespace Daybook.Projections;
 /// </summary>
 /// <remarks>
 /// It runs on any sink: memory, SQLite or PostgreSQL. Documents and checkpoint are written in one transaction, so each event is applied
-/// exactly once (invariant F8). If several partitions update one document, only the order within each partition is guaranteed. A projection
+/// exactly once. By default, it gets the events of all streams in one order, which is the same in a rebuild. A projection
 /// that throws, or returns a bad key, is parked at the event, see <see cref="PoisonEventException"/>.
 /// </remarks>
 /// <typeparam name="TDocument">A plain record that System.Text.Json can write.</typeparam>

@@ -8,7 +8,8 @@ namespace Daybook.Projections;
 /// <typeparam name="TDocument">The document type.</typeparam>
 /// <example>
 /// <code>
-/// var balance = await book.ReadModel&lt;Balance&gt;().GetAsync("account/alice");
+/// // Inject IReadModel&lt;Balance&gt;, or call ReadModel&lt;Balance&gt;() on a Book that you opened.
+/// var balance = await balances.GetAsync("account/alice");
 /// </code>
 /// </example>
 public interface IReadModel<TDocument>
