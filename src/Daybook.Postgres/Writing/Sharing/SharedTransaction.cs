@@ -44,7 +44,7 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         {
             return false;
         }
-        catch (PostgresException refused)
+        catch (NpgsqlException error) when (RefusalIn(error) is { } refused)
         {
             (_current ?? _folding.Find(part => part.Has(refused.BatchCommand)))?.Build.Exclude();
             return false;
@@ -55,6 +55,10 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
             return false;
         }
     }
+
+    /// <summary>After a failed load, the history check fails too, and Npgsql reports both errors together.</summary>
+    private static PostgresException? RefusalIn(NpgsqlException error) =>
+        error as PostgresException ?? (error.InnerException as AggregateException)?.InnerExceptions[0] as PostgresException;
 
     private async Task<bool> TryWriteAsync(CancellationToken cancellationToken)
     {
