@@ -11,7 +11,13 @@ public sealed class SwappedKeyStoreTests
     {
         var right = new MemorySubjectKeyStore();
         var keys = new SwappedKeys { Store = right };
-        SimulatedCluster.Run(0, new DaybookBuilder().AddHandlers(typeof(PupilHandlers)).UseSubjectKeys(keys), async cluster =>
+        var settings = new ClusterSettings
+        {
+            Nodes = 1,
+            FaultEvery = Timeout.InfiniteTimeSpan,
+            BookOfNode = (_, _) => new DaybookBuilder().AddHandlers(typeof(PupilHandlers)).UseSubjectKeys(keys),
+        };
+        SimulatedCluster.Run(0, new DaybookBuilder(), async cluster =>
         {
             var book = await cluster.RestAsync().ConfigureAwait(false);
             await book.SendAsync(new Enroll("bob", "Bob"), cluster.NewId()).ConfigureAwait(false); // his key identifies the store
@@ -26,7 +32,7 @@ public sealed class SwappedKeyStoreTests
             keys.Store = right;
             await book.Admin.DeleteTenantAsync("school").ConfigureAwait(false);
             Assert.DoesNotContain(await right.ListAsync("").ConfigureAwait(false), IsOfAnn);
-        }, new ClusterSettings { Nodes = 1, FaultEvery = Timeout.InfiniteTimeSpan });
+        }, settings);
     }
 
     private static bool IsOfAnn(SubjectKey key) => key.Subject.EndsWith("/ann", StringComparison.Ordinal) && !key.Key.IsEmpty;
