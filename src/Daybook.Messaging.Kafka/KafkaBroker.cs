@@ -17,7 +17,7 @@ public sealed class KafkaBroker : IBroker
     private readonly ClientConfig _config;
     private readonly string _topic;
 
-    /// <summary>Creates a broker for the given bootstrap servers and topic.</summary>
+    /// <summary>Creates a publisher that sends events to a Kafka topic through the given bootstrap servers.</summary>
     /// <param name="servers">One or more servers: <c>a:9092,b:9092</c>.</param>
     /// <param name="topic">The topic.</param>
     public KafkaBroker(string servers, string topic)
@@ -25,7 +25,9 @@ public sealed class KafkaBroker : IBroker
     {
     }
 
-    /// <summary>Creates a broker with client settings, such as credentials and certificates.</summary>
+    /// <summary>
+    /// Creates a publisher that sends events to a Kafka topic, using client settings such as credentials and certificates.
+    /// </summary>
     /// <param name="config">
     /// The client settings. Pass a <see cref="ProducerConfig"/> to include producer settings. If the topic has a smaller
     /// <c>max.message.bytes</c> than 1,000,000, set <see cref="ClientConfig.MessageMaxBytes"/> to it, so that only the event that is too

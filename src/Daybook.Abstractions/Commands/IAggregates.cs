@@ -1,7 +1,8 @@
 namespace Daybook;
 
 /// <summary>
-/// Lets a handler or query load more aggregates by key, such as one that another state refers to. Declare it as a parameter.
+/// Lets a handler or query load additional aggregates by key, such as the customer that an order refers to. To get it, declare a method
+/// parameter of this type.
 /// </summary>
 /// <remarks>
 /// The loaded aggregates join the transaction, and <see cref="Decision.On{TState}"/> can then emit events for any aggregate of this type. A
@@ -10,12 +11,14 @@ namespace Daybook;
 /// <typeparam name="TState">The state type.</typeparam>
 public interface IAggregates<out TState> where TState : class
 {
-    /// <summary>Gets a state. If the aggregate does not exist, the command is rejected with <c>not-found</c>.</summary>
+    /// <summary>
+    /// Gets the current state of the aggregate with the given key. If it does not exist, the command is rejected with <c>not-found</c>.
+    /// </summary>
     /// <param name="key">The aggregate's key.</param>
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Naming", "CA1716", Justification = "The usual name; applications only call it.")]
     TState Get(object key);
 
-    /// <summary>Gets a state, or null if the aggregate does not exist.</summary>
+    /// <summary>Gets the current state of the aggregate with the given key, or null if it does not exist.</summary>
     /// <param name="key">The aggregate's key.</param>
     TState? Find(object key);
 

@@ -1,11 +1,13 @@
 namespace Daybook.Coordination;
 
 /// <summary>
-/// Creates the exceptions that <see cref="ICoordinator"/> implementations throw, so that all of them use the same messages.
+/// Creates the standard exceptions for implementations of <see cref="ICoordinator"/>, the store for a book's metadata and locks.
 /// </summary>
 public static class CoordinationErrors
 {
-    /// <summary>Creates the exception for a failed compare-and-set.</summary>
+    /// <summary>
+    /// Creates the exception to throw when a write to a book's metadata fails because the key does not have the expected version.
+    /// </summary>
     /// <param name="key">The record's key.</param>
     /// <param name="expected">The expected version, or null if the record was expected not to exist.</param>
     /// <param name="found">The actual version, or null if the record does not exist.</param>

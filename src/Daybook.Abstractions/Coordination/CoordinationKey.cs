@@ -1,20 +1,24 @@
 namespace Daybook.Coordination;
 
 /// <summary>
-/// Validates keys, lease names and values for <see cref="ICoordinator"/> implementations, so that all of them accept the same input.
+/// Validates keys, lock names and values for implementations of <see cref="ICoordinator"/>, the store for a book's metadata and locks.
 /// </summary>
 public static class CoordinationKey
 {
-    /// <summary>The maximum length of a key or lease name in the coordination store: 200 characters.</summary>
+    /// <summary>The maximum length of a key or lock name in a book's metadata store: 200 characters.</summary>
     public const int MaxLength = 200;
 
-    /// <summary>The maximum size of a value in the coordination store: 65,536 bytes (64 KiB).</summary>
+    /// <summary>The maximum size of a value in a book's metadata store: 65,536 bytes (64 KiB).</summary>
     public const int MaxValueBytes = 64 * 1024;
 
     /// <summary>
-    /// Throws a <see cref="DaybookException"/> if a key or lease name is invalid. A valid one, such as <c>journals/7</c>, has at most 200
-    /// characters. Slashes separate its segments, which consist of letters, digits, hyphens, underscores and dots.
+    /// Throws a <see cref="DaybookException"/> if a metadata key or lock name is invalid. It must be a path such as <c>nodes/a</c>, of at
+    /// most 200 characters.
     /// </summary>
+    /// <remarks>
+    /// Slashes separate its segments, which consist of ASCII letters, digits, hyphens, underscores and dots. A segment cannot be empty,
+    /// <c>.</c> or <c>..</c>.
+    /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>, naming the key.</exception>
     public static void Check(string key)
     {
@@ -28,9 +32,7 @@ public static class CoordinationKey
                     $"Key '{key}' must consist of segments of letters, digits, '-', '_' and '.' separated by '/'.");
     }
 
-    /// <summary>
-    /// Throws a <see cref="DaybookException"/> if a value is larger than 64 KiB, the limit for a record in the coordination store.
-    /// </summary>
+    /// <summary>Throws a <see cref="DaybookException"/> if a value is larger than 64 KiB, the limit in a book's metadata store.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.TooLarge"/>, naming the key.</exception>
     public static void CheckValue(string key, ReadOnlyMemory<byte> value)
     {
@@ -38,7 +40,10 @@ public static class CoordinationKey
             throw new DaybookException(ErrorCode.TooLarge, $"The value of '{key}' has {value.Length} bytes; the limit is {MaxValueBytes}.");
     }
 
-    /// <summary>Whether a key is a direct child of a prefix. The empty prefix is the root.</summary>
+    /// <summary>
+    /// Returns whether a key is exactly one path segment below a prefix: <c>a/b</c> is a child of <c>a</c>, but <c>a/b/c</c> is not. The
+    /// empty prefix is the root.
+    /// </summary>
     public static bool IsChild(string prefix, string key)
     {
         ArgumentNullException.ThrowIfNull(prefix);

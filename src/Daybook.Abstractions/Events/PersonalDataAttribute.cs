@@ -1,10 +1,10 @@
 namespace Daybook;
 
 /// <summary>
-/// Encrypts an event property with a key that belongs to the person it describes, the <em>data subject</em>. Forgetting the subject erases
-/// the key. The value is then unreadable, even in backups, and readers get its <see cref="Replacement"/>.
+/// Encrypts an event property with a separate key for each person, so that you can erase a person's data by deleting that key. The value is
+/// then unreadable, even in backups, and readers get <see cref="Replacement"/> instead.
 /// </summary>
-/// <remarks>The subject is the event's aggregate, unless a property is marked with <see cref="DataSubjectAttribute"/>.</remarks>
+/// <remarks>The person is the event's aggregate, unless a property is marked with <see cref="DataSubjectAttribute"/>.</remarks>
 /// <example>
 /// <code>
 /// [EventType("registered.v1")]
@@ -15,12 +15,16 @@ namespace Daybook;
 public sealed class PersonalDataAttribute : Attribute
 {
     /// <summary>
-    /// The value that readers get after the subject is forgotten, such as <c>"(erased)"</c>. Use a constant of the property's type, or a
-    /// string that deserializes to it. The default is null, which requires a nullable property.
+    /// The value that the property has after the person's data is erased, such as <c>"(erased)"</c>. The default is null, which requires a
+    /// nullable property.
     /// </summary>
+    /// <remarks>Use a constant of the property's type, or a string that deserializes to it.</remarks>
     public object? Replacement { get; init; }
 
-    /// <summary>The name of the property that identifies the data subject. Needed only if the event has several subjects.</summary>
+    /// <summary>
+    /// The name of the event property that identifies the person this data belongs to. Needed only if the event has data about several
+    /// people.
+    /// </summary>
     public string? Subject { get; init; }
 }
 
@@ -34,8 +38,8 @@ public sealed class PersonalDataAttribute : Attribute
 public sealed class DataSubjectAttribute(string? category = null) : Attribute
 {
     /// <summary>
-    /// The first part of the data subject's name, such as <c>customer</c> in <c>customer/17</c>. Null uses the property's name in kebab
-    /// case.
+    /// The prefix of the id under which a person's data is encrypted and erased, such as <c>customer</c> in <c>customer/17</c>. The
+    /// default, null, uses the marked property's name in kebab case.
     /// </summary>
     public string? Category { get; } = category;
 }

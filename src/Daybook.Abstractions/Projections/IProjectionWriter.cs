@@ -10,12 +10,15 @@ public interface IProjectionWriter
     ProjectionId Projection { get; }
 
     /// <summary>
-    /// The number of the read model copy that this writer updates, from 1. A rebuild can create another copy next to the one in use.
-    /// Default 1.
+    /// Identifies which copy of the read model this writer updates, because a rebuild can create a new copy next to the one in use. Copies
+    /// are numbered from 1, which is the default.
     /// </summary>
     int Build => 1;
 
-    /// <summary>Makes the caller the only writer for a partition, and returns the offset to resume from.</summary>
+    /// <summary>
+    /// Gives the caller the exclusive right to apply a partition's events to the read model, and returns the position to resume from.
+    /// Throws <c>DaybookException</c> if a newer owner of the partition already has that right.
+    /// </summary>
     /// <remarks>
     /// The <paramref name="epoch"/> is the caller's fencing token: a number that increases with each new owner of the partition.
     /// </remarks>
@@ -39,7 +42,7 @@ public interface IProjectionWriter
     /// <remarks>Called after <see cref="StartAsync"/>. Default: 0.</remarks>
     ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) => ValueTask.FromResult(0);
 
-    /// <summary>Applies a batch of events to the read model, and stores the new checkpoint in the same transaction.</summary>
+    /// <summary>Applies a batch of events to the read model, and saves the position to resume from in the same transaction.</summary>
     /// <remarks>
     /// That transaction also stores the epoch. Events before the checkpoint are ignored, so a batch may be delivered again. After any error
     /// other than the documented ones, the batch may have been applied: start again from <see cref="StartAsync"/>.

@@ -3,13 +3,15 @@ using System.Globalization;
 namespace Daybook;
 
 /// <summary>
-/// An idempotency key for one reaction and one event, the same for every delivery on every node. Pass it to the external system, for
-/// example as a payment's idempotency key or a message id, so that it can deduplicate.
+/// An idempotency key that is the same every time a given event is delivered to a given reaction. Pass it to an external service, such as a
+/// payment API, so that the service can ignore repeated calls.
 /// </summary>
 /// <param name="Value">The idempotency key as a GUID.</param>
 public readonly record struct IdempotencyId(Guid Value)
 {
-    /// <summary>Computes the idempotency key for a reaction and an event.</summary>
+    /// <summary>
+    /// Computes the idempotency key that the named reaction gets for an event. The same name and event always give the same key.
+    /// </summary>
     /// <remarks>
     /// It is derived from the reaction's name, the event's stream and version, and the id of the event's command, so two books never share
     /// a key.

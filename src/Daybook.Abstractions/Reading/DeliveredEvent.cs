@@ -1,8 +1,8 @@
 namespace Daybook;
 
 /// <summary>
-/// An event delivered by a named subscription. Requesting the next event acknowledges it, unless you first call <see cref="Nack"/> or
-/// <see cref="Park"/>.
+/// An event delivered by a subscription whose progress Daybook saves. Requesting the next event marks this one as handled, unless you first
+/// report a failure with <see cref="Nack"/> or <see cref="Park"/>.
 /// </summary>
 public sealed class DeliveredEvent
 {
@@ -44,8 +44,8 @@ public sealed class DeliveredEvent
     public void Nack(string reason) => Refuse(reason, parks: false);
 
     /// <summary>
-    /// Sets the event aside as failed, without further attempts, and continues with later events. See
-    /// <see cref="IEventStore.ParkedAsync"/>.
+    /// Marks the event as failed without retrying it, so that the subscription continues with later events.
+    /// <see cref="IEventStore.ParkedAsync"/> lists these failed events.
     /// </summary>
     /// <inheritdoc cref="Nack"/>
     public void Park(string reason) => Refuse(reason, parks: true);
@@ -74,13 +74,15 @@ public sealed class DeliveredEvent
     }
 }
 
-/// <summary>An event that a subscription has set aside.</summary>
-/// <param name="Subscription">The name of the subscription.</param>
+/// <summary>
+/// An event that a subscriber failed to handle. The subscription has skipped it, and keeps it on a list so that you can retry it.
+/// </summary>
+/// <param name="Subscription">The name of the subscription that failed to handle the event.</param>
 /// <param name="Position">The event's position in the book.</param>
 /// <param name="Stream">The event's stream. Use <see cref="IEventStore.ReadAsync"/> to read the event from it.</param>
 /// <param name="Version">The event's number in its stream, from 1.</param>
 /// <param name="Reason">The reason why the last attempt to handle the event failed.</param>
-/// <param name="ParkedAt">The time at which the subscription set the event aside.</param>
+/// <param name="ParkedAt">The time at which the subscription gave up on the failed event and skipped it.</param>
 /// <param name="IsReplaying">Whether the event is waiting to be delivered again after a call to <c>ReplayAsync</c>.</param>
 public sealed record ParkedEvent(
     string Subscription, Position Position, StreamId Stream, StreamVersion Version, string Reason, DateTimeOffset ParkedAt,

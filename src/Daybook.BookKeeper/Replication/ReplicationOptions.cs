@@ -7,10 +7,13 @@ namespace Daybook.BookKeeper;
 public sealed record ReplicationOptions
 {
     /// <summary>
-    /// Whether to force open ledgers closed so that their entries can be copied, which stops their writers. Use it when both the lost
-    /// bookie and the writers are permanently gone. Default false: a live writer replaces the bookie on its next append.
-    /// <c>ReplicateAsync</c> closes the ledgers that currently write to the lost bookie. <c>RepairAsync</c> closes those that were created
-    /// on too few bookies, or use a bookie that has lost its data.
+    /// Whether to also repair ledgers that are still open for writing. This closes them and stops their writers, so use it only if those
+    /// writers are permanently gone. Default false: a live writer replaces a failed bookie on its next append.
     /// </summary>
+    /// <remarks>
+    /// With this option, <c>ReplicateAsync</c> closes the ledgers that currently
+    /// write to the bookie being replaced. <c>RepairAsync</c> closes those that were created on too few bookies, or use a bookie that has
+    /// lost its data.
+    /// </remarks>
     public bool RecoverOpenLedgers { get; init; }
 }

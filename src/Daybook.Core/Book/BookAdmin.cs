@@ -57,7 +57,8 @@ public sealed class BookAdmin
     }
 
     /// <summary>
-    /// Permanently enables the book's side effects (reactions, publishing to message brokers, and timers) in all processes.
+    /// Permanently enables reactions, timers and publishing to message brokers, in all processes. Use it on a copy of a book that starts
+    /// with them disabled, such as a staging copy.
     /// </summary>
     /// <remarks>
     /// They catch up on all events since they last ran, and overdue timers fire. Does nothing if they are already enabled.
@@ -74,7 +75,10 @@ public sealed class BookAdmin
         PartitionId partition, JournalOffset before, CancellationToken cancellationToken = default) =>
         Book.TruncateAsync(partition, before, cancellationToken);
 
-    /// <summary>Deletes the stored progress of a reaction or outlet (broker publisher) that was removed from the application.</summary>
+    /// <summary>
+    /// Deletes the saved position of a reaction or message broker publisher that you have removed from the application, so that old events
+    /// are no longer kept for it.
+    /// </summary>
     /// <remarks>
     /// Until then, truncation and retention keep the events that it has not handled. If the name is registered again later, it starts as a
     /// new reaction, but not before a checkpoint that the read models still have.

@@ -3,10 +3,11 @@ using Daybook.Orleans.Storage;
 
 namespace Daybook.Orleans;
 
-/// <summary>
-/// The aggregate that holds one persistent state of one grain. Name it in a retention policy to drop old versions:
+/// <summary>The aggregate in which Daybook stores an Orleans grain's persistent state. Each write of the state is an event.</summary>
+/// <remarks>
+/// Each named state of a grain has a separate aggregate. To drop old versions, name this type in a retention policy:
 /// <c>r.Category&lt;StoredGrainState&gt;(Retention.Last(1))</c>.
-/// </summary>
+/// </remarks>
 /// <param name="Data">The state as the grain storage serializer wrote it; null once it is cleared.</param>
 [Aggregate(Category), Overwritten]
 public sealed record StoredGrainState([property: JsonConverter(typeof(EmbeddedJsonConverter))] byte[]? Data)

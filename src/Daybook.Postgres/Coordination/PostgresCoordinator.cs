@@ -21,7 +21,10 @@ public sealed class PostgresCoordinator
 
     JobSupervisor IHasJobs.Jobs => _database.Pool.Watch.Jobs;
 
-    /// <summary>Connects, creates or migrates the schema, and checks the server.</summary>
+    /// <summary>
+    /// Opens the PostgreSQL store for a book's metadata and locks. It checks the server's settings and, by default, creates or migrates the
+    /// schema.
+    /// </summary>
     /// <exception cref="DaybookException">The message names the cause. <see cref="ErrorCode.Unavailable"/> is transient.</exception>
     public static async ValueTask<PostgresCoordinator> OpenAsync(PostgresOptions options, CancellationToken cancellationToken = default) =>
         new(await StoreDatabase.OpenAsync(options, cancellationToken).ConfigureAwait(false));

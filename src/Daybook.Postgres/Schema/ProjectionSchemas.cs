@@ -8,7 +8,7 @@ namespace Daybook.Postgres;
 /// The name of the schema that holds the projection's tables. Each rebuild gets a new schema. The name needs no quotes.
 /// </param>
 /// <param name="Shown">
-/// The name of the schema to query for this version of the projection. It has a view for each current table, named like the table. The name
-/// needs no quotes.
+/// The name of the PostgreSQL schema to use in SQL queries of this projection version. It has a view of each table currently in use, with
+/// the same name as the table. The schema name needs no quotes.
 /// </param>
 public sealed record ProjectionSchemas(string Book, string Build, string Shown);

@@ -21,8 +21,7 @@ public abstract partial class CoordinatorCompliance
         Expect.True(second.Epoch > first.Epoch);
     }
 
-    /// <summary>Checks that disposing a lease a second time does not take it from its next holder.</summary>
-    /// <remarks>Covers invariant F6.</remarks>
+    /// <summary>Checks that disposing an already released lock again has no effect on the caller that now holds the lock.</summary>
     public async Task F6_second_disposal_does_not_take_the_lease_from_the_next_holder()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -56,9 +55,8 @@ public abstract partial class CoordinatorCompliance
     }
 
     /// <summary>
-    /// Checks that each new holder of a lease (an exclusive lock) gets a higher ownership number (epoch), even after a restart.
+    /// Checks that each new holder of a lock gets a higher sequence number than the previous holder, even after a restart.
     /// </summary>
-    /// <remarks>Covers invariant F3.</remarks>
     public async Task F3_epochs_strictly_increase_over_holders_and_restarts()
     {
         var coordinator = await OpenCoordinatorAsync();

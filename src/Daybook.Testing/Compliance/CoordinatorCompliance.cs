@@ -2,7 +2,10 @@ using Daybook.Coordination;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>The compliance suite for implementations of <see cref="ICoordinator"/>.</summary>
+/// <summary>
+/// Tests for a custom <see cref="ICoordinator"/>, the store for a book's metadata and locks. Derive from this class to run them on your
+/// implementation.
+/// </summary>
 public abstract partial class CoordinatorCompliance : ComplianceSuite
 {
     /// <summary>
@@ -12,13 +15,13 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
     protected abstract ValueTask<ICoordinator> OpenCoordinatorAsync();
 
     /// <summary>
-    /// Override this to simulate a process crash and return the reopened coordinator. By default it returns null, which skips the checks
+    /// Override this to simulate a process crash and return the reopened metadata store. By default it returns null, which skips the checks
     /// that data survives a restart.
     /// </summary>
     /// <param name="coordinator">The coordinator as it was opened.</param>
     protected virtual ValueTask<ICoordinator?> RestartAsync(ICoordinator coordinator) => ValueTask.FromResult<ICoordinator?>(null);
 
-    /// <summary>Checks that reading a record returns the value and version of its last write.</summary>
+    /// <summary>Checks that reading a key from the metadata store returns the value and version that were last written.</summary>
     public async Task Record_reads_back_with_the_version_of_its_last_write()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -32,8 +35,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, emptied, []);
     }
 
-    /// <summary>Checks that creating a record that already exists fails and leaves it unchanged.</summary>
-    /// <remarks>Covers invariant C2.</remarks>
+    /// <summary>Checks that creating a key that already exists in the metadata store fails and leaves its value unchanged.</summary>
     public async Task Create_of_a_record_that_exists_loses()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -42,7 +44,9 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, created, [1]);
     }
 
-    /// <summary>Checks that an update with a stale version fails and changes nothing.</summary>
+    /// <summary>
+    /// Checks that updating a key in the metadata store fails and changes nothing if the expected version is out of date.
+    /// </summary>
     public async Task Update_with_a_stale_version_loses_and_changes_nothing()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -54,7 +58,9 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         Expect.True(await coordinator.ReadAsync("b") is null);
     }
 
-    /// <summary>Checks that of many concurrent updates exactly one wins each round.</summary>
+    /// <summary>
+    /// Checks that exactly one update succeeds when several callers concurrently update the same version of a metadata key.
+    /// </summary>
     public async Task Updates_at_once_have_one_winner()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -70,7 +76,9 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await ExpectRecordAsync(coordinator, record, [5]);
     }
 
-    /// <summary>Checks that a deleted record is gone, and a recreated record never reuses its versions.</summary>
+    /// <summary>
+    /// Checks that a deleted metadata key is no longer found, and that its old version number is rejected after the key is created again.
+    /// </summary>
     public async Task Deleted_record_is_gone_and_its_version_never_comes_back()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -84,7 +92,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await Expect.FailsAsync(ErrorCode.VersionMismatch, () => coordinator.UpdateAsync("a", new byte[] { 4 }, second.Version).AsTask());
     }
 
-    /// <summary>Checks that listing returns the direct children of a key, in order.</summary>
+    /// <summary>Checks that listing a path in the metadata store returns the keys directly below it, in ordinal order.</summary>
     public async Task Keys_one_level_down_are_listed_in_order()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -95,7 +103,6 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
     }
 
     /// <summary>Checks that invalid keys and oversized values are rejected.</summary>
-    /// <remarks>Covers invariant J10.</remarks>
     public async Task J10_bad_keys_and_values_are_refused()
     {
         var coordinator = await OpenCoordinatorAsync();
@@ -107,7 +114,7 @@ public abstract partial class CoordinatorCompliance : ComplianceSuite
         await coordinator.CreateAsync("a", new byte[CoordinationKey.MaxValueBytes]);
     }
 
-    /// <summary>Checks that records and their versions outlive the process.</summary>
+    /// <summary>Checks that the metadata store keeps its keys, values and versions after a restart.</summary>
     public async Task Records_outlive_a_restart()
     {
         var coordinator = await OpenCoordinatorAsync();

@@ -3,14 +3,17 @@ using Daybook.Projections;
 namespace Daybook.Testing.Compliance;
 
 /// <summary>A test event that adds an amount to the documents with the given keys.</summary>
-/// <param name="Keys">The keys of the documents.</param>
+/// <param name="Keys">The keys of the documents to which this test event adds its amount.</param>
 /// <param name="Amount">The amount to add. A document whose sum reaches zero is deleted.</param>
 public sealed record Added(decimal Amount, params string[] Keys);
 
 /// <summary>
 /// A test event that makes the sample <see cref="CountingProjection"/> throw, to check how a read model store handles errors.
 /// </summary>
-/// <param name="Inside">The document key for which the projection's <c>Apply</c> throws. If null, <c>KeysOf</c> throws instead.</param>
+/// <param name="Inside">
+/// The key of the document whose update this test event makes fail. If null, the projection throws earlier, when it chooses which documents
+/// to update.
+/// </param>
 public sealed record Broken(string? Inside = null);
 
 /// <summary>

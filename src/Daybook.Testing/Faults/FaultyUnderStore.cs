@@ -3,7 +3,7 @@ using Daybook.Tiering;
 
 namespace Daybook.Testing.Faults;
 
-/// <summary>Wraps an object store (under-store) to inject failures, or wrong results that a test should detect.</summary>
+/// <summary>Wraps an object store so that a test can simulate errors, hangs, lost uploads and corrupted data.</summary>
 /// <param name="inner">The under-store to wrap.</param>
 public sealed class FaultyUnderStore(IUnderStore inner) : IUnderStore
 {
@@ -17,7 +17,7 @@ public sealed class FaultyUnderStore(IUnderStore inner) : IUnderStore
     /// </summary>
     public Func<string, Exception?>? Throw { get; set; }
 
-    /// <summary>A task that blocks new writes and reads until it completes. Null disables this.</summary>
+    /// <summary>Simulates an object store that hangs: reads and uploads wait until this task completes. Default null: disabled.</summary>
     public Task? Stuck { get; set; }
 
     /// <summary>
@@ -39,7 +39,9 @@ public sealed class FaultyUnderStore(IUnderStore inner) : IUnderStore
     /// </summary>
     public Func<string, bool>? Changes { get; set; }
 
-    /// <summary>The number of reads so far.</summary>
+    /// <summary>
+    /// The number of <c>ReadAsync</c> calls on this object store so far, excluding those that <see cref="Throw"/> made fail.
+    /// </summary>
     public int Reads => _reads;
 
     /// <inheritdoc/>

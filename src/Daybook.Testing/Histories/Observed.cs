@@ -1,6 +1,8 @@
 namespace Daybook.Testing.Histories;
 
-/// <summary>How an operation ended, as its caller saw it.</summary>
+/// <summary>
+/// The outcome of a call that a test records for a consistency check: it succeeded with a value, it failed, or its outcome is unknown.
+/// </summary>
 /// <typeparam name="TReturn">The answer.</typeparam>
 /// <param name="Completion">Whether the operation succeeded, failed or has an unknown outcome, as seen by its caller. The default value is
 /// an unknown outcome.</param>
@@ -16,6 +18,6 @@ public static class Observed
     /// <summary>Reports that the operation did not take effect and never will.</summary>
     public static Observed<TReturn> Fail<TReturn>() => new(Completion.Fail);
 
-    /// <summary>Reports that the operation's outcome is unknown.</summary>
+    /// <summary>Creates the outcome of a call that may or may not have taken effect, such as one that timed out.</summary>
     public static Observed<TReturn> Info<TReturn>() => new(Completion.Info);
 }

@@ -7,11 +7,15 @@ namespace Daybook.Testing.Scenarios;
 public static class ProjectionScenario
 {
     /// <summary>
-    /// Creates a given-then test of a projection with the production engine. The given events are serialized into an in-memory book, read
+    /// Creates an in-memory test of a projection. Add events with <c>Given</c>, state the expected documents with <c>Then</c>, and await
+    /// the result to run it.
+    /// </summary>
+    /// <remarks>
+    /// The test uses the production engine. The given events are serialized into an in-memory book, read
     /// back by its projection runner, and applied to an in-memory read model. Await the last step to run it.
     /// <code>await ProjectionScenario.For(new Balances()).Given("account/alice", new Deposited(100)).Then("alice",
     /// new Balance(100));</code>
-    /// </summary>
+    /// </remarks>
     public static ProjectionScenario<TDocument> For<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => new(projection);
 }
@@ -31,7 +35,7 @@ public sealed class ProjectionScenario<TDocument>
 
     internal ProjectionScenario(IDocumentProjection<TDocument> projection) => _projection = projection;
 
-    /// <summary>Sets the time of the events that are given next.</summary>
+    /// <summary>Sets the timestamp of the events that later <c>Given</c> calls add.</summary>
     /// <remarks>
     /// In a scenario that calls this or <see cref="After"/>, the clock begins on 1 January 2026, 00:00 UTC, and stands still between calls.
     /// Other scenarios use the system's clock.
@@ -43,7 +47,7 @@ public sealed class ProjectionScenario<TDocument>
         return this;
     }
 
-    /// <summary>Advances the clock for the events that are given next; see <see cref="At"/>.</summary>
+    /// <summary>Advances the test's clock, so that events added by subsequent <c>Given</c> calls get a later timestamp.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The span is negative, or the clock has no such time.</exception>
     public ProjectionScenario<TDocument> After(TimeSpan span)
     {
@@ -51,7 +55,7 @@ public sealed class ProjectionScenario<TDocument>
         return At(_history.Now + span);
     }
 
-    /// <summary>Adds events to a stream before the test. Streams are written in call order.</summary>
+    /// <summary>Adds events to a stream as input for the projection under test. Events are written in the order of the calls.</summary>
     /// <param name="stream">The stream, for example <c>account/alice</c>.</param>
     /// <param name="events">Its next events.</param>
     public ProjectionScenario<TDocument> Given(string stream, params object[] events) => Given(new StreamId(stream), events);
@@ -63,7 +67,7 @@ public sealed class ProjectionScenario<TDocument>
         return this;
     }
 
-    /// <summary>Expects a document under a key. Documents are equal if they are written as the same JSON.</summary>
+    /// <summary>Expects the read model to contain this document under the given key. Documents are compared as JSON.</summary>
     public ProjectionScenario<TDocument> Then(string key, TDocument document)
     {
         _thens.Add((key, document));
@@ -80,7 +84,7 @@ public sealed class ProjectionScenario<TDocument>
         return this;
     }
 
-    /// <summary>Expects the projection to be parked: stopped at an event that it failed to apply.</summary>
+    /// <summary>Expects the projection to fail on an event and stop, with an error message that contains the given text.</summary>
     /// <param name="message">The expected error message, or a part of it.</param>
     public ProjectionScenario<TDocument> ThenParked(string message)
     {

@@ -4,7 +4,11 @@ using Daybook.Reactions;
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>
-/// A given-then test of a reaction with the production engine. The given events are written to an in-memory book and delivered to the
+/// Tests a reaction against an in-memory book. Add events with <c>Given</c>, state the expected commands with <c>ThenSent</c>, and await
+/// the scenario to run it.
+/// </summary>
+/// <remarks>
+/// The test uses the production engine. The given events are written to an in-memory book and delivered to the
 /// reaction, and the commands that it sends run through their handlers. Await the last step to run it, then assert any other side effects.
 /// Failed attempts follow the reaction's <see cref="RetryPolicy"/> on the scenario's clock, so retry delays take no real time.
 /// <code>
@@ -12,7 +16,7 @@ namespace Daybook.Testing.Scenarios;
 ///     .Given("account/alice", new Opened("EUR"))
 ///     .ThenSent(new Deposit("alice", 5));
 /// </code>
-/// </summary>
+/// </remarks>
 public sealed class ReactionScenario
 {
     private readonly StreamHistory _history = new();
@@ -21,7 +25,10 @@ public sealed class ReactionScenario
     private ReactionScenario(Type type, IReaction reaction, Action<DaybookBuilder> configure) =>
         _run = new ReactionRun(type, reaction, configure, _history);
 
-    /// <summary>Creates a scenario for a reaction.</summary>
+    /// <summary>
+    /// Creates a test of a reaction. Add events with <c>Given</c>, state the expected commands with <c>ThenSent</c>, and await the result
+    /// to run it.
+    /// </summary>
     /// <param name="reaction">The reaction.</param>
     /// <param name="configure">Registers the handlers of the commands that it sends; null when it sends none.</param>
     public static ReactionScenario For<TReaction>(TReaction reaction, Action<DaybookBuilder>? configure = null)
@@ -35,7 +42,7 @@ public sealed class ReactionScenario
         });
     }
 
-    /// <summary>Adds events to a stream before the test. Streams are written in call order.</summary>
+    /// <summary>Adds events to a stream as input for the reaction under test. Events are written in the order of the calls.</summary>
     /// <param name="stream">The stream, for example <c>account/alice</c>.</param>
     /// <param name="events">Its next events.</param>
     public ReactionScenario Given(string stream, params object[] events) => Given(new StreamId(stream), events);
@@ -55,7 +62,7 @@ public sealed class ReactionScenario
         return this;
     }
 
-    /// <summary>Expects these commands, in this order, and no others.</summary>
+    /// <summary>Expects the reaction to send exactly these commands, in this order.</summary>
     /// <remarks>
     /// Two are equal if they are written as the same JSON. The order does not count for a reaction with a
     /// <see cref="IReaction.Concurrency"/> above 1.
@@ -69,7 +76,7 @@ public sealed class ReactionScenario
     /// <summary>Expects that no command is sent.</summary>
     public ReactionScenario ThenSentNothing() => this;
 
-    /// <summary>Expects the reaction to be parked (stopped at an event that it failed to handle).</summary>
+    /// <summary>Expects the reaction to fail on an event and stop, with an error message that contains the given text.</summary>
     /// <param name="message">The expected error message, or a part of it.</param>
     public ReactionScenario ThenParked(string message)
     {
@@ -89,7 +96,10 @@ public sealed class ReactionScenario
         return this;
     }
 
-    /// <summary>Expects that the most-retried event took this many attempts, including the first.</summary>
+    /// <summary>
+    /// Expects the reaction to make this many attempts to handle an event, including the first. With several events, the highest count is
+    /// checked.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The number is negative.</exception>
     public ReactionScenario ThenAttempts(int attempts)
     {

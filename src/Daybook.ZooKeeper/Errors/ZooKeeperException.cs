@@ -19,7 +19,7 @@ public class ZooKeeperException : Exception
     public string? Path { get; }
 
     /// <summary>Whether the request was sent but got no response, so a write may have taken effect.</summary>
-    /// <remarks>Read the node and compare its contents to find out (invariant C2).</remarks>
+    /// <remarks>Read the node and compare its contents to find out.</remarks>
     public bool IsOutcomeUnknown { get; }
 
     /// <summary>True when the same request may succeed later in the same session.</summary>

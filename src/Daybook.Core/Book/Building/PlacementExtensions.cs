@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>Chooses which streams are stored together.</summary>
+/// <summary>Extension methods that configure which event streams are stored in the same partition.</summary>
 public static class PlacementExtensions
 {
     /// <summary>Sets the rule that keeps related streams, such as one tenant's, in the same partition.</summary>

@@ -4,7 +4,10 @@ using Daybook.Core.Model;
 
 namespace Daybook.Projections;
 
-/// <summary>A helper for implementing a read model store (sink): applies batches of events to a projection's documents in memory.</summary>
+/// <summary>
+/// Applies batches of events to a projection's documents in memory. Use it to implement a custom read model store, which loads and saves
+/// those documents.
+/// </summary>
 /// <remarks>
 /// For each batch, call <see cref="Plan"/>, which returns a slot (a holder) for each document that must be loaded. Load the stored
 /// documents into the slots, and call <see cref="Apply"/>. After one or more batches, write <see cref="Slots"/> back in one transaction.
@@ -32,17 +35,23 @@ public sealed partial class DocumentFold<TDocument>(
     private int _planned;
     private int _lastSlots;
 
-    /// <summary>The documents affected by the batches passed to <see cref="Plan"/> since the last <see cref="Clear"/>.</summary>
+    /// <summary>
+    /// The read model documents to load and save, each with its key. They are those affected by the events passed to <see cref="Plan"/>
+    /// since the last <see cref="Clear"/>.
+    /// </summary>
     public IReadOnlyCollection<DocumentSlot<TDocument>> Slots => _slots.Values;
 
-    /// <summary>The key prefixes of the documents to remove because their tenant was deleted.</summary>
+    /// <summary>
+    /// The document key prefixes of tenants that were just deleted. The read model store must delete every document whose key starts with
+    /// one of them.
+    /// </summary>
     /// <remarks>
     /// The list covers the tenants that the pending events delete. Remove those tenants' documents after writing <see cref="Slots"/>.
     /// </remarks>
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<string> DeletedPrefixes => _deleted;
 
-    /// <summary>Whether the pending events may affect too many documents to load into memory at once.</summary>
+    /// <summary>Whether the current batch of events may affect too many read model documents to load into memory at once.</summary>
     /// <remarks>
     /// If so, load a few slots at a time, call <see cref="ApplyTo"/>, write them, and load null to release them. It is true when single
     /// events change many documents.
@@ -55,7 +64,10 @@ public sealed partial class DocumentFold<TDocument>(
     [Experimental("DAYBOOK900")]
     public bool HasLookups => _unplanned is not null;
 
-    /// <summary>Applies the pending events step by step, yielding whenever the caller must load or write documents.</summary>
+    /// <summary>
+    /// Applies the current batch of events as you enumerate the result. Each item tells you which read model documents to load or save
+    /// before you continue.
+    /// </summary>
     /// <remarks>
     /// Use it for a projection that reads other documents while it handles an event. Carry out each step before taking the next.
     /// </remarks>
@@ -115,7 +127,8 @@ public sealed partial class DocumentFold<TDocument>(
     }
 
     /// <summary>
-    /// Applies the pending events to a single document, in order. An alternative to <see cref="Apply"/>, which updates all documents.
+    /// Applies the current batch of events to one read model document. Use it instead of <see cref="Apply"/> when the affected documents do
+    /// not all fit in memory.
     /// </summary>
     /// <inheritdoc cref="Apply" path="/exception"/>
     [Experimental("DAYBOOK900")]
@@ -128,7 +141,9 @@ public sealed partial class DocumentFold<TDocument>(
             ApplyEvent(index, slot);
     }
 
-    /// <summary>Creates an exception that attributes a projection's failure to an event.</summary>
+    /// <summary>
+    /// Wraps a projection's error in a <see cref="PoisonEventException"/> that names the projection and the event that it failed on.
+    /// </summary>
     public PoisonEventException Poison(RecordedEvent recorded, Exception error) => new(id.Name, recorded, error);
 
     /// <summary>Discards all loaded documents and pending events, so that this instance can be reused.</summary>
@@ -146,7 +161,7 @@ public sealed partial class DocumentFold<TDocument>(
             (_events.Capacity, _touches.Capacity) = (0, 0);
     }
 
-    /// <summary>Whether an event changes any document. It is thread-safe.</summary>
+    /// <summary>Returns whether the given event may change any document in the read model. This method is thread-safe.</summary>
     [Experimental("DAYBOOK900")]
     public bool Concerns(ProjectedEvent projected)
     {

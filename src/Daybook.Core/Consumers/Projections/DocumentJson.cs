@@ -9,7 +9,9 @@ public static class DocumentJson
     /// <summary>The default System.Text.Json options. A trimmed program must use options with a source-generated context instead.</summary>
     public static JsonSerializerOptions Default => TypeReflection.IsSupported ? JsonSerializerOptions.Default : new();
 
-    /// <summary>Creates a private copy of JSON options for one read model store.</summary>
+    /// <summary>
+    /// Copies JSON options for use by a single read model store, so that shared options do not keep an unloaded plugin's types in memory.
+    /// </summary>
     /// <remarks>
     /// The default options are shared by the whole process and keep every serialized document type in memory, even after its plugin is
     /// unloaded.

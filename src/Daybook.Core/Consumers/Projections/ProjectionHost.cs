@@ -7,9 +7,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Projections;
 
-/// <summary>Runs every projection on every partition that this process owns.</summary>
+/// <summary>
+/// Keeps read models up to date by running their projections in the background, on each partition that this process owns.
+/// </summary>
 /// <remarks>
-/// Each pair runs independently, so a parked or slow one does not block the others (invariant J8). The owner of a partition attaches its
+/// Each pair runs independently, so a parked or slow one does not block the others. The owner of a partition attaches its
 /// feed after takeover and detaches it when it steps down.
 /// </remarks>
 /// <param name="writers">The projections; their names must differ.</param>
@@ -44,7 +46,7 @@ public sealed partial class ProjectionHost(
     /// <inheritdoc/>
     public IReadOnlyList<ProjectionStatus> Status => StatusBy(static build => build.Statuses);
 
-    /// <summary>The status of the projections that this host itself is running, per partition.</summary>
+    /// <summary>The status of each projection that is running in this process, for each partition.</summary>
     /// <remarks>A build that follows the book's order is listed for every partition or for none.</remarks>
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<ProjectionStatus> Runs => StatusBy(static build => build.Runs);
@@ -58,7 +60,9 @@ public sealed partial class ProjectionHost(
             .OrderBy(s => s.Projection.Name, StringComparer.Ordinal).ThenBy(s => s.Partition).ThenBy(s => s.Build),
     ];
 
-    /// <summary>Starts every projection on a partition.</summary>
+    /// <summary>
+    /// Starts updating all read models in the background with one partition's events, which <paramref name="feed"/> supplies.
+    /// </summary>
     /// <remarks>A feed of the same partition that was attached before is detached first.</remarks>
     /// <param name="feed">The feed of the partition's owner.</param>
     /// <param name="cancellationToken">Stops waiting for the earlier feed's runners to end.</param>
@@ -74,7 +78,9 @@ public sealed partial class ProjectionHost(
         await RemoveAsync(partition).ConfigureAwait(false);
     }
 
-    /// <summary>Sets which builds (copies of the read model) of a projection this host runs.</summary>
+    /// <summary>
+    /// Sets which copies of a projection's read model this process keeps up to date, such as the one in use and one being rebuilt.
+    /// </summary>
     /// <remarks>
     /// It applies to attached partitions and to those attached later. Listed builds that are already running continue, and unlisted ones
     /// are stopped in order. By default, the host runs the writers passed to its constructor.
@@ -128,9 +134,10 @@ public sealed partial class ProjectionHost(
     }
 
     /// <summary>
-    /// Resumes a projection that a failure has stopped, for one partition and one copy (build) of its read model. <see cref="Retry"/> and
-    /// <see cref="Skip"/> do the same for all copies.
+    /// Resumes a projection that stopped at a failed event in a partition, by retrying or skipping that event. If a rebuild has created a
+    /// second copy of the read model, only the specified copy resumes.
     /// </summary>
+    /// <remarks><see cref="Retry"/> and <see cref="Skip"/> do the same for all copies.</remarks>
     /// <param name="projection">The name of the projection.</param>
     /// <param name="build">The build's number, see <see cref="IProjectionWriter.Build"/>.</param>
     /// <param name="partition">The partition.</param>
@@ -140,7 +147,7 @@ public sealed partial class ProjectionHost(
         Resume(Array.FindAll(FindAny(projection, partition), b => b.Writer.Build == build),
             skip is { } offset ? new Position(partition, offset) : null);
 
-    /// <summary>Stops everything.</summary>
+    /// <summary>Stops all projections that this host runs, and waits for them to finish.</summary>
     /// <remarks>A projection whose code does not return within a few seconds is left behind, and logged as an error.</remarks>
     public async ValueTask DisposeAsync()
     {

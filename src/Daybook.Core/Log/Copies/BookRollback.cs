@@ -14,7 +14,9 @@ namespace Daybook.Coordination;
 /// </remarks>
 public static class BookRollback
 {
-    /// <summary>Reads the id of a book.</summary>
+    /// <summary>
+    /// Reads a book's unique id from its metadata store. Returns null if there is no book, or if it has moved to other storage.
+    /// </summary>
     /// <returns>Null if the coordinator has no book, or if the book was promoted to other stores.</returns>
     public static async ValueTask<Guid?> ReadIdAsync(ICoordinator coordinator, CancellationToken cancellationToken = default)
     {
@@ -23,7 +25,8 @@ public static class BookRollback
     }
 
     /// <summary>
-    /// Gives a book a new id, and updates the saved positions of its named subscriptions to match. After a failure, retry with the same id.
+    /// Gives a book a new id after its storage was rolled back, and writes that id into its subscriptions' saved positions. If the call
+    /// fails, retry with the same id.
     /// </summary>
     public static async ValueTask ChangeIdAsync(ICoordinator coordinator, Guid id, CancellationToken cancellationToken = default)
     {
@@ -46,7 +49,7 @@ public static class BookRollback
     }
 
     /// <summary>
-    /// After a storage rollback, rewinds each named subscription that is past the end of the event log to its last valid position.
+    /// After a storage rollback has lost the newest events, moves each subscription that had read them back to its last valid position.
     /// </summary>
     /// <remarks>It also drops the subscription's parked events that were lost in the rollback.</remarks>
     [Experimental("DAYBOOK900")]
@@ -66,7 +69,10 @@ public static class BookRollback
             await LetterCopies.DropLostParkedAsync(new LetterStore(coordinator), ends, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the end of each partition's event log: the offset after its last record.</summary>
+    /// <summary>
+    /// Returns the position at which each partition's event log now ends. Use it to find readers that had processed events lost in a
+    /// storage rollback.
+    /// </summary>
     /// <remarks>A checkpoint beyond that offset means that its reader has processed records that were later lost.</remarks>
     [Experimental("DAYBOOK900")]
     public static async ValueTask<IReadOnlyList<JournalOffset>> ReadEndsAsync(

@@ -1,17 +1,26 @@
 namespace Daybook.Reactions;
 
 /// <summary>
-/// The events that reactions have given up on (<see cref="GiveUp.DeadLetter"/>). Get it from <c>Book.DeadLetters</c>, or inject it in a
-/// host, a silo or a client of silos.
+/// Lists, retries and deletes dead letters: events that were set aside because a reaction failed to handle them. Get it from
+/// <c>Book.DeadLetters</c> or by dependency injection.
 /// </summary>
+/// <remarks>
+/// A reaction sets events aside if it uses <see cref="GiveUp.DeadLetter"/>. You can inject this service in a host, a silo or a client of
+/// silos.
+/// </remarks>
 public interface IDeadLetters
 {
-    /// <summary>The dead letters of the whole book, ordered by reaction, stream and version.</summary>
+    /// <summary>
+    /// Lists the events that were set aside because a reaction failed to handle them, ordered by reaction, stream and version.
+    /// </summary>
     /// <param name="reaction">The name of one reaction; null for all.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask<IReadOnlyList<DeadLetter>> ListAsync(string? reaction = null, CancellationToken cancellationToken = default);
 
-    /// <summary>Delivers a dead letter's event to its reaction again. Success removes the dead letter, and a failure updates it.</summary>
+    /// <summary>
+    /// Retries an event that a reaction failed to handle. On success, it is removed from the dead letter list; on failure, its entry there
+    /// is updated.
+    /// </summary>
     /// <remarks>
     /// The event is delivered with the same <see cref="ReactionContext.Id"/>, in the process that owns its partition. After an exception it
     /// is safe to call this again. If the process ended during a replay, further ones fail for a minute or longer, without delivering the
@@ -27,7 +36,8 @@ public interface IDeadLetters
     ValueTask<ReplayResult> ReplayAsync(
         string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes a dead letter for good, without delivering its event. The reaction need not be registered.</summary>
+    /// <summary>Permanently removes an event that a reaction failed to handle from the dead letter list, without retrying it.</summary>
+    /// <remarks>It works even if the reaction is no longer registered.</remarks>
     /// <param name="reaction">The name of the reaction.</param>
     /// <param name="stream">The stream of the event.</param>
     /// <param name="version">Its version there.</param>
@@ -38,10 +48,13 @@ public interface IDeadLetters
     ValueTask<bool> DropAsync(string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken = default);
 }
 
-/// <summary>The result of replaying a dead letter.</summary>
-/// <param name="Error">The reaction's error message, with the event's encrypted values masked; null if it succeeded.</param>
+/// <summary>The result of retrying a dead letter: an event that a reaction had failed to handle.</summary>
+/// <param name="Error">
+/// The error message if the reaction failed to handle the event again; null if it succeeded. The event's encrypted personal data is masked
+/// in the message.
+/// </param>
 public sealed record ReplayResult(string? Error)
 {
-    /// <summary>Whether the reaction handled the event, and the dead letter was removed.</summary>
+    /// <summary>Whether the reaction handled the event this time, so that it was removed from the dead letter list.</summary>
     public bool Succeeded => Error is null;
 }

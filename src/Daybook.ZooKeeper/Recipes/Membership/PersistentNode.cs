@@ -5,8 +5,8 @@ namespace Daybook.ZooKeeper.Recipes;
 /// new session. The node does not exist between sessions.
 /// </summary>
 /// <remarks>
-/// If another session, such as that of an earlier run of this process, has a node at the path, this class waits for it to expire (invariant
-/// F6). If the node is deleted, it is recreated.
+/// If another session, such as that of an earlier run of this process, has a node at the path, this class waits for it to expire.
+/// If the node is deleted, it is recreated.
 /// </remarks>
 public sealed class PersistentNode : IAsyncDisposable
 {

@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Daybook.Projections.Queries;
 
 /// <summary>
-/// A consistent snapshot of a read model's documents and indexes, for storage providers that maintain index entries themselves.
+/// A point-in-time view of a read model's documents and indexes, used to run a query. Implement it in a custom read model store that
+/// maintains its own indexes.
 /// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 [Experimental("DAYBOOK900")]
@@ -13,13 +14,15 @@ public interface IIndexSnapshot<TDocument>
     /// <summary>The indexes that are fully built, with an entry for every document.</summary>
     IReadOnlyList<QueryIndex> Complete { get; }
 
-    /// <summary>Reads the documents in an index range, ordered by index entry and then by key.</summary>
+    /// <summary>Reads the documents whose indexed values are in the given range, in index order and then by document key.</summary>
     IEnumerable<KeyValuePair<string, TDocument>> Read(IndexRange range);
 
     /// <summary>Returns whether an index range has at most <paramref name="count"/> entries.</summary>
     /// <remarks>It reads no more entries than that, and no documents.</remarks>
     bool HasAtMost(IndexRange range, int count);
 
-    /// <summary>Whether at most the given number of document keys start with a prefix.</summary>
+    /// <summary>
+    /// Returns whether the read model has at most <paramref name="count"/> documents whose keys start with <paramref name="keyPrefix"/>.
+    /// </summary>
     bool HasAtMost(string keyPrefix, int count);
 }

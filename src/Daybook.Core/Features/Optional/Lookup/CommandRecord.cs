@@ -4,7 +4,9 @@ using Daybook.Core.Model;
 
 namespace Daybook;
 
-/// <summary>What a book has recorded about a command. The command's content is not recorded.</summary>
+/// <summary>
+/// The stored information about a handled command, such as its outcome, time and user. The command object itself is not stored.
+/// </summary>
 public sealed record CommandRecord
 {
     /// <summary>The command's outcome, which includes its id.</summary>
@@ -27,7 +29,9 @@ public sealed record CommandRecord
     [JsonConverter(typeof(IdentifierConverter))]
     public IReadOnlyList<StreamId> Aggregates { get; init; } = [];
 
-    /// <summary>Whether <see cref="Aggregates"/> is known to be complete.</summary>
+    /// <summary>
+    /// Whether <see cref="Aggregates"/> is known to list every aggregate that the command wrote to or, if it was rejected, targeted.
+    /// </summary>
     /// <remarks>
     /// False if a rejection was recorded below compatibility level 0.3.0, or a record of an accepted command was truncated or not found.
     /// </remarks>
@@ -41,13 +45,15 @@ public sealed record CommandRecord
     /// </summary>
     public string? Tenant { get; init; }
 
-    /// <summary>The <see cref="CommandOptions.CorrelationId"/> that the command was sent with; null for none.</summary>
+    /// <summary>
+    /// The id that the sender set in <see cref="CommandOptions.CorrelationId"/> to group related commands; null for none.
+    /// </summary>
     public string? CorrelationId { get; init; }
 
-    /// <summary>The <see cref="CommandOptions.CausationId"/> that the command was sent with; null for none.</summary>
+    /// <summary>The id of the message that caused the command, as set in <see cref="CommandOptions.CausationId"/>; null for none.</summary>
     public string? CausationId { get; init; }
 
-    /// <summary>The application's <see cref="CommandOptions.Headers"/>; null for none.</summary>
+    /// <summary>The custom key-value pairs sent with the command in <see cref="CommandOptions.Headers"/>; null for none.</summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     /// <summary>A command with the names that a scope uses.</summary>
@@ -69,7 +75,7 @@ public sealed record CommandRecord
 /// <remarks>
 /// Rejections that name no aggregate, such as those recorded below compatibility level 0.3.0, are not listed but may concern this one.
 /// </remarks>
-/// <param name="Commands">The commands, newest first.</param>
+/// <param name="Commands">The aggregate's commands that were rejected or had a version conflict, newest first.</param>
 /// <param name="HasMore">Whether the list reached the requested maximum length, so older rejected commands may exist.</param>
 /// <param name="HasUnattributed">
 /// Whether the list may be incomplete, because some stored rejections do not say which aggregate they were for.

@@ -2,23 +2,27 @@ using System.Globalization;
 
 namespace Daybook;
 
-/// <summary>Describes the changes that a redaction makes. It never contains the old values.</summary>
+/// <summary>
+/// Describes the effects of a redaction, which overwrites fields of stored events. The report never contains the old values.
+/// </summary>
 /// <param name="Streams">The streams whose events the redaction changes. Empty if the fields already have the new values.</param>
 /// <param name="Remains">
-/// Describes where the values being removed still appear after the redaction. All of the tenant's data in the book is searched.
+/// The places that still contain a redacted value after the redaction, described as text. All of the tenant's data in the book is searched.
 /// </param>
 public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IReadOnlyList<string> Remains)
 {
-    /// <summary>
-    /// Describes what is redacted besides the events: stored command results, rejections, dead letters, and other streams' timers.
-    /// </summary>
+    /// <summary>The places other than events from which the redacted values are also removed, described as text.</summary>
+    /// <remarks>These are stored command results, rejections, dead letters, and other streams' timers.</remarks>
     public IReadOnlyList<string> OtherChanges { get; init; } = [];
 
-    /// <summary>The uncertain matches: places that contain a value being redacted but may be unrelated, such as a longer address.</summary>
+    /// <summary>
+    /// The places that contain a redacted value but are left unchanged because the match may be a coincidence, such as
+    /// <c>2 Station Road</c> inside <c>12 Station Road</c>.
+    /// </summary>
     /// <remarks>They change only with <see cref="RedactionRequest.IncludeDoubtful"/>, and this list is then empty.</remarks>
     public IReadOnlyList<string> Doubtful { get; init; } = [];
 
-    /// <summary>Whether the current state of any aggregate changes.</summary>
+    /// <summary>Whether redacting the events also changes the current state of any aggregate.</summary>
     public bool ChangesState => Streams.Any(stream => stream.ChangedMembers.Count > 0);
 
     /// <summary>The report as lines of text.</summary>
@@ -28,15 +32,19 @@ public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IRea
             .Concat(Doubtful.Select(place => $"Doubtful, changed only on request: {place}")));
 }
 
-/// <summary>What a redaction changes in one stream.</summary>
-/// <param name="Stream">The stream.</param>
-/// <param name="Versions">The versions of the events that the redaction changes. Empty if those events have expired in this stream.</param>
+/// <summary>Describes how a redaction, which overwrites fields of stored events, affects one event stream.</summary>
+/// <param name="Stream">The id of the event stream that is redacted.</param>
+/// <param name="Versions">
+/// The version numbers of the redacted events in this stream. Empty if a retention policy has already removed those events from it.
+/// </param>
 /// <param name="Fields">The event fields that the redaction replaces, as JSON Pointers.</param>
-/// <param name="ChangedMembers">The members of the aggregate's current state that get another value.</param>
+/// <param name="ChangedMembers">The members of the aggregate's current state whose values change because its events are redacted.</param>
 public sealed record RedactedStream(
     StreamId Stream, IReadOnlyList<long> Versions, IReadOnlyList<string> Fields, IReadOnlyList<string> ChangedMembers)
 {
-    /// <summary>The number of timers whose scheduled command contains an old value. These commands are redacted too.</summary>
+    /// <summary>
+    /// The number of commands scheduled to run later that contain a value being redacted. The value is replaced in them too.
+    /// </summary>
     public int Timers { get; init; }
 
     internal IEnumerable<string> Describe()

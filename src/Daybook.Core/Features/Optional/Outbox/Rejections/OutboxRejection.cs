@@ -9,10 +9,13 @@ public sealed class OutboxRejection<TCommand>
     internal OutboxRejection(TCommand command, Outcome outcome, string reason, Lazy<IServiceProvider> services) =>
         (Command, Outcome, Reason, _services) = (command, outcome, reason, services);
 
-    /// <summary>The command.</summary>
+    /// <summary>The command from the outbox that was rejected or had a version conflict.</summary>
     public TCommand Command { get; }
 
-    /// <summary>The command's outcome. Its id is the same on every retry, so you can use it as an idempotency key.</summary>
+    /// <summary>
+    /// The result of the rejected command, including the command's id. The id is the same on every retry, so you can use it as an
+    /// idempotency key.
+    /// </summary>
     public Outcome Outcome { get; }
 
     /// <summary>Why the command was rejected; the text <c>conflict</c> for a version conflict.</summary>
