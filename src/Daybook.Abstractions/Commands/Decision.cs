@@ -43,7 +43,8 @@ public partial class Decision
     /// <summary>What the sender gets, on its way from a <see cref="Decision{TResult}"/> to the journal; null for nothing.</summary>
     internal virtual object? Result => null;
 
-    /// <summary>Gets an emitted event by its zero-based index. The cost is proportional to the number of events after it.</summary>
+    /// <summary>Gets one of the decision's events, with its aggregate's key, by zero-based index.</summary>
+    /// <remarks>The cost is proportional to the number of events after it.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">The index is negative, or not less than <see cref="Count"/>.</exception>
     public Emission this[int index]
     {
@@ -62,7 +63,7 @@ public partial class Decision
     /// <param name="event">A value of a registered event type.</param>
     public static Decision Emit(object @event) => Nothing.And(@event);
 
-    /// <summary>Selects the aggregate that gets the next event.</summary>
+    /// <summary>Selects, by key, the aggregate to record an event for: <c>Decision.On(c.From).Emit(withdrawn)</c>.</summary>
     /// <param name="key">The aggregate's key, as it appears in the command. It must not be null, even for an optional aggregate.</param>
     /// <remarks>If several aggregates of the command have this key, the key's type and the event select one. If they do not, the command
     /// fails; use <see cref="On{TState}"/>.</remarks>
@@ -82,7 +83,8 @@ public partial class Decision
     public static DecisionTarget On<TState>(object key)
         where TState : class => Nothing.On<TState>(key);
 
-    /// <summary>Emits events in order on the handler's only aggregate. An empty sequence returns <see cref="Nothing"/>.</summary>
+    /// <summary>Accepts the command and records the given events in order, for a handler that takes one aggregate.</summary>
+    /// <remarks>An empty sequence returns <see cref="Nothing"/>.</remarks>
     public static Decision EmitAll(IEnumerable<object> events)
     {
         ArgumentNullException.ThrowIfNull(events);
@@ -99,7 +101,8 @@ public partial class Decision
         return new Rejection(reason, detail);
     }
 
-    /// <summary>Adds an event for the same aggregate as the previous event, or for the handler's only aggregate.</summary>
+    /// <summary>Returns a decision with one more event for the same aggregate: <c>Decision.Emit(opened).And(deposited)</c>.</summary>
+    /// <remarks>The event goes to the previous event's aggregate or, if there is none, to the handler's only aggregate.</remarks>
     /// <exception cref="InvalidOperationException">This decision is a rejection.</exception>
     public Decision And(object @event)
     {
@@ -123,8 +126,10 @@ public partial class Decision
     public Decision Schedule(object command, DateTimeOffset at, string name) => And(new ScheduledCommand(command, at, name));
 
     /// <summary>
-    /// Cancels a timer of the same aggregate as the previous event. It is not an error if the timer does not exist or has already fired.
+    /// Cancels a command that was scheduled under this name with <see cref="Schedule"/>. Does nothing if there is no such command, or it
+    /// was already sent.
     /// </summary>
+    /// <remarks>The name is looked up in the aggregate of the decision's previous event.</remarks>
     public Decision Cancel(string name) => And(new CancelledCommand(name));
 
     /// <summary>Adds a result value to return to the command's sender.</summary>
@@ -162,12 +167,15 @@ public partial class Decision
     }
 }
 
-/// <summary>One event of a decision and the aggregate it belongs to.</summary>
-/// <param name="Key">The aggregate's key, as it appears in the command; null for the handler's only aggregate.</param>
-/// <param name="Event">The event.</param>
+/// <summary>An event that a command handler has decided to record, with the key of the aggregate that it belongs to.</summary>
+/// <param name="Key">The key of the aggregate that gets the event, such as an account id. Null if the handler did not name one.</param>
+/// <param name="Event">The event object that the command handler emitted.</param>
 public readonly record struct Emission(object? Key, object Event)
 {
-    /// <summary>The state type that was passed to <see cref="Decision.On{TState}"/>; otherwise null.</summary>
+    /// <summary>
+    /// The type of the aggregate that gets the event, if the handler named it, as in <c>Decision.On&lt;Account&gt;(key)</c>. Otherwise
+    /// null.
+    /// </summary>
     public Type? StateType { get; init; }
 
     /// <summary>Whether it was added with <see cref="Decision.And(object)"/>, which repeats the key of the previous event.</summary>

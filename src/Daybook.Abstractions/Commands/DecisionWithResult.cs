@@ -1,9 +1,10 @@
 namespace Daybook;
 
 /// <summary>
-/// A decision that also returns a value to the sender, in <see cref="Outcome.Accepted.Result"/>. Create one with
-/// <see cref="Decision.Return"/>, or return a <see cref="Rejection"/>.
+/// The return value of a command handler that also gives the sender a result, such as a new balance. Create one with
+/// <c>Decision.Emit(e).Return(value)</c>, or reject the command with <c>Decision.Reject</c>.
 /// </summary>
+/// <remarks>The sender finds the value in <see cref="Outcome.Accepted.Result"/>.</remarks>
 /// <typeparam name="TResult">The type of the result.</typeparam>
 /// <example>
 /// <code>
@@ -16,16 +17,16 @@ public readonly record struct Decision<TResult>
 {
     internal Decision(Decision untyped, TResult? result) => (Untyped, Result) = (untyped, result);
 
-    /// <summary>The events or the rejection, without the result.</summary>
+    /// <summary>This decision as a plain <see cref="Decision"/>: its events or its rejection, without the value for the sender.</summary>
     public Decision Untyped { get; }
 
-    /// <summary>The result, or the type's default value if the command is rejected.</summary>
+    /// <summary>The value to return to the command's sender, or the type's default value if the command is rejected.</summary>
     public TResult? Result { get; }
 
     /// <summary>Both together, as the engine records them; null where a handler returned <c>default</c>.</summary>
     internal Decision? Whole => Untyped is null or { IsRejected: true } ? Untyped : new Answering(Untyped, Result!);
 
-    /// <summary>Converts a rejection to a decision that has no result.</summary>
+    /// <summary>Lets a handler whose return type is <c>Decision&lt;TResult&gt;</c> return <c>Decision.Reject(...)</c>.</summary>
     public static implicit operator Decision<TResult>(Rejection rejection) => new(rejection, default);
 
     private sealed class Answering(Decision events, object result) : Decision(events)

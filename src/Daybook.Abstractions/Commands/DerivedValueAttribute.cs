@@ -1,8 +1,8 @@
 namespace Daybook;
 
 /// <summary>
-/// Allows a computed property to be used in queries and indexes. Apply it only if the value depends on nothing but the same object's stored
-/// members.
+/// Allows read model queries and indexes to use a computed property, such as <c>Total =&gt; Price * Quantity</c>. The value must depend
+/// only on stored members of the same object.
 /// </summary>
 /// <remarks>
 /// The property must not depend on the clock, a setting or earlier values. Use it where Daybook cannot prove that from the code, as in a

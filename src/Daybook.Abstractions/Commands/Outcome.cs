@@ -68,8 +68,8 @@ public abstract record Outcome
         public object? Result { get; init; }
 
         /// <summary>
-        /// The names of the projections whose read models may not show this command's changes yet, although sending the command waited for
-        /// them. Null if there are none.
+        /// The names of the projections that Daybook stopped waiting for before it replied. Their read models may not show this command's
+        /// changes yet. Null if there are none.
         /// </summary>
         /// <remarks>
         /// Such a projection is lagging, or parked (stopped at a failed event). This property is not recorded, and equality ignores it.
@@ -106,14 +106,16 @@ public abstract record Outcome
         public Rejected(CommandId commandId, string reason, string? detail)
             : base(commandId) => (Reason, Detail) = (reason, detail);
 
-        /// <summary>A short stable code such as <c>insufficient-funds</c>.</summary>
+        /// <summary>The code that says why the command was rejected, such as <c>insufficient-funds</c>.</summary>
         public string Reason { get; }
 
-        /// <summary>A human-readable explanation; null if none was given.</summary>
+        /// <summary>A human-readable explanation of the rejection; null if none was given.</summary>
         public string? Detail { get; }
     }
 
-    /// <summary>The stream was not at the expected version; nothing was written.</summary>
+    /// <summary>
+    /// The command recorded no events because of an optimistic concurrency conflict: the stream was not at the expected version.
+    /// </summary>
     public sealed record Conflict : Outcome
     {
         /// <summary>Creates an outcome for a version conflict.</summary>
@@ -140,7 +142,7 @@ public abstract record Outcome
         public InDoubt(CommandId commandId, string cause)
             : base(commandId) => Cause = cause;
 
-        /// <summary>A human-readable description of the failure.</summary>
+        /// <summary>A human-readable description of the failure that left the command's outcome unknown.</summary>
         public string Cause { get; }
     }
 }

@@ -1,7 +1,8 @@
 namespace Daybook;
 
 /// <summary>
-/// Marks an event property as the key of an aggregate that the event belongs to. One event can belong to several aggregates.
+/// Marks an event property that holds an aggregate's key, so that the event is applied to that aggregate. For example, one
+/// <c>Subscribed</c> event can update both a course and a student.
 /// </summary>
 /// <remarks>
 /// For example, <c>record Subscribed([Tag] string Course, [Tag] string Student)</c> belongs to both a course and a student. A decision that
@@ -16,9 +17,14 @@ namespace Daybook;
     AllowMultiple = true)]
 public sealed class TagAttribute(string? category = null, params string[] properties) : Attribute
 {
-    /// <summary>The category of the tagged aggregate's streams, or null to use the property's name in kebab case.</summary>
+    /// <summary>
+    /// The kind of aggregate that the key identifies, such as <c>course</c> for the stream <c>course/42</c>. Default null: the marked
+    /// property's name in kebab case.
+    /// </summary>
     public string? Category { get; } = category;
 
-    /// <summary>The properties that form a composite key. Empty if the attribute marks a single property.</summary>
+    /// <summary>
+    /// The names of the event properties that together form the aggregate's key. Empty if the attribute is on a single property.
+    /// </summary>
     public IReadOnlyList<string> Properties { get; } = properties;
 }

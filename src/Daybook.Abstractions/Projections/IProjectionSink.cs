@@ -1,9 +1,13 @@
 namespace Daybook.Projections;
 
-/// <summary>A store for read models. Creating a writer or reader does no I/O; its first call opens the store.</summary>
+/// <summary>A store for read models, such as a PostgreSQL database. Implement it to keep read models in another kind of database.</summary>
+/// <remarks>Creating a writer or reader does no I/O; its first call opens the store.</remarks>
 public interface IProjectionSink
 {
-    /// <summary>Gives the read model store the id of the book whose events it will receive. Called before anything is written.</summary>
+    /// <summary>
+    /// Tells the read model store which book it serves, so that it can detect read models built from a different book. Daybook calls it
+    /// before writing anything.
+    /// </summary>
     /// <remarks>
     /// A durable sink stores this id with each checkpoint, and adds it to checkpoints that have none. Starting a projection from another
     /// book's checkpoint must fail with <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.
@@ -19,7 +23,7 @@ public interface IProjectionSink
     IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class;
 
-    /// <summary>Creates the read model through which the application queries this version of a projection.</summary>
+    /// <summary>Returns the object that the application uses to query the given projection's documents in this store.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the class has no valid
     /// <see cref="ProjectionAttribute"/>.</exception>
     IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)

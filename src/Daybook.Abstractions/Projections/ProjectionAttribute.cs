@@ -10,7 +10,9 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// <summary>The projection's name.</summary>
     public string Name { get; } = name;
 
-    /// <summary>The version, from 1. Default 1.</summary>
+    /// <summary>
+    /// The version of the projection's code, at least 1. Raise it to rebuild the read model from the first event. Default 1.
+    /// </summary>
     public int Version { get; init; } = 1;
 
     /// <summary>Whether the projection applies all events of a transaction together, so that readers never see part of one.</summary>
@@ -23,23 +25,26 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// <remarks>A change applies from the next build on. An <see cref="Atomic"/> projection always gets whole commands.</remarks>
     public ProjectionOrder Order { get; init; }
 
-    /// <summary>Limits the projection to events from these stream categories, such as <c>order</c>. Default: all categories.</summary>
+    /// <summary>
+    /// Limits the projection to events of these kinds of aggregate, such as <c>order</c> for the stream <c>order/42</c>. Default: all
+    /// kinds.
+    /// </summary>
     /// <remarks>
     /// An event matches if its stream, or one of its tags, has one of the categories. A build skips the parts of the journal without
     /// matching events. Changing it needs a new version.
     /// </remarks>
     public string[]? Categories { get; init; }
 
-    /// <summary>
-    /// Limits the projection to events with these stored type names (<see cref="EventTypeAttribute.Name"/>). Default: all types.
-    /// </summary>
+    /// <summary>Limits the projection to these event types, named as in <c>[EventType("opened.v1")]</c>. Default: all types.</summary>
     /// <remarks>
     /// A name also selects the versions of the event that upcasts connect it with. A build skips the parts of the journal without matching
     /// events. Changing it needs a new version.
     /// </remarks>
     public string[]? Types { get; init; }
 
-    /// <summary>Whether queries return the previous version's documents while this version is being built. Default false.</summary>
+    /// <summary>
+    /// Whether queries keep using the old read model while a new version of the projection is being built. Default false.
+    /// </summary>
     /// <remarks>
     /// If false, such queries fail with a transient error. Set it only if the document type can read the previous version's documents. It
     /// applies to documents in PostgreSQL, and is read when the version is first started.

@@ -5,21 +5,23 @@ namespace Daybook.Projections;
 /// <summary>A snapshot of a projection's status on one partition.</summary>
 public sealed record ProjectionStatus
 {
-    /// <summary>The projection.</summary>
+    /// <summary>The name and version of the projection that this status describes.</summary>
     public required ProjectionId Projection { get; init; }
 
     /// <summary>
-    /// Identifies which copy (build) of the read model this status describes, since a rebuild can create another. Default 1.
+    /// The number of the read model copy that this status describes. A rebuild can fill a new copy while queries use the old one. Default
+    /// 1.
     /// </summary>
     /// <remarks>See <see cref="IProjectionWriter.Build"/>.</remarks>
     public int Build { get; init; } = 1;
 
     /// <summary>
-    /// Whether this status describes the copy of the read model that queries use. A rebuild can create another copy. Default true.
+    /// Whether queries use the read model that this status describes. False, for example, for a replacement that is still being rebuilt.
+    /// Default true.
     /// </summary>
     public bool IsCurrent { get; init; } = true;
 
-    /// <summary>The partition.</summary>
+    /// <summary>The partition of the book that this status describes. A projection has a separate status for each partition.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public required PartitionId Partition { get; init; }
 
@@ -33,34 +35,40 @@ public sealed record ProjectionStatus
     [JsonConverter(typeof(JsonStringEnumConverter<ProjectionState>))]
     public required ProjectionState State { get; init; }
 
-    /// <summary>The projection's progress: the offset of the next record to apply from the partition's event log.</summary>
+    /// <summary>How far the projection has read the partition's event log: the offset that it continues from.</summary>
     /// <remarks>It is 0 until the stored checkpoint has been loaded.</remarks>
     [JsonConverter(typeof(IdentifierConverter))]
     public required JournalOffset Checkpoint { get; init; }
 
-    /// <summary>The current end of the partition's event log: the offset after its last durably stored record.</summary>
+    /// <summary>
+    /// The offset of the end of the partition's durably stored event log. The projection has caught up when it reaches this offset.
+    /// </summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public required JournalOffset Head { get; init; }
 
-    /// <summary>How far the projection is behind: the number of records in the partition's event log that it has not applied yet.</summary>
+    /// <summary>
+    /// How far the projection is behind on this partition, in event log entries; 0 if it has caught up. One entry can hold several events.
+    /// </summary>
     public long Lag => Math.Max(0, Head.Value - Checkpoint.Value);
 
     /// <summary>A description of the current error, or null if there is none.</summary>
     public string? Error { get; init; }
 
-    /// <summary>The code of the error; null when nothing is wrong or the error has none.</summary>
+    /// <summary>The code of the projection's current error; null if there is no error, or it has no code.</summary>
     [JsonConverter(typeof(JsonStringEnumConverter<ErrorCode>))]
     public ErrorCode? Code { get; init; }
 
     /// <summary>
-    /// The failed event at which the projection is parked (stopped). Null if it is not parked, or no single event is the cause.
+    /// The event that the projection failed on and stopped at, until an operator retries or skips it. Null if no single event has stopped
+    /// it.
     /// </summary>
     public RecordedEvent? ParkedAt { get; init; }
 
-    /// <summary>The event that a reaction is retrying, which can be skipped; null when there is none.</summary>
+    /// <summary>The event that a reaction (an event handler with side effects) failed on and is retrying; null if there is none.</summary>
+    /// <remarks>An operator can skip this event.</remarks>
     public RecordedEvent? RetryingAt { get; init; }
 
-    /// <summary>How many attempts in a row have failed; 0 when the last one went well.</summary>
+    /// <summary>The number of times in a row that the projection has failed; 0 if its last attempt succeeded.</summary>
     public int FailedAttempts { get; init; }
 
     /// <summary>The number of events that are missing from the read model because an operator skipped them.</summary>
@@ -68,13 +76,13 @@ public sealed record ProjectionStatus
     public int Skipped { get; init; }
 
     /// <summary>
-    /// The number of this partition's events that a reaction gave up on (dead letters). They are kept until you replay or drop them.
+    /// The number of this partition's events that a reaction (an event handler with side effects) failed on and set aside. They are kept
+    /// until you replay or drop them.
     /// </summary>
     public int DeadLetters { get; init; }
 
-    /// <summary>
-    /// Whether the read model lacks events that were deleted (truncated or expired). False once an operator has accepted the loss.
-    /// </summary>
+    /// <summary>Whether the read model is missing events because they were deleted from the event log before it could apply them.</summary>
+    /// <remarks>The events were truncated or have expired. The value is false once an operator has accepted the loss.</remarks>
     public bool IsIncomplete => Code == ErrorCode.Truncated && !Projection.IsReaction;
 
     /// <summary>
@@ -107,7 +115,7 @@ public sealed record ProjectionStatus
 /// <summary>The state of a projection on one partition.</summary>
 public enum ProjectionState
 {
-    /// <summary>The projection is claiming the partition and reading its checkpoint.</summary>
+    /// <summary>The projection is starting on this partition, and loading its saved progress.</summary>
     Starting,
 
     /// <summary>The projection is applying events that were recorded before it started.</summary>

@@ -1,6 +1,9 @@
 namespace Daybook.Reactions;
 
-/// <summary>How a reaction retries an event after a transient failure, and what happens when it gives up.</summary>
+/// <summary>
+/// Configures how a reaction (an event handler with side effects, such as sending email) retries after a transient failure, and what
+/// happens when it gives up.
+/// </summary>
 /// <example>
 /// <code>
 /// public RetryPolicy Retry =&gt; new() { MaxAttempts = 10, Then = GiveUp.DeadLetter };
@@ -9,7 +12,8 @@ namespace Daybook.Reactions;
 public sealed record RetryPolicy
 {
     /// <summary>
-    /// The default policy: retries transient failures without a limit, and parks (stops) the reaction after a permanent failure.
+    /// The default policy: retries transient failures forever. After a permanent failure, processing stops until an operator retries or
+    /// skips the event.
     /// </summary>
     public static RetryPolicy Default { get; } = new();
 
@@ -31,16 +35,23 @@ public sealed record RetryPolicy
     /// </summary>
     public TimeSpan? MaxDelay { get; init; }
 
-    /// <summary>What to do after a permanent failure, or when a limit is reached. Default: <see cref="GiveUp.Park"/>.</summary>
+    /// <summary>
+    /// What to do with an event that fails permanently or runs out of retries. Default: <see cref="GiveUp.Park"/>, which stops processing
+    /// until an operator retries or skips the event.
+    /// </summary>
     public GiveUp Then { get; init; }
 }
 
-/// <summary>What a reaction does with an event that it gives up on.</summary>
+/// <summary>
+/// What to do when handling an event fails permanently or runs out of retries: stop, or set the event aside and continue.
+/// </summary>
 public enum GiveUp
 {
     /// <summary>The reaction stops at the failed event until an operator retries or skips that event.</summary>
     Park,
 
-    /// <summary>Stores the event as a dead letter, and continues with the next.</summary>
+    /// <summary>
+    /// Sets the failed event aside as a dead letter, which you can replay or drop later, and continues with the next event.
+    /// </summary>
     DeadLetter,
 }

@@ -2,23 +2,26 @@
 
 namespace Daybook.Scheduling;
 
-/// <summary>A thread-safe task completion source whose continuation runs on a scheduler, never inside the call that completes it.</summary>
+/// <summary>
+/// A thread-safe <c>TaskCompletionSource</c> that resumes the awaiting code on a given <see cref="Scheduler"/>, rather than inside the call
+/// that sets the result.
+/// </summary>
 /// <typeparam name="T">The type of the result.</typeparam>
 public class Promise<T> : TaskCompletionSource<T>
 {
     private readonly Scheduler? _scheduler;
     private int _settled;
 
-    /// <summary>Creates an incomplete promise.</summary>
+    /// <summary>Creates a task completion source that resumes the awaiting code on the given scheduler.</summary>
     /// <param name="scheduler">The scheduler that runs the waiter's continuation.</param>
     public Promise(Scheduler scheduler)
         : base(IsThreadPool(scheduler) ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None) =>
         _scheduler = IsThreadPool(scheduler) ? null : scheduler; // tasks continue on the thread pool by themselves
 
-    /// <summary>True once a result or an error is set.</summary>
+    /// <summary>Whether the task's result or exception has been set.</summary>
     public bool IsSettled => _scheduler is null ? Task.IsCompleted : Volatile.Read(ref _settled) != 0;
 
-    /// <summary>Sets the result.</summary>
+    /// <summary>Completes the task with a result. Returns false if a result or exception was already set.</summary>
     /// <returns>False when the promise was settled already.</returns>
     public new bool TrySetResult(T result) => _scheduler is null ? base.TrySetResult(result) : SettleLater(result, null);
 

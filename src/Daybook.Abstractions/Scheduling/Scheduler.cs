@@ -16,7 +16,7 @@ public abstract class Scheduler
     /// <summary>The default scheduler, which uses the .NET thread pool.</summary>
     public static Scheduler ThreadPool { get; } = new PoolScheduler();
 
-    /// <summary>Runs work soon, never inside this call.</summary>
+    /// <summary>Queues a work item to run on this scheduler. It never runs synchronously inside this call.</summary>
     /// <param name="work">Must not throw.</param>
     /// <param name="preferLocal">True for what should run on this thread next, if it can, because it uses the same data.</param>
     public abstract void Queue(IThreadPoolWorkItem work, bool preferLocal = false);
@@ -29,7 +29,7 @@ public abstract class Scheduler
     /// scheduler, also advances that clock.</summary>
     internal TimeProvider RunningClock(TimeProvider time) => ReferenceEquals(this, ThreadPool) ? TimeProvider.System : time;
 
-    /// <summary>Creates a random number generator.</summary>
+    /// <summary>Creates a random number generator. A test scheduler can override this to return a seeded one.</summary>
     /// <remarks>The scheduler supplies it because a repeatable run needs both the same order of work and the same random numbers.</remarks>
     public virtual Random NewRandom() => new();
 
@@ -42,7 +42,7 @@ public abstract class Scheduler
             return new Random(seeds.Next());
     }
 
-    /// <summary>Creates a unique id from the scheduler's random numbers.</summary>
+    /// <summary>Creates a random <c>Guid</c>. Unlike <c>Guid.NewGuid</c>, it gives repeatable values in a simulation.</summary>
     public Guid NewId()
     {
         Span<byte> bytes = stackalloc byte[16];
@@ -50,9 +50,8 @@ public abstract class Scheduler
         return new Guid(bytes);
     }
 
-    /// <summary>
-    /// Yields to the caller, and continues as a separate work item. An async method that starts by awaiting it runs in the background.
-    /// </summary>
+    /// <summary>Like <c>Task.Yield</c>, but the code after the <c>await</c> runs on this scheduler.</summary>
+    /// <remarks>An async method that starts by awaiting it runs in the background.</remarks>
     public ValueTask YieldAsync() => new(new YieldSource(this, whenIdle: false), 0);
 
     /// <summary>The same, by <see cref="QueueWhenIdle"/>.</summary>
@@ -82,7 +81,9 @@ public abstract class Scheduler
         return work();
     }
 
-    /// <summary>Cancels a token source.</summary>
+    /// <summary>
+    /// Like <c>CancellationTokenSource.CancelAsync</c>, but lets the scheduler choose the thread that runs the cancellation callbacks.
+    /// </summary>
     /// <remarks>
     /// The token is cancelled when this returns. Its callbacks run on a scheduler thread, and do not block the caller if the scheduler has
     /// other threads.

@@ -3,10 +3,13 @@ using Daybook.Core.Model;
 
 namespace Daybook;
 
-/// <summary>Separates the tenants of one book.</summary>
+/// <summary>Extension methods for multi-tenancy, which keeps the data of several customers (tenants) separate in one book.</summary>
 public static class TenantExtensions
 {
-    /// <summary>Returns the book as one tenant sees it. This is cheap, and a tenant needs no setup.</summary>
+    /// <summary>
+    /// Returns a view of the book that reads and writes only the given tenant's data. The call is cheap, and you do not need to create the
+    /// tenant first.
+    /// </summary>
     /// <param name="book">The opened or injected book, or a wrapper that forwards its calls and <see cref="IDaybook.Streams"/>.</param>
     /// <param name="tenant">1 to 64 ASCII letters, digits, <c>-</c>, <c>_</c> or <c>.</c>; case-sensitive.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid, <see cref="AllowReservedKeys"/> has
@@ -47,7 +50,8 @@ public static class TenantExtensions
     }
 
     /// <summary>
-    /// Runs the calling method, and everything that it calls or starts, outside any tenant's scope until the result is disposed.
+    /// Lifts the calling code's restriction to one tenant's data until the returned object is disposed. This also covers everything that
+    /// the code calls or starts.
     /// </summary>
     /// <remarks>Commands then reach the aggregates that belong to no tenant, and readers see all tenants.</remarks>
     /// <param name="book">The opened or injected book.</param>
@@ -73,8 +77,8 @@ public static class TenantExtensions
     }
 
     /// <summary>
-    /// Allows ordinary keys to start with a prefix that is normally reserved for tenants. Use it for data that Daybook 0.1.0 stored under
-    /// such keys.
+    /// Allows your own aggregate keys to start with the given <c>@tenant:</c> prefix, which Daybook normally reserves for multi-tenancy.
+    /// Use it if you stored such keys with Daybook 0.1.0.
     /// </summary>
     /// <remarks>
     /// It also applies to tags, unique values, data subjects and document keys. A tenant whose stored keys could have the prefix can then
@@ -92,9 +96,12 @@ public static class TenantExtensions
     }
 
     /// <summary>
-    /// Returns the id under which a tenant's command is stored, as seen in <see cref="EventMetadata.CommandId"/>. It is derived from the
-    /// original id and the tenant's name.
+    /// Converts the id that a tenant's command was sent with to the id that appears in its events' metadata. The two differ so that
+    /// tenants' command ids cannot collide.
     /// </summary>
+    /// <remarks>
+    /// The result is derived from the original id and the tenant's name, and matches <see cref="EventMetadata.CommandId"/>.
+    /// </remarks>
     /// <param name="id">The id that the command was sent with.</param>
     /// <param name="tenant">The tenant's name.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid.</exception>

@@ -3,9 +3,12 @@ using Daybook.Testing.Simulation;
 namespace Daybook.Testing.Clusters;
 
 /// <summary>
-/// Simulates several processes that share a book, deterministically from a seed and on one thread. The book is real, while clocks, ledgers,
-/// leases and messages between partitions are simulated and can fail. A test is an ordinary async method that sends commands from several
-/// clients and checks its invariants.
+/// Tests your handlers on a simulated cluster with crashes and network failures, without servers. The same random seed always repeats the
+/// same run.
+/// </summary>
+/// <example>
+/// The book is real, while clocks, ledgers, leases and messages between partitions are simulated and can fail. A test is an ordinary
+/// async method that sends commands from several clients and checks its invariants.
 /// <code>
 /// SimulatedCluster.Explore(seeds: 200, book => book.AddHandlersFrom&lt;Transfer&gt;(), async cluster =>
 /// {
@@ -14,7 +17,7 @@ namespace Daybook.Testing.Clusters;
 ///     Assert.Equal(100, (await cluster.ReadAsync&lt;Account&gt;("alice")).State!.Balance + …);
 /// });
 /// </code>
-/// </summary>
+/// </example>
 /// <remarks>The test runs on the simulation's thread. It takes its time from <see cref="Time"/> and its random numbers from
 /// <see cref="Random"/>, and awaits nothing that continues elsewhere, such as <c>Task.Run</c> or <c>Task.Delay</c> without the
 /// clock.</remarks>
@@ -35,10 +38,12 @@ public sealed class SimulatedCluster
         _nemesis = new Nemesis(world, _nodes);
     }
 
-    /// <summary>The clock of the simulation.</summary>
+    /// <summary>The simulated clock. Use it instead of the system clock for the test's delays and timestamps.</summary>
     public TimeProvider Time => _world.Scheduler.Time;
 
-    /// <summary>A random number generator derived from the seed.</summary>
+    /// <summary>
+    /// The simulation's seeded random number generator. Use it for the test's random choices, so that a run can be repeated.
+    /// </summary>
     public Random Random => _world.Random;
 
     /// <summary>Whether the store keeps an order across ledgers.</summary>
@@ -127,7 +132,9 @@ public sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Reads the state of an aggregate, trying again until its partition has an owner.</summary>
+    /// <summary>
+    /// Reads an aggregate's state from the simulated cluster, retrying after transient failures until a process responds.
+    /// </summary>
     public ValueTask<Aggregate<TState>> ReadAsync<TState>(object key)
         where TState : class => InsistAsync(book => book.ReadAsync<TState>(key));
 
@@ -197,7 +204,7 @@ public sealed class SimulatedCluster
         return book.TruncateAsync(partition.Partition, new JournalOffset(Random.NextInt64((partition.Head?.Value ?? 0) + 1)));
     }).ConfigureAwait(false);
 
-    /// <summary>Creates a command id from the simulation's random numbers.</summary>
+    /// <summary>Creates a random command id. Rerunning the simulation with the same seed gives the same ids.</summary>
     public CommandId NewId()
     {
         var bytes = new byte[16];

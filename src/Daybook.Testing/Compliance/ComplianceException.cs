@@ -1,4 +1,7 @@
 namespace Daybook.Testing.Compliance;
 
-/// <summary>The exception thrown when a provider violates its contract. The message names the check and the violation.</summary>
+/// <summary>
+/// The exception thrown when an implementation of a Daybook interface, such as a custom store, fails a contract test. The message names the
+/// check and what went wrong.
+/// </summary>
 public sealed class ComplianceException(string message) : Exception(message);

@@ -32,16 +32,16 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
         (inner as IPurgingStore)?.PurgeAsync(cancellationToken) ?? default;
 
     /// <summary>
-    /// Whether to simulate a buggy store in which a ledger's old writer can still append after another client has taken over (recovered)
-    /// the ledger. Default false.
+    /// Whether to simulate broken fencing: a ledger's old writer can still append after a new owner has taken over. Default false.
     /// </summary>
     /// <remarks>Recovery reports the ledger's last entry, but does not close the ledger.</remarks>
     public bool DropFence { get; set; }
 
     /// <summary>
-    /// Whether to simulate a buggy store that reports success before data is written. Appends paused by <see cref="Hold"/> then succeed
-    /// immediately, although <see cref="LoseHeld"/> can still discard them. Default false.
+    /// Whether to simulate a buggy store that reports success before data is written. It affects only appends paused by <see cref="Hold"/>.
+    /// Default false.
     /// </summary>
+    /// <remarks>Those appends succeed immediately, although <see cref="LoseHeld"/> can still discard them.</remarks>
     public bool AcknowledgeEarly { get; set; }
 
     /// <summary>
@@ -61,7 +61,7 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     /// </summary>
     public Func<LedgerId, Exception?>? ThrowFromReads { get; set; }
 
-    /// <summary>The number of appends that the store is currently holding back.</summary>
+    /// <summary>The number of appends that are currently paused by <see cref="Hold"/> or <see cref="HoldAcknowledgements"/>.</summary>
     public int HeldCount => _held.Count;
 
     /// <summary>Pauses new appends: they write nothing and do not complete until you call <see cref="Release"/>.</summary>
@@ -75,7 +75,9 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     /// <param name="ledger">Null for every ledger.</param>
     public void HoldAcknowledgements(LedgerId? ledger = null) => For(ledger).Holds = HoldMode.Acknowledgements;
 
-    /// <summary>Releases the held appends in order, and stops holding new ones.</summary>
+    /// <summary>
+    /// Resumes, in order, the appends paused by <see cref="Hold"/> or <see cref="HoldAcknowledgements"/>, and stops pausing new ones.
+    /// </summary>
     /// <param name="ledger">Null for every ledger.</param>
     public void Release(LedgerId? ledger = null)
     {
@@ -83,7 +85,7 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
         _held.Release(ledger, int.MaxValue);
     }
 
-    /// <summary>Releases the given number of oldest held appends, and keeps holding the rest.</summary>
+    /// <summary>Resumes the given number of paused appends, oldest first; one by default. The others stay paused.</summary>
     public void ReleaseNext(int count = 1)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
@@ -100,7 +102,8 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     }
 
     /// <summary>
-    /// Discards the appends that are being held back, as a machine crash would. Only the first <paramref name="keep"/> are written.
+    /// Simulates a crash that loses the appends paused by <see cref="Hold"/>. Pass a number to let that many of the oldest appends succeed
+    /// first; the default is 0.
     /// </summary>
     /// <remarks>
     /// The rest fail with <see cref="ErrorCode.StoreFailed"/>, as do later appends by their writers. If the store orders across ledgers,
@@ -124,7 +127,9 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
     public void FailAppends(LedgerId? ledger = null, bool written = false) =>
         For(ledger).Failure = written ? AppendFailure.Written : AppendFailure.NotWritten;
 
-    /// <summary>Turns off <see cref="FailAppends"/> for new writers. A writer that has already failed keeps failing.</summary>
+    /// <summary>
+    /// Stops the append failures that <see cref="FailAppends"/> injects. A ledger writer that has already failed keeps failing.
+    /// </summary>
     /// <param name="ledger">Null for every ledger.</param>
     public void StopFailing(LedgerId? ledger = null) => For(ledger).Failure = AppendFailure.None;
 

@@ -1,6 +1,8 @@
 namespace Daybook.Testing.Faults;
 
-/// <summary>The faults planned for a <see cref="SimulatedFileSystem"/>.</summary>
+/// <summary>
+/// Configures the failures that a <see cref="SimulatedFileSystem"/> injects in a test, such as I/O errors, a full disk or a power failure.
+/// </summary>
 public sealed class FileFaults
 {
     private readonly Dictionary<FileOperation, (int Skip, Exception With)> _failures = [];
@@ -28,14 +30,18 @@ public sealed class FileFaults
     /// </remarks>
     public bool WindowsRules { get; set; } = AppContext.TryGetSwitch("Daybook.Testing.WindowsRules", out var isOn) && isOn;
 
-    /// <summary>The probability, from 0 to 1, that another program briefly holds a file that is opened, renamed or deleted. The operation
-    /// then fails once or twice, as on Windows, before it succeeds. Default 0.</summary>
+    /// <summary>
+    /// The probability, from 0 to 1, that opening, renaming or deleting a file hits a simulated Windows "file in use" error. Default 0.
+    /// </summary>
+    /// <remarks>The operation then fails once or twice before it succeeds.</remarks>
     public double SharingViolationRate { get; set; }
 
     /// <summary>The disk's capacity in bytes. Reserving or writing beyond it fails with "disk full". Default: no limit.</summary>
     public long SpaceBytes { get; set; } = long.MaxValue;
 
-    /// <summary>Makes one upcoming operation of the given kind fail.</summary>
+    /// <summary>
+    /// Makes the next file operation of the given kind, such as a read, throw once. The default exception is an <see cref="IOException"/>.
+    /// </summary>
     /// <param name="operation">The kind.</param>
     /// <param name="skip">The number of such operations that succeed first.</param>
     /// <param name="with">The exception to throw, or null for an <see cref="IOException"/>.</param>
@@ -49,7 +55,9 @@ public sealed class FileFaults
     /// <remarks>That operation throws <see cref="SimulatedCrashException"/>. See <see cref="SimulatedFileSystem.Crash"/>.</remarks>
     public void CrashAfter(int mutations) => _mutationsLeft = mutations;
 
-    /// <summary>Forgets every planned failure and crash.</summary>
+    /// <summary>
+    /// Cancels the failures scheduled with <see cref="FailNext"/> and <see cref="CrashAfter"/>. The other fault settings are unchanged.
+    /// </summary>
     public void Clear()
     {
         _failures.Clear();

@@ -1,7 +1,8 @@
 namespace Daybook.Testing.Histories;
 
 /// <summary>
-/// A test client that makes one call at a time and records it in a history. Use a separate instance for each concurrent caller.
+/// A test client that records each call and its result, so that the test can check them for consistency afterward. It makes one call at a
+/// time, so use one instance per concurrent caller.
 /// </summary>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
@@ -11,10 +12,16 @@ public sealed class HistoryClient<TCall, TReturn>
 
     internal HistoryClient(HistoryRecorder<TCall, TReturn> recorder) => (_recorder, Process) = (recorder, recorder.NewProcess());
 
-    /// <summary>The client id under which the next call is recorded in the history.</summary>
+    /// <summary>
+    /// The id that identifies this test client in the recorded calls. It changes after a call whose outcome is unknown, because that call
+    /// may still be running.
+    /// </summary>
     public ProcessId Process { get; private set; }
 
-    /// <summary>Executes <paramref name="call"/> and records its invocation and outcome.</summary>
+    /// <summary>
+    /// Sends a request to the system under test through the given function, and records its start, end and outcome for a later consistency
+    /// check.
+    /// </summary>
     /// <remarks>
     /// An exception is recorded as an unknown outcome and rethrown. If an exception proves that nothing happened, catch it in
     /// <paramref name="send"/> and return <see cref="Completion.Fail"/>.

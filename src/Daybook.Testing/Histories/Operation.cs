@@ -3,7 +3,7 @@ namespace Daybook.Testing.Histories;
 /// <summary>One call in a recorded test history, with its request, its result, and when it started and ended.</summary>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
-/// <param name="Index">The operation's zero-based position in the test history, which is sorted by start time.</param>
+/// <param name="Index">The call's zero-based position among all calls that the test recorded, in the order in which they started.</param>
 /// <param name="Process">The id of the client that made the call.</param>
 /// <param name="Call">The request that the test client sent.</param>
 /// <param name="Completion">Whether the operation succeeded, failed or has an unknown outcome, as seen by its caller.</param>
@@ -16,7 +16,9 @@ namespace Daybook.Testing.Histories;
 public sealed record Operation<TCall, TReturn>(
     int Index, ProcessId Process, TCall Call, Completion Completion, TReturn? Return, LogicalTime Invoked, LogicalTime Completed)
 {
-    /// <summary>Whether this operation was over before <paramref name="other"/> was invoked.</summary>
+    /// <summary>
+    /// Returns whether this call ended before the given call started. A call with an unknown outcome never counts as ended.
+    /// </summary>
     public bool Precedes(Operation<TCall, TReturn> other) => Completed < other.Invoked;
 
     /// <inheritdoc />

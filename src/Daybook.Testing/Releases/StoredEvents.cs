@@ -2,16 +2,17 @@ using Daybook.Core.Operations;
 
 namespace Daybook.Testing.Releases;
 
-/// <summary>
-/// Finds out before a release whether the new code can read an existing book.
+/// <summary>Checks, before you deploy, that your new code can read the events stored in an existing book.</summary>
+/// <example>
 /// <code>
 /// Assert.Empty(await StoredEvents.FoldAsync(book => book.UseEmbedded("copy-of-production").AddHandlersFrom&lt;Transfer&gt;()));
 /// </code>
-/// </summary>
+/// </example>
 public static class StoredEvents
 {
     /// <summary>
-    /// Checks that the application can deserialize and upcast every stored event of a book, and apply it to its aggregate's state.
+    /// Checks that the current code can read every stored event of a book and apply it to its aggregate's state. Returns the failures. Run
+    /// it on a copy, because opening a book writes to it.
     /// </summary>
     /// <remarks>
     /// No projection, reaction or plugin runs. It also compares the types of events, results and pending timers with the shapes that the

@@ -26,7 +26,7 @@ public enum ZooKeeperError
     /// <summary>The operation timed out. A write may still have taken effect.</summary>
     OperationTimeout = -7,
 
-    /// <summary>An argument is not acceptable.</summary>
+    /// <summary>The request has an invalid argument, such as a malformed path.</summary>
     BadArguments = -8,
 
     /// <summary>The node does not exist.</summary>
@@ -44,7 +44,7 @@ public enum ZooKeeperError
     /// <summary>The node already exists.</summary>
     NodeExists = -110,
 
-    /// <summary>The node has children.</summary>
+    /// <summary>The node cannot be deleted because it has children.</summary>
     NotEmpty = -111,
 
     /// <summary>The session has ended, and its ephemeral nodes have been or will be deleted. Create a new client.</summary>
@@ -56,10 +56,12 @@ public enum ZooKeeperError
     /// <summary>Authentication failed. The session can no longer be used.</summary>
     AuthFailed = -115,
 
-    /// <summary>The session has moved to another server.</summary>
+    /// <summary>
+    /// The request reached a server that no longer serves this session, because the client has reconnected to another one.
+    /// </summary>
     SessionMoved = -118,
 
-    /// <summary>The server is read-only.</summary>
+    /// <summary>A write was sent to a server that is in read-only mode.</summary>
     NotReadOnly = -119,
 
     /// <summary>An ephemeral node cannot be created in a local session, which is a session known to only one server.</summary>
@@ -77,7 +79,7 @@ public enum ZooKeeperError
     /// <summary>The server requires SASL authentication.</summary>
     SaslAuthRequired = -124,
 
-    /// <summary>A quota is used up.</summary>
+    /// <summary>The write would exceed a ZooKeeper quota on the number of nodes or bytes under a path.</summary>
     QuotaExceeded = -125,
 
     /// <summary>The server is busy and did not carry out the request.</summary>

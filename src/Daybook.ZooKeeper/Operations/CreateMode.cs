@@ -6,13 +6,13 @@ public enum CreateMode
     /// <summary>The node exists until it is deleted.</summary>
     Persistent = 0,
 
-    /// <summary>The node is deleted when its session ends.</summary>
+    /// <summary>The node is deleted when the session of the client that created it ends.</summary>
     Ephemeral = 1,
 
     /// <summary>A persistent node whose name gets an increasing ten-digit sequence number appended.</summary>
     PersistentSequential = 2,
 
-    /// <summary>An ephemeral node whose name gets a sequence number appended.</summary>
+    /// <summary>The node gets a sequence number appended to its name, and is deleted when the session that created it ends.</summary>
     EphemeralSequential = 3,
 
     /// <summary>The server deletes the node some time after its last child is deleted.</summary>
@@ -24,6 +24,10 @@ public enum CreateMode
     /// </summary>
     PersistentWithTtl = 5,
 
-    /// <summary>Like <see cref="PersistentWithTtl"/>, with a sequence number appended to the name.</summary>
+    /// <summary>
+    /// The node gets a sequence number appended to its name. It is deleted when it has no children and has not changed within its time to
+    /// live.
+    /// </summary>
+    /// <remarks>It needs the same server setting as <see cref="PersistentWithTtl"/>.</remarks>
     PersistentSequentialWithTtl = 6,
 }

@@ -14,9 +14,9 @@ public sealed record ZooKeeperResult(ZooKeeperError Error)
     /// <remarks>It is also null after a create if the server does not return it, as in ZooKeeper 3.8.</remarks>
     public NodeStat? Stat { get; init; }
 
-    /// <summary>The data read; null for other operations.</summary>
+    /// <summary>The node's data, if the operation was a request to read it; otherwise null.</summary>
     public NodeData? Data { get; init; }
 
-    /// <summary>The names of the children read; null for other operations.</summary>
+    /// <summary>The names of the node's children, if the operation was a request to list them; otherwise null.</summary>
     public IReadOnlyList<string>? Children { get; init; }
 }

@@ -2,7 +2,7 @@ using Daybook.ZooKeeper.Watches;
 
 namespace Daybook.ZooKeeper;
 
-/// <summary>The kind of change that a watch reports.</summary>
+/// <summary>The kind of change that ZooKeeper reports to a client that is watching a node.</summary>
 public enum WatchEventType
 {
     /// <summary>The node was created.</summary>
@@ -11,7 +11,7 @@ public enum WatchEventType
     /// <summary>The node was deleted.</summary>
     Deleted = 2,
 
-    /// <summary>The node's data were set.</summary>
+    /// <summary>The node's data was written, possibly with the same value as before.</summary>
     DataChanged = 3,
 
     /// <summary>A child of the node was added or removed.</summary>
@@ -19,13 +19,15 @@ public enum WatchEventType
     ChildrenChanged = 4,
 
     /// <summary>The client has reconnected and may have missed changes, so read the watched nodes again.</summary>
-    /// <remarks>The session is the same, but changes during the disconnection are not reported (invariant C3).</remarks>
+    /// <remarks>The session is the same, but changes during the disconnection are not reported.</remarks>
     Resync = 100,
 }
 
-/// <summary>A change to a node.</summary>
+/// <summary>A notification that a watched ZooKeeper node has changed, or may have changed while the client was disconnected.</summary>
 /// <param name="Type">The kind of change, such as the node being created or deleted.</param>
-/// <param name="Path">The path of the changed node. For <see cref="WatchEventType.Resync"/>, it is the watched path.</param>
+/// <param name="Path">
+/// The path of the changed node. If the notification reports a reconnection instead, this is the path being watched.
+/// </param>
 public sealed record WatchEvent(WatchEventType Type, string Path);
 
 /// <summary>The result of a read, with a task that completes when the value next changes.</summary>

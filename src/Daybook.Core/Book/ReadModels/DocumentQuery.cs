@@ -32,7 +32,7 @@ public sealed class DocumentQuery<TDocument>
         ImmutableList<(LambdaExpression Property, bool IsDescending)> order) =>
         (_model, _keyPrefix, _conditions, _order) = (model, keyPrefix, conditions, order);
 
-    /// <summary>Keeps the documents that meet a condition, in addition to the earlier ones.</summary>
+    /// <summary>Filters the documents by a condition. If you call it several times, a document must meet all the conditions.</summary>
     /// <param name="condition">Comparisons of a property with a value, <c>values.Contains(o.State)</c> and
     /// <c>o.Name.StartsWith(text, StringComparison.Ordinal)</c>, joined by <c>&amp;&amp;</c> and <c>||</c>.</param>
     public DocumentQuery<TDocument> Where(Expression<Func<TDocument, bool>> condition)
@@ -47,14 +47,16 @@ public sealed class DocumentQuery<TDocument>
     /// <summary>Sorts by a property, descending with nulls first, and replaces any earlier order. Ties are sorted by key.</summary>
     public DocumentQuery<TDocument> OrderByDescending<TValue>(Expression<Func<TDocument, TValue>> property) => Sorted([], property, true);
 
-    /// <summary>Adds a sort key, with nulls last.</summary>
+    /// <summary>Breaks ties in the current sort order by another property, ascending with nulls last.</summary>
     public DocumentQuery<TDocument> ThenBy<TValue>(Expression<Func<TDocument, TValue>> property) => Sorted(_order, property, false);
 
-    /// <summary>Adds a descending sort key, with nulls first.</summary>
+    /// <summary>Breaks ties in the current sort order by another property, descending with nulls first.</summary>
     public DocumentQuery<TDocument> ThenByDescending<TValue>(Expression<Func<TDocument, TValue>> property) =>
         Sorted(_order, property, true);
 
-    /// <summary>Reads one page from a consistent snapshot.</summary>
+    /// <summary>
+    /// Runs the query, and returns one page of documents with a cursor for the next page. Each page is read from a consistent snapshot.
+    /// </summary>
     /// <remarks>
     /// A document that keeps matching and keeps its sort values appears on exactly one page, whatever happens to other documents between
     /// the calls.
@@ -121,7 +123,7 @@ public sealed class DocumentQuery<TDocument>
         return await Prepare(model).CountAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Adds up a property of the documents that meet the conditions. Nulls are skipped, and no documents give 0.</summary>
+    /// <summary>Sums a property of the matching documents, ignoring nulls. Returns 0 if no document matches.</summary>
     /// <exception cref="DaybookException">As for <see cref="CountAsync"/>.</exception>
     /// <exception cref="ArgumentException">A lambda is not supported.</exception>
     /// <exception cref="OverflowException">The sum is too large for its type.</exception>

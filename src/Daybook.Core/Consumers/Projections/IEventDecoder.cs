@@ -5,16 +5,25 @@ namespace Daybook.Projections;
 /// <summary>Deserializes stored events for projections, and converts old event types to their current ones.</summary>
 public interface IEventDecoder
 {
-    /// <summary>Reads the body of an event. Called from many threads concurrently.</summary>
+    /// <summary>
+    /// Deserializes a stored event into an object of its current event type, or returns null if the type is not registered. Implementations
+    /// must be thread-safe.
+    /// </summary>
     /// <returns>The deserialized, upcast event; null when no type of that name is registered.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the body is not a value of its type.</exception>
     object? Decode(RecordedEvent recorded);
 
-    /// <summary>Loads what is needed to read events, such as the keys of personal data. Default: nothing.</summary>
+    /// <summary>
+    /// Loads anything that is needed to deserialize the given events, such as decryption keys for personal data. By default, it does
+    /// nothing.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: try again later.</exception>
     ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
-    /// <summary>Whether projections and reactions skip an event, without reading it. Default: false.</summary>
+    /// <summary>
+    /// Returns whether a stored event should be skipped, rather than deserialized and passed to projections and reactions. By default, it
+    /// returns false.
+    /// </summary>
     bool Ignores(RecordedEvent recorded) => false;
 
     /// <inheritdoc cref="IValueTransform.Redact"/>

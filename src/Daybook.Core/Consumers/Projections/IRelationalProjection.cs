@@ -4,7 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Daybook.Projections;
 
 /// <summary>
-/// A projection that writes its own tables through ADO.NET, in the transaction that advances its checkpoint, so both commit atomically.
+/// A projection that writes its own SQL tables through ADO.NET. Daybook saves the projection's progress in the same transaction, so each
+/// event takes effect exactly once.
 /// </summary>
 /// <remarks>
 /// Mark the class with <see cref="ProjectionAttribute"/>. Integrations such as the one for Entity Framework Core implement it.
@@ -21,7 +22,8 @@ public interface IRelationalProjection
     {
     }
 
-    /// <summary>Creates the tables of this version on its first start, in the transaction that records the version.</summary>
+    /// <summary>Creates the projection's tables. Daybook calls it the first time that each version of the projection starts.</summary>
+    /// <remarks>It runs in the transaction that records the version.</remarks>
     /// <param name="connection">The open connection, in a transaction that is not to be ended here.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     ValueTask CreateAsync(DbConnection connection, CancellationToken cancellationToken = default);

@@ -3,7 +3,7 @@ namespace Daybook.Projections;
 /// <summary>Helpers for read model stores that apply batches of events to a projection's own SQL tables.</summary>
 public static class RelationalBatches
 {
-    /// <summary>The part of a batch that is not applied yet.</summary>
+    /// <summary>Returns the batch without the events before the given log offset, which the projection has already applied.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="checkpoint">The offset of the first record not yet applied.</param>
     public static ProjectionBatch From(this ProjectionBatch batch, JournalOffset checkpoint)

@@ -4,11 +4,16 @@ using Daybook.Scheduling;
 
 namespace Daybook.Coordination;
 
-/// <summary>For storage providers: turns a copy of a book's storage into a separate book, in place.</summary>
+/// <summary>
+/// Turns a copy of a book's folder or database into an independent book with its own id. It is meant for authors of storage providers.
+/// </summary>
 [Experimental("DAYBOOK900")]
 public static class BookSeparation
 {
-    /// <summary>Turns a copy of a book into an independent book, with a new id and with side effects disabled.</summary>
+    /// <summary>
+    /// Turns a copy of a book, such as a restored production database, into an independent book with a new id. It turns off the copy's
+    /// reactions, timers and message publishing, so that they do not repeat the original's work.
+    /// </summary>
     /// <remarks>
     /// It also raises the copy's compatibility level to at least 0.3.0, and detaches it from the original's object storage prefixes and
     /// replicas. The book must be closed. After a failure, it cannot be opened until you call this again.

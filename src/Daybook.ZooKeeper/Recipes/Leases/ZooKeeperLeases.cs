@@ -2,7 +2,7 @@ using Daybook.Coordination;
 
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>Grants leases: named, exclusive locks that are stored under one ZooKeeper node and end with their holder's session.</summary>
+/// <summary>Provides leases: named distributed locks that ZooKeeper releases automatically when the holder's session ends.</summary>
 /// <param name="sessions">The provider of the session that holds the leases.</param>
 /// <param name="root">The path of the root node, which is created if missing.</param>
 /// <remarks>
@@ -11,18 +11,18 @@ namespace Daybook.ZooKeeper.Recipes;
 /// </remarks>
 public sealed class ZooKeeperLeases(SessionKeeper sessions, string root)
 {
-    /// <summary>The provider of the session that holds the leases.</summary>
+    /// <summary>Supplies the ZooKeeper session in which leases (distributed locks) are acquired, and replaces it when it expires.</summary>
     public SessionKeeper Sessions => sessions;
 
-    /// <summary>
-    /// Acquires a lease, waiting in call order. The wait survives lost connections. If the session ends, the caller rejoins the end of the
-    /// queue in a new session.
-    /// </summary>
+    /// <summary>Waits for the named lease (a distributed lock), and acquires it. Callers get it in the order in which they asked.</summary>
+    /// <remarks>
+    /// The wait survives lost connections. If the session ends, the caller rejoins the end of the queue in a new session.
+    /// </remarks>
     /// <param name="name">The lease's name: slash-separated segments of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>.</param>
     /// <param name="payload">Returned to clients that ask for the holder; at most 64 KiB.</param>
     /// <param name="above">
     /// An epoch that the new epoch must exceed. Pass the highest epoch in the protected resource, in case ZooKeeper was restored from a
-    /// backup (invariant F3).
+    /// backup.
     /// </param>
     /// <param name="cancellationToken">Stops waiting and leaves the queue.</param>
     /// <exception cref="ZooKeeperException">No first session could be opened, or the session may not do this.</exception>

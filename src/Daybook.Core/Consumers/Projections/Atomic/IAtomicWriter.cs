@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Daybook.Projections;
 
 /// <summary>
-/// An optional interface for an <see cref="IProjectionWriter"/> that can apply all events of a transaction together, even across
-/// partitions. Projections marked <see cref="ProjectionAttribute.Atomic"/> need it.
+/// Writes all events of a transaction to a read model in one commit, even if they span partitions. A read model store implements it to
+/// support projections that set <see cref="ProjectionAttribute.Atomic"/>.
 /// </summary>
 /// <remarks>One runner claims every partition of such a projection with the same epoch, partition 0 first.</remarks>
 public interface IAtomicWriter : IProjectionWriter
@@ -16,11 +16,17 @@ public interface IAtomicWriter : IProjectionWriter
     /// </remarks>
     bool IsAtomic { get; }
 
-    /// <summary>Reads the stored <see cref="AtomicBatch.Position"/> to resume from. It is empty if no batch has been applied.</summary>
+    /// <summary>
+    /// Reads the projection's saved progress, so that it can resume after the last batch of events that it applied. Returns that batch's
+    /// <c>Position</c> string, or an empty string if there is none.
+    /// </summary>
     /// <remarks>It is called after all partitions are claimed.</remarks>
     ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Applies a batch of events, writing the rows, all checkpoints and the position in one transaction.</summary>
+    /// <summary>
+    /// Applies a batch of events to the read model, and saves the projection's progress in the same transaction. Both the batch's
+    /// <c>Checkpoints</c> and its <c>Position</c> must be saved.
+    /// </summary>
     /// <remarks>After any error other than the documented ones, the batch may have been applied.</remarks>
     /// <exception cref="DaybookException">Nothing was written. <see cref="ErrorCode.StaleEpoch"/>: another epoch has claimed partition 0.
     /// <see cref="ErrorCode.VersionMismatch"/>: the stored position is not <see cref="AtomicBatch.From"/>.</exception>
@@ -28,17 +34,28 @@ public interface IAtomicWriter : IProjectionWriter
     ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default);
 }
 
-/// <summary>A batch of complete transactions from all partitions, which an atomic projection applies in one commit.</summary>
+/// <summary>
+/// A batch of events to write to a read model in one commit. It holds only whole transactions, so readers never see half of a transfer, for
+/// example.
+/// </summary>
 /// <remarks>
 /// No event in <see cref="Whole"/> has been applied yet. Its partition is 0, and its offsets are the sums of all checkpoints.
 /// <see cref="Checkpoints"/> lists partition 0 first, then the other partitions whose checkpoints move, in order.
 /// </remarks>
-/// <param name="Whole">The events of all partitions, including skipped ones, merged into one batch.</param>
-/// <param name="Checkpoints">
-/// The projection's new progress (checkpoints) to store. Each item is a batch without events, for one partition.
+/// <param name="Whole">
+/// The events to apply, merged from all of the book's partitions. It also lists the events that an operator skipped.
 /// </param>
-/// <param name="From">The stored position that the batch continues from; empty for the first batch.</param>
-/// <param name="Position">The position to store. It is ASCII text of any length.</param>
+/// <param name="Checkpoints">
+/// How far the projection will have read each partition after this batch. Save these offsets with the read model's changes. The items
+/// contain no events.
+/// </param>
+/// <param name="From">
+/// An opaque string that marks the projection's progress before this batch. It must equal the string saved with the previous batch, and is
+/// empty for the first.
+/// </param>
+/// <param name="Position">
+/// An opaque ASCII string, of any length, that marks the projection's progress after this batch. Save it with the read model's changes.
+/// </param>
 public sealed record AtomicBatch(ProjectionBatch Whole, IReadOnlyList<ProjectionBatch> Checkpoints, string From, string Position)
 {
     /// <summary>
@@ -48,7 +65,10 @@ public sealed record AtomicBatch(ProjectionBatch Whole, IReadOnlyList<Projection
     [Experimental("DAYBOOK900")]
     public Task? Gathered { get; init; }
 
-    /// <summary>Checks that the batch may be applied. Call it in the transaction that writes the batch.</summary>
+    /// <summary>
+    /// Throws if another process has taken over the projection, or if this batch of events does not continue from the saved progress. Call
+    /// it in the database transaction that writes the batch.
+    /// </summary>
     /// <param name="projection">The projection.</param>
     /// <param name="claimed">The epoch that has claimed partition 0; null if none has.</param>
     /// <param name="stored">The stored position; null if the sink has lost it.</param>

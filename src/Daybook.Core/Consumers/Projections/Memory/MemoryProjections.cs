@@ -4,7 +4,7 @@ using Daybook.Reactions;
 
 namespace Daybook.Projections.Memory;
 
-/// <summary>An in-memory projection sink, for tests and for read models that can be rebuilt at every start. Nothing is persisted.</summary>
+/// <summary>Stores read models in memory, for tests and for read models that can be rebuilt at every start. Nothing is persisted.</summary>
 public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink, IRollbackAwareSink
 {
     private readonly ConcurrentDictionary<ProjectionId, object> _writers = new();
@@ -12,7 +12,7 @@ public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink
 
     private readonly JsonSerializerOptions? _json;
 
-    /// <summary>Creates an empty sink.</summary>
+    /// <summary>Creates an empty in-memory store for read models.</summary>
     /// <param name="json">How documents are written as JSON; null for the defaults of System.Text.Json.</param>
     public MemoryProjections(JsonSerializerOptions? json = null)
         : this(new(), json)

@@ -3,7 +3,9 @@ using System.Linq.Expressions;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>The range of index entries that a query reads.</summary>
+/// <summary>
+/// The part of a read model's index that must be scanned to answer a query. Use it when you implement a read model store.
+/// </summary>
 /// <remarks><see cref="QueryIndex.EntryOf"/> encodes the entries.</remarks>
 [Experimental("DAYBOOK900")]
 public sealed class IndexRange
@@ -28,26 +30,30 @@ public sealed class IndexRange
             StartAfter(after);
     }
 
-    /// <summary>The index to read.</summary>
+    /// <summary>The read model index that the query scans.</summary>
     public QueryIndex Index => _use.Index;
 
-    /// <summary>
-    /// The prefix that the query requires of document keys; null for none. The read model store may skip documents without it.
-    /// </summary>
+    /// <summary>The text that a document's key must start with to match the query; null if any key can match.</summary>
+    /// <remarks>The read model store may skip documents without this prefix.</remarks>
     public string? KeyPrefix => _use.Plan.KeyPrefix;
 
-    /// <summary>The lowest index entry of the range. It is never empty.</summary>
+    /// <summary>
+    /// The inclusive lower bound of the index scan: indexed property values, encoded as sortable bytes. It is never empty.
+    /// </summary>
     public ReadOnlySpan<byte> From => _from;
 
     /// <summary>
-    /// The document key to resume after when paging. It applies only to documents whose index entry equals <see cref="From"/>.
+    /// The key of the previous page's last document, or an empty string. Among the documents exactly at the index scan's lower bound, skip
+    /// those up to and including this key.
     /// </summary>
     public string AfterKey { get; private set; } = "";
 
-    /// <summary>The exclusive upper bound of the range, as an index entry. It is never empty.</summary>
+    /// <summary>
+    /// The exclusive upper bound of the index scan: indexed property values, encoded as sortable bytes. It is never empty.
+    /// </summary>
     public ReadOnlySpan<byte> To => _to;
 
-    /// <summary>Whether the greatest entry comes first.</summary>
+    /// <summary>Whether the query scans the index backward, from the upper bound to the lower bound.</summary>
     public bool IsReversed => _use.IsReversed;
 
     private static byte[] Encode(string? text, QuerySort column) => QueryIndex.Encode(JsonConditions.Parse(text, column.Property), column);

@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace Daybook;
 
-/// <summary>Typed overloads of <see cref="IDaybook.ReadTogetherAsOfAsync"/>, which reads aggregates as they were at a time.</summary>
+/// <summary>Extension methods that read the state that aggregates had at a given time in the past.</summary>
 public static class AsOfExtensions
 {
     /// <summary>Reads the state that an aggregate had at a given time.</summary>
@@ -21,7 +21,9 @@ public static class AsOfExtensions
         return As<TState>((await book.ReadTogetherAsOfAsync([(typeof(TState), key)], time, cancellationToken).ConfigureAwait(false))[0]);
     }
 
-    /// <summary>Reads the states that two aggregates had at a given time. No transaction is partly included.</summary>
+    /// <summary>
+    /// Reads the states that two aggregates had at a given time. A transaction that changed both is visible in both or in neither.
+    /// </summary>
     /// <param name="book">The book.</param>
     /// <param name="first">The key of the first aggregate.</param>
     /// <param name="second">The key of the second.</param>
@@ -38,7 +40,10 @@ public static class AsOfExtensions
         return (As<TFirst>(read[0]), As<TSecond>(read[1]));
     }
 
-    /// <summary>Reads the states that several aggregates of one type had at a given time. No transaction is partly included.</summary>
+    /// <summary>
+    /// Reads a consistent snapshot of several aggregates of one type, as they were at a given time. It includes each transaction completely
+    /// or not at all.
+    /// </summary>
     /// <param name="book">The book.</param>
     /// <param name="keys">Their keys. A key may be repeated.</param>
     /// <param name="time">The time.</param>
@@ -55,7 +60,10 @@ public static class AsOfExtensions
         return [.. read.Select(As<TState>)];
     }
 
-    /// <summary>Reads aggregates of one type as they were at a time, by keys of a value type such as <see cref="Guid"/>.</summary>
+    /// <summary>
+    /// Reads the states that several aggregates of one type had at a given time. This overload accepts collections of value-type keys, such
+    /// as <c>Guid[]</c>.
+    /// </summary>
     /// <param name="book">The book.</param>
     /// <param name="keys">Their keys. A key may be repeated.</param>
     /// <param name="time">The time.</param>
