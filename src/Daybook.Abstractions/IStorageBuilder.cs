@@ -15,11 +15,13 @@ namespace Daybook;
 /// </remarks>
 public partial interface IStorageBuilder
 {
-    /// <summary>The book's scheduler. Providers should read it when they open, because it may be set after they are registered.</summary>
+    /// <summary>The scheduler that runs the book's background work; by default, the thread pool.</summary>
+    /// <remarks>Storage providers should read it when they open, because it may be set after they are registered.</remarks>
     Scheduler Scheduler => Scheduler.ThreadPool;
 
     /// <summary>
-    /// The book's logger factory, which providers should also use. It is null unless the book is being opened and has logging.
+    /// The logger factory for storage providers to use. Read it while the book is opening: it is null at other times, or if logging is not
+    /// configured.
     /// </summary>
     ILoggerFactory? Logging => null;
 
@@ -38,17 +40,21 @@ public partial interface IStorageBuilder
     /// <remarks>A disposable store is disposed with the book.</remarks>
     void ChooseLedgers(Func<CancellationToken, ValueTask<ILedgerStore>> open);
 
-    /// <summary>Sets the coordination store, which holds the book's leases and shared metadata.</summary>
+    /// <summary>
+    /// Sets the store, such as ZooKeeper, that tracks which process owns each partition and holds the book's shared metadata.
+    /// </summary>
     /// <remarks>A disposable coordinator is disposed with the book.</remarks>
     void ChooseCoordinator(Func<CancellationToken, ValueTask<ICoordinator>> open);
 
-    /// <summary>Sets the sink: the store that holds the book's read models.</summary>
+    /// <summary>Sets the store that holds the book's read models, such as a PostgreSQL or SQLite database.</summary>
     /// <remarks>A disposable sink is disposed with the book.</remarks>
     void ChooseProjectionSink(Func<CancellationToken, ValueTask<IProjectionSink>> open);
 
     /// <summary>
-    /// Adds a projection that works only with a specific kind of read model store (sink). It runs like the book's other projections.
+    /// Registers a projection that is written for one kind of database, such as PostgreSQL. The callback creates the object that writes its
+    /// changes to that database.
     /// </summary>
+    /// <remarks>It runs like the book's other projections.</remarks>
     /// <typeparam name="TProjection">
     /// The projection's class. The book creates it, with constructor arguments from the container if there is one.
     /// </typeparam>

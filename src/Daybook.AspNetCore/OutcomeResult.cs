@@ -13,8 +13,10 @@ namespace Daybook.AspNetCore;
 /// The aggregate's version after the command (the first aggregate's, if there are several). Send it in the next request's <c>If-Match</c>
 /// header to detect concurrent changes.
 /// </param>
-/// <param name="Position">The position in the event log at which the command was recorded.</param>
-/// <param name="Result">The handler's result (<see cref="Decision{TResult}"/>); omitted if there is none.</param>
+/// <param name="Position">Where the command was recorded in the event log, as <c>partition@offset</c>, such as <c>1@17</c>.</param>
+/// <param name="Result">
+/// The value that the command's handler returned in its <see cref="Decision{TResult}"/>. Omitted from the JSON if there is none.
+/// </param>
 public sealed record AcceptedCommand(
     Guid CommandId, string Outcome, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] long Version, string Position,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Result = null)
@@ -26,7 +28,7 @@ public sealed record AcceptedCommand(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Behind { get; init; }
 
-    /// <summary>Compares all members except <see cref="Behind"/>.</summary>
+    /// <summary>Whether two responses are equal, ignoring their lists of lagging projections (<see cref="Behind"/>).</summary>
     public bool Equals(AcceptedCommand? other) => other is not null && CommandId == other.CommandId && Outcome == other.Outcome
         && Version == other.Version && Position == other.Position && Equals(Result, other.Result);
 
@@ -53,7 +55,7 @@ public sealed record AcceptedCommand(
 /// The aggregate's version after the command (the first aggregate's, if there are several). Send it in the next request's <c>If-Match</c>
 /// header to detect concurrent changes.
 /// </param>
-/// <param name="Position">The position in the event log at which the command was recorded.</param>
+/// <param name="Position">Where the command was recorded in the event log, as <c>partition@offset</c>, such as <c>1@17</c>.</param>
 public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, long Version, string Position)
     where TResult : notnull
 {
@@ -68,7 +70,7 @@ public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, lo
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Behind { get; init; }
 
-    /// <summary>Compares all members except <see cref="Behind"/>.</summary>
+    /// <summary>Whether two responses are equal, ignoring their lists of lagging projections (<see cref="Behind"/>).</summary>
     public bool Equals(AcceptedCommand<TResult>? other) => other is not null && CommandId == other.CommandId && Outcome == other.Outcome
         && Version == other.Version && Position == other.Position && EqualityComparer<TResult>.Default.Equals(Result, other.Result);
 

@@ -9,9 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Embedded;
 
-/// <summary>
-/// Extension methods that store a book's ledgers, coordination records and read models in a local folder, without a server.
-/// </summary>
+/// <summary>Extension methods that store a book's events, metadata and read models in a local folder, without a server.</summary>
 public static class EmbeddedBuilderExtensions
 {
     private static readonly EmbeddedLedgerStoreOptions s_small = new() { SegmentBytes = 16 * 1024 * 1024, MaxEntryBytes = 4 * 1024 * 1024 };

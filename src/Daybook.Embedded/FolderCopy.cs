@@ -5,7 +5,7 @@ using Daybook.Embedded.Sqlite;
 
 namespace Daybook.Embedded;
 
-/// <summary>Manages a copy of a book's folder.</summary>
+/// <summary>Turns a copy of a book's data folder into an independent book, for example to use production data in staging.</summary>
 public static class FolderCopy
 {
     /// <summary>Turns a copy of a book's folder into an independent book, for example for staging.</summary>

@@ -6,20 +6,21 @@ using NATS.Client.JetStream.Models;
 namespace Daybook.Messaging.Nats;
 
 /// <summary>
-/// Publishes events to NATS JetStream. Partition N of the book goes to the subject <c>SUBJECT.N</c>. All partitions share one stream, and
-/// each has its own connection.
+/// Publishes a book's events to one NATS JetStream stream. Each Daybook partition has its own subject: with the prefix <c>shop.events</c>,
+/// partition 3 publishes to <c>shop.events.3</c>.
 /// </summary>
 /// <remarks>
 /// Each message states the sequence number of the one before it on its subject, and the server rejects it if another has come between. This
 /// prevents duplicates after an outage of any length, and fences a former owner once its successor has published. The stream needs the
 /// retention policy <c>limits</c>. A work queue can have it as a source only on server 2.10.14 or later.
+/// <para>Each partition has its own connection.</para>
 /// </remarks>
 public sealed class NatsBroker : IBroker
 {
     private readonly NatsOpts _options;
     private readonly string _subject;
 
-    /// <summary>Creates a broker for the given servers and subject prefix.</summary>
+    /// <summary>Configures publishing of events to the given NATS servers, on subjects that start with the given prefix.</summary>
     /// <param name="url">One or more servers: <c>nats://a:4222,nats://b:4222</c>.</param>
     /// <param name="subject">The subject prefix, such as <c>shop.events</c>.</param>
     public NatsBroker(string url, string subject)
@@ -27,7 +28,7 @@ public sealed class NatsBroker : IBroker
     {
     }
 
-    /// <summary>Creates a broker with connection options, such as credentials and certificates.</summary>
+    /// <summary>Configures publishing of events to NATS with custom connection options, such as credentials and certificates.</summary>
     /// <param name="options">The options; headers are always UTF-8.</param>
     /// <param name="subject">The subject prefix, such as <c>shop.events</c>.</param>
     /// <exception cref="ArgumentException">The subject is empty, or has a wildcard or a space.</exception>
@@ -44,9 +45,9 @@ public sealed class NatsBroker : IBroker
     }
 
     /// <summary>
-    /// The name of the JetStream stream. Default: the subject prefix, with underscores instead of dots. A missing stream is created for
-    /// <c>SUBJECT.*</c>, with file storage, one replica and no limits.
+    /// The name of the JetStream stream that stores the published events. Default: the subject prefix, with underscores instead of dots.
     /// </summary>
+    /// <remarks>A missing stream is created for the subjects <c>prefix.*</c>, with file storage, one replica and no limits.</remarks>
     public string Stream { get; init; }
 
     /// <inheritdoc/>

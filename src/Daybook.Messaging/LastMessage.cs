@@ -2,18 +2,22 @@ using System.Globalization;
 
 namespace Daybook.Messaging;
 
-/// <summary>Identifies the last message that a broker has stored for a partition, so that publishing can resume after it.</summary>
+/// <summary>
+/// Identifies the last event of one Daybook partition that a message broker has stored, so that publishing can resume after it.
+/// </summary>
 /// <param name="Id">The id of the message.</param>
 /// <param name="Book">The id of the book that the event came from.</param>
-/// <param name="Outlet">The name of the outlet (the publisher added with <c>AddOutlet</c>) that sent the message.</param>
-/// <param name="Partition">The partition of the event.</param>
+/// <param name="Outlet">The name of the publisher that sent the message, as registered with <c>AddOutlet</c>.</param>
+/// <param name="Partition">The Daybook partition that the published event came from.</param>
 /// <param name="Epoch">
 /// The fencing token of the process that published the message: a number that increases whenever the partition gets a new owner.
 /// </param>
-/// <param name="Offset">The position of the event's record in its partition's log.</param>
+/// <param name="Offset">The published event's position in the event log of its Daybook partition. It is not the broker's offset.</param>
 public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId Partition, Epoch Epoch, JournalOffset Offset)
 {
-    /// <summary>Creates an instance from a message's headers.</summary>
+    /// <summary>
+    /// Parses a broker message's headers to find out which event it carries. Throws if Daybook did not publish the message.
+    /// </summary>
     /// <param name="place">The log's name, for error messages.</param>
     /// <param name="header">Returns the value of a header; null where the message lacks it.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no outlet published it.</exception>

@@ -8,7 +8,8 @@ namespace Daybook.Plugins;
 /// <param name="PreviousVersion">The version that <see cref="IPlugins.RollBackAsync"/> restores, or null if there is none.</param>
 /// <param name="IsReplacedInMemory">Whether an old version of the plugin is still in memory, waiting to be unloaded.</param>
 /// <param name="Capabilities">
-/// What the plugin does besides handling commands, as declared in its manifest. It informs reviewers and is not enforced.
+/// What the plugin's <c>plugin.json</c> says that it does besides handling commands. The list is informational, and Daybook does not
+/// enforce it.
 /// </param>
 public sealed record PluginStatus(
     string Name, string Version, IReadOnlyList<string> Commands, IReadOnlyDictionary<string, string> Quarantined, string? PreviousVersion,

@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>The stable name under which an event type is stored. Renaming the class never changes it.</summary>
+/// <summary>Marks a type as an event, and sets the name under which it is stored, so that you can safely rename the type.</summary>
 /// <param name="name">Unique in the book, for example <c>bank.deposited.v1</c>; at most 200 characters.</param>
 /// <example>
 /// <code>
@@ -11,7 +11,7 @@ namespace Daybook;
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct, Inherited = false)]
 public sealed class EventTypeAttribute(string name) : Attribute
 {
-    /// <summary>The stored name.</summary>
+    /// <summary>The name under which events of this type are stored, such as <c>bank.deposited.v1</c>.</summary>
     public string Name { get; } = name;
 
     /// <summary>

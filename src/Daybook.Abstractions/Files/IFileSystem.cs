@@ -31,15 +31,16 @@ public interface IFileSystem
     /// <summary>Whether a file exists.</summary>
     bool Exists(string path);
 
-    /// <summary>Deletes a file; durable after the folder is synced.</summary>
+    /// <summary>Deletes a file. Call <c>SyncDirectory</c> afterward to make the deletion survive a power failure.</summary>
     void Delete(string path);
 
     /// <summary>
-    /// Renames a file atomically, replacing any file that has the new name. The change is durable after the folder is synced.
+    /// Renames a file atomically, replacing any file that has the new name. Call <c>SyncDirectory</c> afterward to make the change survive
+    /// a power failure.
     /// </summary>
     void Rename(string from, string to);
 
-    /// <summary>Makes creations, deletions and renames in a folder durable.</summary>
+    /// <summary>Flushes a folder to disk, so that file creations, deletions and renames in it survive a power failure.</summary>
     void SyncDirectory(string path);
 
     /// <summary>

@@ -5,10 +5,14 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Daybook;
 
-/// <summary>Converts identifiers to simple JSON values, such as <c>3</c> for a version and <c>"1@17"</c> for a position.</summary>
+/// <summary>
+/// A JSON converter that writes Daybook's id types, such as <c>StreamId</c> and <c>StreamVersion</c>, as plain strings or numbers instead
+/// of objects.
+/// </summary>
 /// <remarks>
 /// Outcomes and projection statuses already use it. Add it to an API's JSON options to show other identifiers this way. Do not add it to
 /// the book's options, because events and states store identifiers in a different format.
+/// <para>A version is written as <c>3</c>, and a position as <c>"1@17"</c> (partition 1, offset 17).</para>
 /// </remarks>
 public sealed class IdentifierConverter : JsonConverterFactory
 {

@@ -1,14 +1,14 @@
 namespace Daybook;
 
-/// <summary>The zero-based number of a record in a partition's event log (its journal).</summary>
-/// <remarks>Offsets are consecutive, so a reader can detect a gap (invariant J1).</remarks>
-/// <param name="Value">The number, from 0.</param>
+/// <summary>A zero-based position in one partition's event log. It counts log records, each of which can hold several events.</summary>
+/// <remarks>Offsets are consecutive, so a reader can detect a gap.</remarks>
+/// <param name="Value">The zero-based position in the partition's event log.</param>
 public readonly record struct JournalOffset(long Value) : IComparable<JournalOffset>
 {
-    /// <summary>Returns this offset increased by the given number of records.</summary>
+    /// <summary>Returns the offset that is <paramref name="count"/> positions later in the event log.</summary>
     public JournalOffset Plus(long count) => new(Value + count);
 
-    /// <summary>Orders by position in the journal.</summary>
+    /// <summary>Compares two positions in a partition's event log. The earlier one sorts first.</summary>
     public int CompareTo(JournalOffset other) => Value.CompareTo(other.Value);
 
     /// <inheritdoc/>

@@ -1,9 +1,10 @@
 namespace Daybook.Projections;
 
-/// <summary>Reads the documents that one version of a projection has built.</summary>
+/// <summary>Queries a read model: the documents that a projection builds from events, such as one balance per account.</summary>
 /// <remarks>
 /// The documents reflect each partition's events up to some position. Each query sees a consistent snapshot, but separate calls may see
 /// different ones. In a book, a read fails with <see cref="ErrorCode.Unavailable"/> until the version has caught up.
+/// <para>It reads one version of the projection.</para>
 /// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 /// <example>
@@ -15,7 +16,11 @@ namespace Daybook.Projections;
 public interface IReadModel<TDocument>
     where TDocument : class
 {
-    /// <summary>The storage provider's underlying read model, for provider-specific features. Default: this instance.</summary>
+    /// <summary>
+    /// This read model as its database provider implements it, without Daybook's wrappers. Use it for database-specific features. The
+    /// default implementation returns this instance.
+    /// </summary>
+    /// <remarks>A read model that is limited to one tenant returns itself.</remarks>
     IReadModel<TDocument> OfSink => this;
 
     /// <summary>Returns the document with the given key, or null if there is none.</summary>

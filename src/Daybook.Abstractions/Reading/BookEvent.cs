@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>An event returned by a read of all streams, with the checkpoint to resume from.</summary>
+/// <summary>An event returned when reading the whole book, with the position from which to continue reading after it.</summary>
 public readonly record struct BookEvent
 {
     private readonly BookPosition _before;

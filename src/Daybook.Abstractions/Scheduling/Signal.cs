@@ -1,16 +1,17 @@
 namespace Daybook.Scheduling;
 
 /// <summary>
-/// Notifies waiters that a condition may have changed. It holds no value: each waiter rechecks its own condition. It is thread-safe, and
-/// raising it does not allocate.
+/// An asynchronous condition variable: tasks wait in <c>WaitForAsync</c>, and recheck their conditions each time <c>Raise</c> is called. It
+/// is thread-safe.
 /// </summary>
+/// <remarks>It holds no value, and raising it does not allocate.</remarks>
 public sealed class Signal
 {
     private readonly Lock _mutex = new();
     private readonly WaitList _waiting;
     private long _raised;
 
-    /// <summary>Creates a signal with no waiters.</summary>
+    /// <summary>Creates a signal, which lets tasks wait asynchronously until a condition becomes true.</summary>
     /// <param name="scheduler">The scheduler that runs the waiters' continuations.</param>
     public Signal(Scheduler scheduler)
     {
@@ -18,7 +19,10 @@ public sealed class Signal
         _waiting = new WaitList(scheduler, _mutex);
     }
 
-    /// <summary>Wakes all waiters to recheck their conditions. Call it after making the change.</summary>
+    /// <summary>
+    /// Wakes all tasks waiting in <c>WaitForAsync</c>, so that they recheck their conditions. Call it after changing the state that they
+    /// check.
+    /// </summary>
     public void Raise()
     {
         lock (_mutex)

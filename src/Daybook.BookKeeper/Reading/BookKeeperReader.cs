@@ -10,8 +10,8 @@ namespace Daybook.BookKeeper;
 /// Reads the entries of a BookKeeper ledger, even while it is being written. The reader is thread-safe and needs no disposal.
 /// </summary>
 /// <remarks>
-/// <para>It verifies every entry, and reads a corrupt one from another bookie (invariant L17). It can tail an open ledger without fencing
-/// the writer, and returns only entries known to be acknowledged (L19).</para>
+/// <para>It verifies every entry, and reads a corrupt one from another bookie. It can tail an open ledger without fencing
+/// the writer, and returns only entries known to be acknowledged.</para>
 /// <para>Errors are thrown as <see cref="BookKeeperException"/>. An acknowledged entry is never treated as nonexistent. If its copies are
 /// missing or corrupt, the error says so and lists each bookie's response. If its bookies are unreachable, the error is
 /// <see cref="BookKeeperError.EntryUnavailable"/>, and a retry may succeed.</para>

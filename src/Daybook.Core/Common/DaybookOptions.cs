@@ -24,8 +24,8 @@ public sealed partial class DaybookOptions
     internal bool AllowsUnmatchedPlacement { get; set; }
 
     /// <summary>
-    /// How long command ids are remembered, so that a retry returns the first outcome regardless of load; zero to 36,500 days. Default 1 d.
-    /// A later retry may run as a new command. Commands from reactions and timers are remembered forever.
+    /// How long command ids are remembered, so that a retry returns the first outcome without running again; zero to 36,500 days. Default 1
+    /// d. A later retry may run as a new command. Commands from reactions and timers are remembered forever.
     /// </summary>
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
 
@@ -58,28 +58,33 @@ public sealed partial class DaybookOptions
     public long CommandFilterBytes { get; set; } = 192L * 1024 * 1024;
 
     /// <summary>
-    /// The number of aggregate states that each partition caches; at least 16. Default 100,000. At the default, large states lower the
-    /// limit, and states used only once may exceed it by a third.
+    /// The number of aggregate states that each partition caches in memory; at least 16. Default 100,000. Large states lower that default.
     /// </summary>
+    /// <remarks>At the default, states that are used only once may exceed the limit by a third.</remarks>
     public int CachedStates { get; set; } = 100_000;
 
     /// <summary>
-    /// The number of events between snapshots of an aggregate; 0 disables snapshots. Default 200. States larger than 16 KiB may get fewer
-    /// snapshots: the stream must also have grown by half, or by one event per 128 bytes of state. A snapshot is taken earlier if the
-    /// events are slow to load because they are large or scattered in storage.
+    /// The number of events between snapshots of an aggregate's state, which speed up loading; 0 disables snapshots. Default 200. States
+    /// over 16 KiB may get fewer snapshots, and aggregates that load slowly get more.
     /// </summary>
+    /// <remarks>
+    /// For a state over 16 KiB, the stream must also have grown by half, or by one event per 128 bytes of state. A snapshot is taken
+    /// earlier if the events are slow to load because they are large or scattered in storage.
+    /// </remarks>
     public int SnapshotEvery { get; set; } = 200;
 
     /// <summary>
-    /// How many log records a partition writes between recovery points (saved states that speed up a restart or failover); at least 1,000.
-    /// Default 500,000. If you keep the default and the book requires Daybook 0.3.0 or later, the actual interval is about 180,000, or more
-    /// with a larger <see cref="CommandWindow"/>. Closing a book also saves a point if that shortens the next start.
+    /// How often a partition saves its state to speed up a restart or failover, counted in event log records; at least 1,000. Default
+    /// 500,000. Left at the default, a new book saves sooner, about every 180,000.
     /// </summary>
+    /// <remarks>
+    /// The shorter interval applies if the book requires Daybook 0.3.0 or later, and grows with a larger
+    /// <see cref="CommandWindow"/>. Closing a book also saves the state if that shortens the next start.
+    /// </remarks>
     public int RecoveryPointEvery { get; set; } = 500_000;
 
     /// <summary>
-    /// The maximum size of a journal record, which holds all of a command's events in one partition, in bytes; 1 KiB to 16 MiB. Default 1
-    /// MiB.
+    /// The maximum bytes of events and metadata that one command can write to one partition; 1 KiB to 16 MiB. Default 1 MiB.
     /// </summary>
     public int MaxRecordBytes { get; set; } = 1024 * 1024;
 
@@ -88,7 +93,7 @@ public sealed partial class DaybookOptions
 
     /// <summary>
     /// The maximum number of concurrent requests; at least 1. Further requests fail with <see cref="ErrorCode.Overloaded"/>. Default
-    /// 100,000; 10,000 in a client of silos.
+    /// 100,000; 10,000 in an Orleans client.
     /// </summary>
     public int MaxRequestsInFlight { get; set; } = 100_000;
 
@@ -118,9 +123,9 @@ public sealed partial class DaybookOptions
     public TimeSpan OwnershipTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether a host starts as a standby if another process owns the book, its folder is in use, or a server is down. A standby serves
-    /// read models, fails commands with <see cref="ErrorCode.NotOwner"/>, and takes over automatically. Default true. If false, startup
-    /// fails as <see cref="DaybookBuilder.OpenAsync"/> does, which suits one-off jobs.
+    /// Whether the application still starts if the book is in use by another process or a server is down. Default true. It serves read
+    /// models, fails commands with <see cref="ErrorCode.NotOwner"/>, and takes over the book when it can. If false, startup fails, which
+    /// suits one-off jobs.
     /// </summary>
     public bool StandBy { get; set; } = true;
 

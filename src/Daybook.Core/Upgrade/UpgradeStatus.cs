@@ -42,18 +42,18 @@ public sealed class UpgradeStatus
     public IReadOnlyList<UpgradeProgress> PendingSteps { get; }
 }
 
-/// <summary>The progress of one upgrade step.</summary>
+/// <summary>How many partitions have finished one step of upgrading a book to a newer Daybook release.</summary>
 public sealed class UpgradeProgress
 {
     [JsonConstructor]
     internal UpgradeProgress(string name, int done, int total) => (Name, Done, Total) = (name, done, total);
 
-    /// <summary>What the step does.</summary>
+    /// <summary>A short description of this step of upgrading the book to a newer Daybook release.</summary>
     public string Name { get; }
 
     /// <summary>The number of partitions that have finished this upgrade step or do not need it.</summary>
     public int Done { get; }
 
-    /// <summary>The number of partitions.</summary>
+    /// <summary>The total number of partitions that this upgrade step covers, finished or not.</summary>
     public int Total { get; }
 }

@@ -10,8 +10,8 @@ namespace Daybook.Embedded.Sqlite;
 /// <summary>Stores read models in one SQLite file.</summary>
 /// <remarks>
 /// <para>Each version of a projection has its own checkpoints and document table.</para>
-/// <para>Rows, checkpoint and epoch are written in one transaction, so each event is applied exactly once and a former owner cannot write
-/// (invariants F2, F8). A power failure may lose the latest transactions, whose events are then applied again. A higher version of a
+/// <para>Rows, checkpoint and epoch are written in one transaction, so each event is applied exactly once and a former owner cannot write.
+/// A power failure may lose the latest transactions, whose events are then applied again. A higher version of a
 /// projection fills new tables from the first event, and the old tables are dropped when it has caught up.</para>
 /// </remarks>
 public sealed class SqliteProjections
@@ -44,15 +44,14 @@ public sealed class SqliteProjections
 
     ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) => Database.ScrubAsync(isNeeded: true, rewrites: true);
 
-    /// <summary>Opens the file, for hosts that want to know immediately whether it can be used.</summary>
+    /// <summary>Opens the SQLite file now instead of on first use, so that a problem with it throws an exception at startup.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.Corrupted"/> or
     /// <see cref="ErrorCode.StoreFailed"/>; the message names the file.</exception>
     public async ValueTask OpenAsync(CancellationToken cancellationToken = default) =>
         await Database.Writes.RunAsync(static _ => true, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>
-    /// Verifies the file's structure and the checksum of every document and checkpoint. Projections keep running meanwhile.
-    /// </summary>
+    /// <summary>Checks the SQLite file for corruption, and returns the problems found. Projections keep running meanwhile.</summary>
+    /// <remarks>It verifies the file's structure, and the checksums of all documents and saved projection positions.</remarks>
     /// <returns>Descriptions of up to 100 problems, or an empty list. Move a damaged file away to have it rebuilt.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.StoreFailed"/> or
     /// <see cref="ErrorCode.Unavailable"/>: the file cannot be opened.</exception>

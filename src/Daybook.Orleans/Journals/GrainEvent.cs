@@ -3,13 +3,16 @@ using Daybook.Orleans.Storage;
 
 namespace Daybook.Orleans;
 
-/// <summary>Wraps a serialized <c>JournaledGrain</c> event whose type has no <see cref="EventTypeAttribute"/>.</summary>
+/// <summary>
+/// The stored form of an event that an Orleans <c>JournaledGrain</c> raised: its type name and serialized bytes. It is used for event
+/// classes without an <see cref="EventTypeAttribute"/>.
+/// </summary>
 /// <remarks>
 /// Projections and reactions normally get the original event. They get this wrapper only in a process that lacks the event's type, or is
 /// neither an Orleans silo nor an Orleans client.
 /// </remarks>
-/// <param name="Type">Orleans' name of the type: its alias, or its full name and assembly.</param>
-/// <param name="Data">The event as the grain storage serializer wrote it.</param>
+/// <param name="Type">The name of the original event's type: its Orleans alias, or else its full name and assembly.</param>
+/// <param name="Data">The original event's bytes, as serialized by Orleans' grain storage serializer.</param>
 [EventType("orleans.event.v1", ChangesState = false)]
 public sealed record GrainEvent(string Type, [property: JsonConverter(typeof(EmbeddedJsonConverter))] byte[] Data);
 

@@ -3,7 +3,9 @@ using Daybook.Projections;
 
 namespace Daybook.Postgres.Queries;
 
-/// <summary>Lets a document projection declare single-property indexes.</summary>
+/// <summary>
+/// Implement this on a projection to have the database index individual properties of its read model documents, for faster queries.
+/// </summary>
 /// <remarks>
 /// <see cref="IIndexedProjection{TDocument}"/> also supports composite indexes and sort directions, and needs no reference to this package.
 /// </remarks>

@@ -7,21 +7,23 @@ namespace Daybook.Postgres.Queries;
 /// </remarks>
 public enum Comparison
 {
-    /// <summary>Equal; null equals null and a missing property.</summary>
+    /// <summary>Matches documents whose property equals the value. Comparing with null matches a null or missing property.</summary>
     Equal,
 
-    /// <summary>Not equal; null differs from every value.</summary>
+    /// <summary>
+    /// Matches documents whose property differs from the value. Unlike in SQL, a null property differs from any non-null value.
+    /// </summary>
     NotEqual,
 
-    /// <summary>Less than; never true for null.</summary>
+    /// <summary>Matches documents whose property is less than the value. Null never matches.</summary>
     Below,
 
-    /// <summary>Less than or equal; never true for null.</summary>
+    /// <summary>Matches documents whose property is less than or equal to the value. Null never matches.</summary>
     AtMost,
 
-    /// <summary>Greater than or equal; never true for null.</summary>
+    /// <summary>Matches documents whose property is greater than or equal to the value. Null never matches.</summary>
     AtLeast,
 
-    /// <summary>Greater than; never true for null.</summary>
+    /// <summary>Matches documents whose property is greater than the value. Null never matches.</summary>
     Above,
 }

@@ -1,6 +1,9 @@
 namespace Daybook.Testing.Histories;
 
-/// <summary>Records the requests and responses of concurrent clients. It is thread-safe.</summary>
+/// <summary>
+/// Records the requests and responses of concurrent clients in a test, so that you can check them for consistency afterward. It is
+/// thread-safe.
+/// </summary>
 /// <remarks>
 /// An invocation is recorded before its request is sent, and a completion after its response arrives, so the recorded order never
 /// contradicts real time.
@@ -15,7 +18,7 @@ public sealed class HistoryRecorder<TCall, TReturn>
     private int _processes;
     private long _ticks;
 
-    /// <summary>Allocates an unused id for a client in the recorded history.</summary>
+    /// <summary>Returns a new id for one test client. Pass it to <c>Invoke</c> to record that client's calls.</summary>
     public ProcessId NewProcess()
     {
         lock (_gate) return new ProcessId(_processes++);
@@ -42,7 +45,9 @@ public sealed class HistoryRecorder<TCall, TReturn>
         }
     }
 
-    /// <summary>The history so far. Operations not yet completed have an unknown outcome.</summary>
+    /// <summary>
+    /// Returns a snapshot of the calls recorded so far. Calls that have not completed are listed with an unknown outcome.
+    /// </summary>
     public History<TCall, TReturn> ToHistory()
     {
         lock (_gate) return new History<TCall, TReturn>(_operations);

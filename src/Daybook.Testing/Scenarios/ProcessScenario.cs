@@ -27,7 +27,9 @@ public sealed class ProcessScenario
     private ProcessScenario(Action<DaybookBuilder> configure, IServiceProvider? services) =>
         (_configure, _services) = (configure, services);
 
-    /// <summary>Creates a scenario from an application's registrations.</summary>
+    /// <summary>
+    /// Creates an in-memory workflow test. The callback registers handlers and reactions, as your application does at startup.
+    /// </summary>
     /// <param name="configure">The application's registration. Its stores are replaced by memory and never opened. Outlets, tiers, silos,
     /// and projections other than those of documents are left out.</param>
     /// <param name="services">Supplies the constructors of reactions, projections, behaviors and preparations; may be null. The scenario
@@ -60,11 +62,13 @@ public sealed class ProcessScenario
         return Act(run => run.PassAsync(span));
     }
 
-    /// <summary>Expects that reactions and timers have sent these commands since the last step, in any order, and no others. Two are equal
-    /// if they are written as the same JSON.</summary>
+    /// <summary>
+    /// Expects that reactions and timers sent exactly these commands, in any order, since the last step of the test. Commands are compared
+    /// as JSON.
+    /// </summary>
     public ProcessScenario ThenSent(params object[] commands) => Add(run => run.CheckSent(commands));
 
-    /// <summary>Expects that reactions and timers have sent nothing since the last step.</summary>
+    /// <summary>Expects that reactions and timers sent no commands since the last step of the test.</summary>
     public ProcessScenario ThenSentNothing() => ThenSent();
 
     /// <summary>Expects an aggregate's state to satisfy a predicate.</summary>
@@ -75,7 +79,7 @@ public sealed class ProcessScenario
         [CallerArgumentExpression(nameof(holds))] string text = "")
         where TState : class => Add(run => run.CheckAsync(new StateExpectation<TState>(key, holds, text)));
 
-    /// <summary>Expects a reaction to be waiting to retry a failed event.</summary>
+    /// <summary>Expects that a reaction failed to handle an event with the given error message, and is waiting to retry.</summary>
     /// <remarks>Without this step, a scenario that ends with a pending retry fails.</remarks>
     /// <param name="message">The error message of the last attempt, or a part of it.</param>
     public ProcessScenario ThenRetrying(string message)
@@ -86,8 +90,8 @@ public sealed class ProcessScenario
     }
 
     /// <summary>
-    /// Expects the preceding step to leave a reaction or projection parked: stopped at an event that it failed to handle. Without this
-    /// call, such a stop fails the scenario.
+    /// Expects the preceding test step to leave a reaction or projection stopped at an event that it failed to handle. Without this call,
+    /// such a stop fails the test.
     /// </summary>
     /// <param name="message">The expected error message, or a part of it.</param>
     /// <exception cref="ScenarioException">There is no step yet.</exception>

@@ -12,12 +12,14 @@ public sealed class ScenarioThen
 
     internal ScenarioThen(ScenarioScript script) => _script = script;
 
-    /// <summary>Also expects these new events.</summary>
+    /// <summary>Expects the command to also emit these events, in order, for the aggregate with the given key.</summary>
     /// <param name="key">The key as it appears in commands, or a <see cref="StreamId"/>; leave it out for events with tags.</param>
     /// <param name="events">The new events, in order.</param>
     public ScenarioThen And(object key, params object[] events) => Add(KeyedEvents.Of(key, events));
 
-    /// <summary>Also expects these new events for an aggregate of type <typeparamref name="TState"/>.</summary>
+    /// <summary>
+    /// Expects the command to also emit these events, in order, for the <typeparamref name="TState"/> aggregate with the given key.
+    /// </summary>
     public ScenarioThen And<TState>(object key, params object[] events)
         where TState : class => Add([new KeyedEvents(key, typeof(TState), events)]);
 
@@ -58,7 +60,8 @@ public sealed class ScenarioThen
         where TCommand : notnull => new Scenario(_script).When(command, options, prepared);
 
     /// <summary>
-    /// Runs the scenario once without faults, then once per seed on a <see cref="Clusters.SimulatedCluster"/> with injected faults.
+    /// Runs the test scenario once normally, then many times (100 by default) on a simulated cluster with random crashes and lost messages.
+    /// Throws <see cref="ScenarioException"/> if a run fails.
     /// </summary>
     /// <remarks>
     /// Each command is retried with the same id until its outcome is known. It must have the expected effect exactly once, even after a
@@ -66,6 +69,7 @@ public sealed class ScenarioThen
     /// are delayed, and messages are lost. Runs use one to four partitions, on ordered and unordered stores. Each command is decided twice
     /// to detect an <em>impure handler</em>. A command or state that cannot be sent between silos unchanged is also reported. The seed
     /// determines the whole run, so handlers, upcasts and serializers must stay on the calling thread.
+    /// <para>Each seed is one run on a <see cref="Clusters.SimulatedCluster"/>.</para>
     /// </remarks>
     /// <param name="seeds">The number of runs, at least 1. A thousand take a few seconds.</param>
     /// <param name="firstSeed">The first seed.</param>

@@ -27,7 +27,7 @@ public sealed class NodeWatch : IAsyncEnumerable<WatchEvent>, IAsyncDisposable
     public bool IsRecursive { get; }
 
     /// <summary>Reads the next buffered change event, if there is one, without waiting.</summary>
-    /// <remarks>A change's event is available before any read that shows the change completes (invariant C5).</remarks>
+    /// <remarks>A change's event is available before any read that shows the change completes.</remarks>
     public bool TryRead([NotNullWhen(true)] out WatchEvent? change) => _events.TryDequeue(out change);
 
     /// <inheritdoc/>

@@ -2,7 +2,9 @@ using Daybook.Generated;
 
 namespace Daybook;
 
-/// <summary>Extension methods that register source-generated models.</summary>
+/// <summary>
+/// Extension methods that register handlers, aggregates and events with source-generated code, for trimmed and native AOT applications.
+/// </summary>
 public static class ModelBuilderExtensions
 {
     /// <summary>

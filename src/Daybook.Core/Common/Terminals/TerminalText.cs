@@ -15,14 +15,18 @@ public static class TerminalText
     private static readonly SearchValues<char> s_unsafe = SearchValues.Create([.. Enumerable.Range(0, 0x2070).Select(code => (char)code)
         .Where(c => char.IsControl(c) || c is (>= '\u202A' and <= '\u202E') or (>= '\u2066' and <= '\u2069'))]);
 
-    /// <summary>Escapes text that must stay on one line, such as a table cell. Tabs and line breaks are escaped too.</summary>
+    /// <summary>
+    /// Escapes control characters, including tabs and line breaks, so that untrusted text prints safely on one line of a terminal.
+    /// </summary>
     public static string Escape(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
         return Escape(text, keepsLayout: false);
     }
 
-    /// <summary>Wraps a writer so that everything written is escaped, except tabs and line breaks.</summary>
+    /// <summary>
+    /// Wraps a writer to escape control characters, so that untrusted text is safe to print to a terminal. Tabs and line breaks are kept.
+    /// </summary>
     /// <param name="writer">The writer. Disposing the wrapper leaves it open.</param>
     public static TextWriter Escaping(TextWriter writer)
     {
@@ -30,7 +34,10 @@ public static class TerminalText
         return writer as EscapingWriter ?? new EscapingWriter(writer);
     }
 
-    /// <summary>Wraps a logger so that messages, their text arguments and their exceptions are escaped.</summary>
+    /// <summary>
+    /// Wraps a logger to escape control characters in messages, text arguments and exceptions, so that they are safe to print to a
+    /// terminal.
+    /// </summary>
     public static ILogger Escaping(ILogger logger)
     {
         ArgumentNullException.ThrowIfNull(logger);

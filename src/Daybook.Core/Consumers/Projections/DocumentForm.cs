@@ -5,9 +5,12 @@ using Daybook.Core.Model;
 
 namespace Daybook.Projections;
 
-/// <summary>Copies a projection's documents through JSON, so that a document in memory equals one that was stored and read back.</summary>
+/// <summary>
+/// Serializes a read model's documents as JSON, for use by read model stores. It can also return a document as it would be after saving and
+/// reloading.
+/// </summary>
 /// <remarks>
-/// This applies to documents passed between events and to readers, so results do not depend on batch boundaries. No copy is made if the
+/// Documents passed between events and to readers are copied through JSON, so results do not depend on batching. No copy is made if the
 /// type is proven to be immutable and to round-trip unchanged.
 /// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
@@ -19,7 +22,10 @@ public sealed class DocumentForm<TDocument>
     private readonly bool _isIdentity;
     private readonly RuntimeTypeCheck _runtimeTypes;
 
-    /// <summary>Creates an instance, and checks whether documents of this type need to be copied through JSON.</summary>
+    /// <summary>
+    /// Creates a JSON serializer for read model documents of this type. Throws if it finds that the type would lose data when saved and
+    /// reloaded.
+    /// </summary>
     /// <param name="json">How documents are written.</param>
     /// <param name="kept">
     /// Reproduces the store's changes to written JSON, such as reordering members, or null if it keeps the bytes. Such a store may turn -0
@@ -105,7 +111,8 @@ public sealed class DocumentForm<TDocument>
     /// <exception cref="JsonException">It is no such document.</exception>
     internal TDocument? Read(ReadOnlySpan<byte> stored) => JsonSerializer.Deserialize(stored, _info);
 
-    /// <summary>Writes the document as JSON, which is how every sink writes it.</summary>
+    /// <summary>Serializes a read model document to the buffer as UTF-8 JSON.</summary>
+    /// <remarks>Every read model store uses this format.</remarks>
     /// <exception cref="JsonException">It cannot be written.</exception>
     /// <exception cref="ArgumentException">A text of it holds half of a surrogate pair. The document's own code may throw other
     /// exceptions.</exception>

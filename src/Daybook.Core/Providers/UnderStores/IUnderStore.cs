@@ -1,8 +1,8 @@
 namespace Daybook.Tiering;
 
 /// <summary>
-/// Inexpensive storage for immutable data, such as a folder on another disk, a bucket or a container. It holds objects by name, each
-/// written once and as a whole. Every provider passes the same compliance suite (<c>Daybook.Testing</c>).
+/// Inexpensive object storage for a book's older events, such as an S3 bucket or a folder on another disk. Each object has a name, is
+/// written whole, and never changes.
 /// </summary>
 /// <remarks>
 /// Names have the form of a <see cref="Coordination.CoordinationKey"/>. Callers put a unique id into each name, so that no two of them ever
@@ -12,17 +12,21 @@ namespace Daybook.Tiering;
 /// <para>Failure model. <see cref="ErrorCode.Unavailable"/>: the service is unreachable or full, or rejects the credentials; the message
 /// names the place and what to do. A put that failed in any way may have stored the object, whole. Repeat it with the same content, or
 /// delete the object.</para>
+/// <para>Every provider passes the same compliance suite (<c>Daybook.Testing</c>).</para>
 /// </remarks>
 public interface IUnderStore
 {
-    /// <summary>The largest object, in bytes: 64 MiB.</summary>
+    /// <summary>The maximum size of one object (file or blob) in object storage, in bytes: 64 MiB.</summary>
     /// <remarks>It fits into one request, so that no upload is ever half done.</remarks>
     const int MaxObjectBytes = 64 * 1024 * 1024;
 
-    /// <summary>A description of the store's location for messages, such as <c>folder '/mnt/history'</c>.</summary>
+    /// <summary>The object storage's location as shown in error messages, such as <c>folder '/mnt/history'</c>.</summary>
     string Place { get; }
 
-    /// <summary>Stores an object; it is durable when the task completes. Storing the same content again changes nothing.</summary>
+    /// <summary>
+    /// Writes a named object (file or blob) durably to object storage. Repeating the call is safe, but it throws if the name already has
+    /// different content.
+    /// </summary>
     /// <param name="name">The name.</param>
     /// <param name="content">The bytes. They belong to the store until the task completes and must not change before.</param>
     /// <param name="cancellationToken">Stops waiting. The object may exist then.</param>
@@ -31,7 +35,7 @@ public interface IUnderStore
     /// <see cref="ErrorCode.TooLarge"/>, <see cref="ErrorCode.Unavailable"/>.</exception>
     ValueTask PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken = default);
 
-    /// <summary>Reads a part of an object.</summary>
+    /// <summary>Reads a byte range of a stored object (file or blob) into a buffer, and returns the number of bytes read.</summary>
     /// <param name="name">The object.</param>
     /// <param name="offset">Where to begin; at or beyond the end there is nothing to read.</param>
     /// <param name="destination">
@@ -43,11 +47,12 @@ public interface IUnderStore
     ValueTask<int> ReadAsync(string name, long offset, Memory<byte> destination, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Lists the object names that start with <paramref name="prefix"/> and a slash, in no particular order. An empty prefix lists all
-    /// objects. Leftovers of failed writes may appear under separate names.
+    /// Lists the names of the stored objects (files or blobs) under <c>prefix/</c>, in no particular order. An empty prefix lists all
+    /// objects.
     /// </summary>
+    /// <remarks>Leftovers of failed writes may appear under separate names.</remarks>
     IAsyncEnumerable<string> ListAsync(string prefix, CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes an object. One that does not exist is a no-op.</summary>
+    /// <summary>Deletes an object (file or blob) from object storage. Does nothing if it does not exist.</summary>
     ValueTask DeleteAsync(string name, CancellationToken cancellationToken = default);
 }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>A node that differs between two snapshots.</summary>
+/// <summary>A ZooKeeper node that was created, changed or deleted between two snapshots of a subtree.</summary>
 /// <param name="Path">The node's path.</param>
 /// <param name="Before">The node in the earlier snapshot, or null if it was created.</param>
 /// <param name="After">The node in the later snapshot, or null if it was deleted.</param>

@@ -1,10 +1,12 @@
 namespace Daybook;
 
 /// <summary>
-/// A stored event that contains unencrypted personal data. Erasing the person's key does not remove that data; overwrite it with
-/// <c>RedactAsync</c>.
+/// Identifies a stored event whose personal data is not encrypted, so deleting the person's encryption key does not erase it. Overwrite the
+/// data with <c>RedactAsync</c>.
 /// </summary>
-/// <param name="Stream">The stream of the event.</param>
+/// <param name="Stream">The stream that contains the event with unencrypted personal data.</param>
 /// <param name="Version">The event's version in its stream.</param>
-/// <param name="Fields">The event's unencrypted personal data fields, ready to pass to a redaction.</param>
+/// <param name="Fields">
+/// The event's fields that hold unencrypted personal data. Use them with <c>RedactAsync</c> to overwrite that data.
+/// </param>
 public sealed record UnprotectedEvent(StreamId Stream, long Version, IReadOnlyList<RedactedField> Fields);

@@ -4,10 +4,11 @@ using Daybook.Projections;
 
 namespace Daybook;
 
-/// <summary>
-/// A view of a book that is limited to one tenant, returned by <c>ForTenant</c>. Keys, tags, unique values, command ids, documents, data
-/// subjects and subscriptions are isolated from other tenants, regardless of the caller's scope. Thread-safe.
-/// </summary>
+/// <summary>A view of a book that reads and writes only one tenant's data. Get it from <c>ForTenant</c>. It is thread-safe.</summary>
+/// <remarks>
+/// Keys, tags, unique values, command ids, documents, data subjects and subscriptions are isolated from other tenants, regardless of the
+/// caller's scope.
+/// </remarks>
 public sealed class TenantBook : IDaybook
 {
     private readonly IDaybook _book;
@@ -20,7 +21,10 @@ public sealed class TenantBook : IDaybook
     /// <summary>The tenant's name.</summary>
     public string Tenant => Scope.Tenant!;
 
-    /// <summary>The tenant's streams and subscriptions. Stream names must have the form <c>category/key</c>.</summary>
+    /// <summary>
+    /// Reads, appends to and subscribes to this tenant's event streams directly. Stream names must have the form <c>category/key</c>, such
+    /// as <c>account/alice</c>.
+    /// </summary>
     public IEventStore Streams => field ??= new TenantStreams(Host, Scope);
 
     /// <summary>Finds and erases personal data in this tenant's events.</summary>

@@ -3,11 +3,14 @@ using Daybook.Core.Model;
 
 namespace Daybook;
 
-/// <summary>Lists, suspends and deletes the tenants of a book. Any process of the book can call these, outside a tenant's scope.</summary>
+/// <summary>
+/// Extension methods that list, suspend, resume and delete a book's tenants. They throw if the calling code is limited to one tenant.
+/// </summary>
+/// <remarks>Any process of the book can call them.</remarks>
 public static class TenantAdminExtensions
 {
-    /// <summary>Lists the tenants that have events, recent outcomes or subscriptions, or are suspended or deleted, in the order of their
-    /// names.</summary>
+    /// <summary>Lists the book's tenants and their status, ordered by name. Suspended and deleted tenants are included.</summary>
+    /// <remarks>An active tenant is listed if it has events, recent command outcomes or subscriptions.</remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public static ValueTask<IReadOnlyList<TenantStatus>> ListTenantsAsync(

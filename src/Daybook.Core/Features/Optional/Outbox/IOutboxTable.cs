@@ -22,7 +22,7 @@ public interface IOutboxTable
     /// </summary>
     IAsyncEnumerable<OutboxRow> ReadInOrderAsync(int limit, CancellationToken cancellationToken) => ReadAsync("", limit, cancellationToken);
 
-    /// <summary>Counts the rows.</summary>
+    /// <summary>Counts the rows in the outbox table.</summary>
     Task<long> CountAsync(CancellationToken cancellationToken) =>
         ReadAsync("", int.MaxValue, cancellationToken).LongCountAsync(cancellationToken).AsTask();
 
@@ -32,7 +32,9 @@ public interface IOutboxTable
     /// </summary>
     Task ReserveAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Releases what <see cref="ReserveAsync"/> holds, because the book closes.</summary>
+    /// <summary>
+    /// Releases the resources, such as a database connection, that <see cref="ReserveAsync"/> set aside. It is called when the book closes.
+    /// </summary>
     Task ReleaseAsync() => Task.CompletedTask;
 
     /// <summary>Checks whether a row with the given key exists.</summary>
@@ -45,12 +47,15 @@ public interface IOutboxTable
     Task DeleteAsync(IReadOnlyList<string> keys, CancellationToken cancellationToken);
 }
 
-/// <summary>A row of an outbox table.</summary>
+/// <summary>A row of the outbox table: one command that the application has queued to be sent to the book.</summary>
 /// <remarks>
 /// A key consists of 32 hexadecimal digits that name the transaction and begin with its time, a hyphen, and the command's number in that
 /// transaction as 9 decimal digits, from 1. A prefix that ends with a dot may give the row a later place in key order.
 /// </remarks>
-/// <param name="Key">The row's key, which identifies the database transaction and the command's number in it.</param>
+/// <param name="Key">
+/// The outbox row's key. It combines an id of the database transaction that queued the command with the command's sequence number in that
+/// transaction.
+/// </param>
 /// <param name="Content">The command with its metadata, as JSON.</param>
 [Experimental("DAYBOOK900")]
 public readonly record struct OutboxRow(string Key, string Content);

@@ -9,13 +9,15 @@ public sealed record Retention
     {
     }
 
-    /// <summary>Keeps events forever. This is the default for a category without a policy.</summary>
+    /// <summary>Keeps events forever. This is the default for aggregate types that have no retention policy.</summary>
     public static Retention Forever { get; } = new();
 
-    /// <summary>How old an event must be before it expires; null when its age does not matter.</summary>
+    /// <summary>How long each event is kept after it was recorded, or null if this policy does not delete events by age.</summary>
     public TimeSpan? Age { get; private init; }
 
-    /// <summary>How many of its last events each aggregate keeps; null when their number does not matter.</summary>
+    /// <summary>
+    /// The number of most recent events that each aggregate keeps, or null if this policy does not delete events by count.
+    /// </summary>
     public int? Events { get; private init; }
 
     /// <summary>Keeps each event for a period after it was recorded.</summary>

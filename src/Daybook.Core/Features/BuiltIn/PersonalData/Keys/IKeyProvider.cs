@@ -14,7 +14,7 @@ public interface IKeyProvider
     ValueTask<EncryptionKey> FindAsync(int id, CancellationToken cancellationToken = default);
 }
 
-/// <summary>A key for AES-GCM.</summary>
+/// <summary>A master encryption key (AES-GCM) and its id, as supplied by an <c>IKeyProvider</c>.</summary>
 /// <param name="Id">The key's id, which is stored with the encrypted data.</param>
-/// <param name="Bytes">16, 24 or 32 random bytes.</param>
+/// <param name="Bytes">The secret AES key: 16, 24 or 32 random bytes.</param>
 public readonly record struct EncryptionKey(int Id, ReadOnlyMemory<byte> Bytes);

@@ -2,7 +2,9 @@ using Daybook.Core.Features;
 
 namespace Daybook;
 
-/// <summary>Keeps routine rejections of queued commands from becoming dead letters. Call these in every process that opens the book.
+/// <summary>
+/// Extension methods that ignore or handle rejections of commands sent through the outbox, which otherwise become dead letters. Call them
+/// in every process that opens the book.
 /// </summary>
 public static class OutboxRejectionExtensions
 {
