@@ -3,7 +3,9 @@ namespace Daybook;
 /// <summary>Appends, reads and subscribes to streams of serialized events, with optimistic concurrency.</summary>
 public interface IEventStore
 {
-    /// <summary>Appends events to one stream, all or none, exactly once for the command id.</summary>
+    /// <summary>
+    /// Appends events to one stream atomically, if it has the expected version. A retry with the same id does not append them again.
+    /// </summary>
     /// <param name="stream">The stream.</param>
     /// <param name="expected">What the caller believes the stream's version to be.</param>
     /// <param name="events">One or more events; copied before the call returns.</param>
@@ -40,7 +42,7 @@ public interface IEventStore
         ReadDirection direction = ReadDirection.Forwards,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Reads the durable events of all streams up to the current end, and possibly a few that arrive during the read.</summary>
+    /// <summary>Reads the stored events of all streams, and stops at the end. Events appended during the read may be included.</summary>
     /// <remarks>
     /// Each partition's events are in order, without gaps or duplicates, and partitions are interleaved. It works in any process of the
     /// book, whichever owns the partitions.
@@ -100,21 +102,24 @@ public interface IEventStore
     ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>
-    /// Redelivers an event that a subscription has parked (set aside after a failure). One subscriber receives it in about a second, and it
-    /// stays parked until it is acknowledged.
-    /// </summary>
+    /// <summary>Retries an event that a named subscription set aside after a failure, by delivering it to one subscriber again.</summary>
+    /// <remarks>The event arrives in about a second. <see cref="ParkedAsync"/> lists it until it is acknowledged.</remarks>
     /// <param name="parked">The parked event. If it is no longer parked, the call does nothing.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Removes an event from a subscription's parked events. It stays in its stream.</summary>
+    /// <summary>
+    /// Removes an event from a named subscription's list of failed events, without retrying it. The event stays in its stream.
+    /// </summary>
     /// <inheritdoc cref="ReplayAsync"/>
     ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Lists the streams of a category with their version and the time of their last event, partition by partition.</summary>
+    /// <summary>
+    /// Lists the streams in a category, such as <c>account</c> for <c>account/alice</c>, each with its version and last event time.
+    /// </summary>
+    /// <remarks>The streams are listed partition by partition.</remarks>
     /// <param name="category">The part of their names before the first <c>/</c>.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: a partition has no owner, or got another one meanwhile in a
@@ -128,8 +133,8 @@ public interface IEventStore
 }
 
 /// <summary>A serialized event to append directly to the event store.</summary>
-/// <param name="Type">The stored type name; 1 to 200 characters.</param>
-/// <param name="Data">The body. Daybook copies it before the append call returns its task.</param>
+/// <param name="Type">The name of the event's type, such as <c>opened.v1</c>; 1 to 200 characters.</param>
+/// <param name="Data">The serialized event. You can reuse the buffer as soon as <c>AppendAsync</c> returns its task.</param>
 public readonly record struct EventData(string Type, ReadOnlyMemory<byte> Data)
 {
     /// <summary>

@@ -7,8 +7,8 @@ namespace Daybook.AspNetCore;
 public static class RequestIdentityExtensions
 {
     /// <summary>
-    /// Sets how this route detects a retried request. A request gets an earlier request's outcome if both have the same idempotency key and
-    /// user, and <paramref name="identify"/> returns the same value for both.
+    /// Sets which parts of a request are compared to detect a retry. If the idempotency key, the user and the text that your function
+    /// returns all match an earlier request, the route returns that request's outcome.
     /// </summary>
     /// <remarks>This holds even if the route's data lookup now fails or returns something else.</remarks>
     /// <param name="route">A <c>MapCommand</c> route with this type of body.</param>
@@ -31,8 +31,8 @@ public static class RequestIdentityExtensions
     }
 
     /// <summary>
-    /// Sets how a route without a body detects a retried request. A request gets an earlier request's outcome if both have the same
-    /// idempotency key and user, and <paramref name="identify"/> returns the same value for both.
+    /// Sets which parts of a request without a body are compared to detect a retry. If the idempotency key, the user and the text that your
+    /// function returns all match an earlier request, the route returns that request's outcome.
     /// </summary>
     /// <param name="route">A <c>MapCommand</c> route.</param>
     /// <param name="identify">Returns the parts of the request that are not personal. The book keeps a hash of them for ever.</param>

@@ -150,13 +150,13 @@ public sealed class BookKeeperClient : IAsyncDisposable
     /// </summary>
     /// <remarks>
     /// Recovery fences the ledger on its bookies, and replicates the entries that may have been acknowledged. No further append of the old
-    /// writer is acknowledged (invariant F1), and the last entry never changes (L1, L10). A ledger that is already closed is only opened.
+    /// writer is acknowledged, and the last entry never changes. A ledger that is already closed is only opened.
     /// </remarks>
     /// <param name="ledger">The ledger's id.</param>
     /// <param name="password">As for <see cref="OpenAsync"/>.</param>
     /// <param name="cancellationToken">Stops waiting. The ledger may stay in recovery until another call completes it.</param>
     /// <exception cref="BookKeeperException">
-    /// See <see cref="OpenAsync"/>. Also thrown if too few bookies respond: the ledger is not closed, and a retry may succeed (L6).
+    /// See <see cref="OpenAsync"/>. Also thrown if too few bookies respond: the ledger is not closed, and a retry may succeed.
     /// </exception>
     public async Task<BookKeeperReader> RecoverAsync(LedgerId ledger, ReadOnlyMemory<byte>? password = null,
         CancellationToken cancellationToken = default)
@@ -170,7 +170,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     }
 
     /// <summary>Deletes a ledger, if it exists.</summary>
-    /// <remarks>Bookies reclaim its space later. A writer that still has it open fails (invariant L22).</remarks>
+    /// <remarks>Bookies reclaim its space later. A writer that still has it open fails.</remarks>
     public async Task DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
         await OpenServices.Metadata.DeleteAsync(ledger, cancellationToken).ConfigureAwait(false);
 

@@ -7,8 +7,8 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Daybook.EntityFrameworkCore;
 
 /// <summary>
-/// The base class for projections that write EF Core entities. Entities and the checkpoint commit in one transaction, so each event is
-/// applied exactly once, even after a failover. Mark the class with <see cref="ProjectionAttribute"/>, and register it with
+/// The base class for projections that write EF Core entities. The entities and the projection's progress are saved in one transaction, so
+/// each event is applied exactly once. Mark your class with <see cref="ProjectionAttribute"/>, and register it with
 /// <see cref="EntityFrameworkBuilderExtensions.AddEntityProjection"/>.
 /// </summary>
 /// <remarks>
@@ -55,7 +55,9 @@ public abstract class EntityProjection<TContext>(DbContextOptions<TContext> opti
         await create.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Creates the context. By default, it calls the constructor that takes only the options.</summary>
+    /// <summary>
+    /// Creates the projection's <c>DbContext</c>. Override it if the context has no public constructor that takes only its options.
+    /// </summary>
     protected virtual TContext CreateContext(DbContextOptions<TContext> options) =>
         typeof(TContext).GetConstructor([typeof(DbContextOptions<TContext>)]) is { } constructor
         ? (TContext)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [options], null)

@@ -21,7 +21,7 @@ public sealed class PulsarBroker : IBroker
     private readonly string _topic;
     private volatile int _checkedPartitions;
 
-    /// <summary>Creates a broker for the given service URL and topic.</summary>
+    /// <summary>Creates a publisher that sends events to a topic at the given Pulsar service URL.</summary>
     /// <param name="url">The service: <c>pulsar://localhost:6650</c>.</param>
     /// <param name="topic">The topic: <c>persistent://public/default/shop-events</c>.</param>
     public PulsarBroker(Uri url, string topic)
@@ -29,7 +29,10 @@ public sealed class PulsarBroker : IBroker
     {
     }
 
-    /// <summary>Creates a broker with a client factory, which can set credentials and certificates.</summary>
+    /// <summary>
+    /// Creates a publisher that sends events to a Pulsar topic through clients from your factory, which can set credentials and
+    /// certificates.
+    /// </summary>
     /// <param name="connect">Makes a client, which is disposed of when the partition is lost.</param>
     /// <param name="topic">The topic: <c>persistent://public/default/shop-events</c>.</param>
     public PulsarBroker(Func<IPulsarClient> connect, string topic)

@@ -3,10 +3,12 @@ using Daybook.Reactions;
 
 namespace Daybook.Messaging;
 
-/// <summary>Extension methods for adding outlets, which publish a book's events to a message broker.</summary>
+/// <summary>Extension methods that publish a book's events to a message broker.</summary>
 public static class OutletExtensions
 {
-    /// <summary>Adds an outlet, which publishes committed events to a message broker, in order within each partition.</summary>
+    /// <summary>
+    /// Registers a background publisher that sends committed events to a message broker, in order within each of the book's partitions.
+    /// </summary>
     /// <remarks>
     /// Delivery is at least once, or exactly once if the broker reports what it has stored. Monitor, await, retry and skip an outlet like a
     /// reaction, under the name <c>reaction:NAME</c>.
@@ -33,8 +35,8 @@ public static class OutletExtensions
     }
 
     /// <summary>
-    /// Adds an outlet, which publishes committed events to a message broker, in one order across all partitions. It is slower than
-    /// <c>AddOutlet</c>.
+    /// Registers a background publisher that sends committed events to a message broker, in a single order for the whole book. It is slower
+    /// than <c>AddOutlet</c>, which keeps the order only within each of the book's partitions.
     /// </summary>
     /// <remarks>
     /// A partition publishes only after the broker has confirmed the other partitions' earlier events. An event that cannot be published

@@ -62,8 +62,10 @@ public static class GrainStorageExtensions
     public static ISiloBuilder AddDaybookGrainStorageAsDefault(this ISiloBuilder silo) =>
         silo.AddDaybookGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
 
-    /// <summary>Adds a log-consistency provider, which appends the events of each <c>JournaledGrain</c> to a stream. It needs no storage
-    /// provider.</summary>
+    /// <summary>
+    /// Adds a named Orleans log-consistency provider that stores each <c>JournaledGrain</c>'s events in a Daybook stream. These grains need
+    /// no separate storage provider.
+    /// </summary>
     /// <inheritdoc cref="AddDaybookGrainStorage"/>
     public static ISiloBuilder AddDaybookLogConsistencyProvider(this ISiloBuilder silo, string name)
     {
@@ -77,7 +79,9 @@ public static class GrainStorageExtensions
         return silo;
     }
 
-    /// <summary>Adds Daybook as the default log-consistency provider.</summary>
+    /// <summary>
+    /// Stores the events of Orleans <c>JournaledGrain</c> classes in Daybook, by making it the default log-consistency provider.
+    /// </summary>
     /// <inheritdoc cref="AddDaybookGrainStorage"/>
     public static ISiloBuilder AddDaybookLogConsistencyProviderAsDefault(this ISiloBuilder silo) =>
         silo.AddDaybookLogConsistencyProvider(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);

@@ -13,7 +13,7 @@ using Orleans.Configuration;
 
 namespace Daybook.Orleans;
 
-/// <summary>Runs a book on several replicas of an application.</summary>
+/// <summary>Extension methods that let several running instances of an application share one book.</summary>
 public static class ReplicaExtensions
 {
     /// <summary>Gossip brings changes at once, so reading the table is only a fallback.</summary>

@@ -6,7 +6,6 @@ namespace Daybook.ZooKeeper;
 public sealed partial class ZooKeeperClient
 {
     /// <summary>Executes several operations atomically: all take effect, or none does.</summary>
-    /// <remarks>This is invariant C9.</remarks>
     /// <returns>A result for each operation, in order.</returns>
     /// <exception cref="ZooKeeperMultiException">
     /// An operation failed, and none took effect. The exception identifies the operation.

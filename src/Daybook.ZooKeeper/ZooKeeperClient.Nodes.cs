@@ -16,7 +16,7 @@ public sealed partial class ZooKeeperClient
     /// <returns>The node's actual path and its metadata. <see cref="NodeStat.CreatedZxid"/> serves as a fencing token.</returns>
     /// <exception cref="ZooKeeperException">
     /// For example, the node exists (<see cref="ZooKeeperError.NodeExists"/>) or its parent does not (<see cref="ZooKeeperError.NoNode"/>).
-    /// If the outcome is unknown, look for the node by a unique part of its name and, if it is ephemeral, by its owner (invariant C1).
+    /// If the outcome is unknown, look for the node by a unique part of its name and, if it is ephemeral, by its owner.
     /// </exception>
     public Task<CreatedNode> CreateAsync(
         string path, ReadOnlyMemory<byte> data = default, CreateMode mode = CreateMode.Persistent, IReadOnlyList<ZooKeeperAcl>? acl = null,

@@ -58,7 +58,7 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
     /// </summary>
     /// <remarks>
     /// It is true while less than 90% of the negotiated timeout has passed, by the local monotonic clock, since the last answered request
-    /// was sent (invariant F4).
+    /// was sent.
     /// </remarks>
     public bool IsSurelyAlive => State is ZooKeeperState.Connected or ZooKeeperState.Suspended && _session.Clock.IsSurelyAlive;
 

@@ -12,6 +12,6 @@ namespace Daybook;
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class AuthorizesAttribute(bool value = true) : Attribute
 {
-    /// <summary>Whether the behavior checks the sender's permissions.</summary>
+    /// <summary>Whether the marked command middleware checks the sender's permissions. Default true.</summary>
     public bool Value => value;
 }

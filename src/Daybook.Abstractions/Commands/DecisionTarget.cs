@@ -1,7 +1,11 @@
 namespace Daybook;
 
-/// <summary>The aggregate selected by <see cref="Decision.On(object)"/>. Call <see cref="Emit"/> to add an event to it.</summary>
-/// <param name="Before">The decision built so far.</param>
+/// <summary>
+/// The aggregate that a handler has selected with <c>Decision.On(key)</c>. Call <see cref="Emit"/> to add an event to that aggregate.
+/// </summary>
+/// <param name="Before">
+/// The handler's decision before this aggregate was selected with <c>On</c>. It holds the events emitted so far.
+/// </param>
 /// <param name="Key">The aggregate's key, as it appears in the command.</param>
 public readonly record struct DecisionTarget(Decision Before, object Key)
 {
@@ -16,10 +20,12 @@ public readonly record struct DecisionTarget(Decision Before, object Key)
         return (Before ?? Decision.Nothing).Plus(new Emission(Key, @event) { StateType = StateType });
     }
 
-    /// <summary>Sets a timer on the selected aggregate; see <see cref="Decision.Schedule"/>.</summary>
+    /// <summary>Schedules a command to be sent at the given time, as a named timer of the aggregate selected with <c>On</c>.</summary>
+    /// <remarks>See <see cref="Decision.Schedule"/>.</remarks>
     public Decision Schedule(object command, DateTimeOffset at, string name) => Emit(new ScheduledCommand(command, at, name));
 
-    /// <summary>Cancels a timer of the selected aggregate; see <see cref="Decision.Cancel"/>.</summary>
+    /// <summary>Cancels the scheduled command with the given name, for the aggregate selected with <c>On</c>.</summary>
+    /// <remarks>See <see cref="Decision.Cancel"/>.</remarks>
     public Decision Cancel(string name) => Emit(new CancelledCommand(name));
 }
 

@@ -21,9 +21,12 @@ public readonly record struct CommandId(Guid Value)
     public bool IsEmpty => Value == Guid.Empty;
 
     /// <summary>
-    /// Derives a command id from a message id, so that a message redelivered within the command retention period takes effect once. The
-    /// result is a version 8 UUID from a SHA-256 hash of both strings.
+    /// Creates a command id that is always the same for a given source and message id, so that a redelivered message takes effect once.
     /// </summary>
+    /// <remarks>
+    /// Duplicates are detected within <c>DaybookOptions.CommandRetention</c>. The id is a version 8 UUID from a SHA-256 hash of both
+    /// strings.
+    /// </remarks>
     /// <param name="source">The source of the message id, such as a queue or a partner; ids of two sources never collide.</param>
     /// <param name="messageId">The sender's id for the message, compared exactly.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one of them is empty.</exception>

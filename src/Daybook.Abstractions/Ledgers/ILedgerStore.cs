@@ -6,11 +6,11 @@ namespace Daybook.Ledgers;
 /// Apache BookKeeper; every provider passes the same compliance suite (<c>Daybook.Testing</c>). An append that fails with
 /// <see cref="InDoubtException"/> or <see cref="ErrorCode.StoreFailed"/> may have been written. Only recovering the ledger settles that,
 /// permanently. The same holds for an append in flight that fails with <see cref="ErrorCode.LedgerFenced"/>, immediately or later. After
-/// any failed append, all of the writer's pending and later appends fail too (invariant L14).
+/// any failed append, all of the writer's pending and later appends fail too.
 /// </remarks>
 public partial interface ILedgerStore
 {
-    /// <summary>The largest entry an append takes, in bytes.</summary>
+    /// <summary>The maximum size of one ledger entry, in bytes.</summary>
     int MaxEntryBytes { get; }
 
     /// <summary>Whether appends become durable in the order in which they were made, even across different ledgers.</summary>
@@ -31,7 +31,9 @@ public partial interface ILedgerStore
     ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
         OlderImplementation.Forward(this, () => CreateAsync(cancellationToken));
 
-    /// <summary>Creates an open ledger with a given id. Used when a book is restored, or promoted (moved to another store).</summary>
+    /// <summary>
+    /// Creates a ledger with the given id and returns its writer. Daybook calls it to restore a book or move it to another store.
+    /// </summary>
     /// <remarks>
     /// The ledger keeps the id that it had in the other store. The ids must ascend from call to call, and all ledgers that are created
     /// later get higher ids.
@@ -46,25 +48,25 @@ public partial interface ILedgerStore
         throw new DaybookException(ErrorCode.InvalidArgument,
             $"A book cannot be restored into '{GetType().Name}' or promoted to it, which cannot create ledgers with specified ids.");
 
-    /// <summary>Opens a ledger to read it, without disturbing its writer. It may be open or closed.</summary>
+    /// <summary>Opens a ledger for reading. If the ledger is still being written, its writer can keep appending.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/>.</exception>
     ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Takes a ledger away from its writer: durably blocks (fences) further appends, and closes the ledger at its last entry.
+    /// Closes a ledger whose writer may have crashed, and opens it for reading. Every acknowledged entry is kept, and the old writer can no
+    /// longer append.
     /// </summary>
     /// <remarks>
-    /// Afterwards no append of the old writer is ever acknowledged (invariant F1), every acknowledged entry is in it (L1), and the last
+    /// Afterwards no append of the old writer is ever acknowledged, every acknowledged entry is in it, and the last
     /// entry never changes. Recovering a closed ledger changes nothing. Concurrent recoveries agree.
     /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/>; or too few replicas answered, the ledger is then not closed
     /// and recovery may be tried again.</exception>
     ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes a ledger; its space is reclaimed some time after.</summary>
+    /// <summary>Deletes a ledger, if it exists. Its storage space is freed later.</summary>
     /// <remarks>
-    /// Deleting one that does not exist is a no-op. A writer that still has it gets an error on its next append, even after a restart
-    /// (L22).
+    /// Deleting one that does not exist is a no-op. A writer that still has it gets an error on its next append, even after a restart.
     /// </remarks>
     ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default);
 
@@ -75,6 +77,7 @@ public partial interface ILedgerStore
     /// <summary>The free space on the store's local disk, in bytes. Null, the default, if it does not write to a local disk.</summary>
     long? FreeBytes => null;
 
-    /// <summary>The ledgers that exist, in no particular order. For audits and garbage collection.</summary>
+    /// <summary>Lists the ids of all ledgers in this store, in no particular order.</summary>
+    /// <remarks>Used for audits and garbage collection.</remarks>
     IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default);
 }

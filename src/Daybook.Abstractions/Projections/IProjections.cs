@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Daybook.Projections;
 
 /// <summary>
-/// Reports the status of this process's projections, waits for them, and resumes those that are parked (stopped by a failure).
+/// Lets you check the projections in this process, wait for them to catch up, and resume those that a failure has stopped.
 /// </summary>
 public interface IProjections
 {
@@ -58,12 +58,14 @@ public interface IProjections
     ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 
-    /// <summary>Resumes a parked (stopped) projection by retrying the event that failed.</summary>
+    /// <summary>Resumes a projection that a failure has stopped in the given partition, by retrying the failed event.</summary>
     /// <remarks>This applies to every parked build of the projection. It parks again if the event still fails.</remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not parked.</exception>
     void Retry(string projection, PartitionId partition);
 
-    /// <summary>Resumes a parked (stopped) projection by skipping the event that failed. The read model will lack that event.</summary>
+    /// <summary>
+    /// Resumes a projection that a failure has stopped, by skipping the failed event. The read model will not include that event.
+    /// </summary>
     /// <remarks>
     /// Every build that is parked at the event resumes. For a reaction, this also skips the event that is being retried, unless an attempt
     /// in flight succeeds.
@@ -74,7 +76,8 @@ public interface IProjections
     void Skip(string projection, Position position);
 
     /// <summary>
-    /// Clears the warning that a read model lacks events because they were deleted from the given partition. The events stay missing.
+    /// Stops reporting a read model as incomplete when old events were deleted from the given partition before it could apply them. It does
+    /// not restore those events.
     /// </summary>
     /// <remarks>
     /// The book records this for the current version of the projection. It clears <see cref="ProjectionStatus.IsIncomplete"/>, even for

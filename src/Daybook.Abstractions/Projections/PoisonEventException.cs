@@ -1,7 +1,7 @@
 namespace Daybook.Projections;
 
 /// <summary>The exception thrown when a projection cannot apply an event.</summary>
-/// <remarks>The projection is reported as parked at that event, and other projections continue (invariant J8).</remarks>
+/// <remarks>The projection is reported as parked at that event, and other projections continue.</remarks>
 public sealed class PoisonEventException(string projection, RecordedEvent recorded, Exception inner)
     : DaybookException(ErrorCode.PoisonEvent, Describe(projection, recorded, inner), inner)
 {

@@ -3,15 +3,15 @@ using Daybook.Reactions;
 
 namespace Daybook.Projections;
 
-/// <summary>A version of a projection. Each version has documents and checkpoints of its own.</summary>
-/// <param name="Name">The projection's name, as set in <see cref="ProjectionAttribute.Name"/>.</param>
-/// <param name="Version">The projection's version, as set in <see cref="ProjectionAttribute.Version"/>.</param>
+/// <summary>Identifies a projection by name and version. Each version has a separate read model and tracks its own progress.</summary>
+/// <param name="Name">The projection's name, from its <see cref="ProjectionAttribute"/>.</param>
+/// <param name="Version">The projection's version number, from its <see cref="ProjectionAttribute"/>. Versions start at 1.</param>
 public readonly record struct ProjectionId(string Name, int Version)
 {
     /// <summary>The maximum length of a projection's name: 40 characters.</summary>
     public const int MaxNameLength = 40;
 
-    /// <summary>The greatest length of the key of a projection's document, in UTF-16 characters.</summary>
+    /// <summary>The maximum length of a document's key in a read model: 400 UTF-16 characters.</summary>
     public const int MaxKeyLength = 400;
 
     /// <summary>Returns the name and version that a projection class declares in its attribute.</summary>
@@ -27,10 +27,16 @@ public readonly record struct ProjectionId(string Name, int Version)
             : throw Invalid(projection, $"has version {attribute.Version}; versions start at 1");
     }
 
-    /// <summary>The prefix that distinguishes reaction names from projection names in statuses, logs, health checks and tables.</summary>
+    /// <summary>
+    /// The text <c>reaction:</c>, which precedes a reaction's name in statuses, logs, health checks and tables to tell it from a
+    /// projection.
+    /// </summary>
     public const string ReactionPrefix = "reaction:";
 
-    /// <summary>Returns the id of a reaction class, from the name in its attribute.</summary>
+    /// <summary>
+    /// Returns the id under which a reaction's progress is tracked: <c>reaction:</c> plus the name in the class's <c>[Reaction]</c>
+    /// attribute.
+    /// </summary>
     /// <remarks>
     /// The name begins with <see cref="ReactionPrefix"/>. A reaction has only one version, because it is never rerun for events that it has
     /// handled.

@@ -1,6 +1,9 @@
 namespace Daybook.Reactions;
 
-/// <summary>Sets a reaction's name, and where it starts reading on its first run.</summary>
+/// <summary>
+/// Names a reaction: a class that runs side effects, such as sending email, for committed events. It also sets whether the reaction handles
+/// past events on its first run.
+/// </summary>
 /// <param name="name">
 /// Letters, digits and underscores, starting with a letter; at most 40 characters. Its progress and its idempotency ids depend on the name,
 /// so changing it creates a new reaction. In lists of projections it appears as <c>reaction:NAME</c>.
@@ -12,8 +15,9 @@ public sealed class ReactionAttribute(string name) : Attribute
     public string Name { get; } = name;
 
     /// <summary>
-    /// Where the reaction starts in a partition for which it has no stored progress. Default: <see cref="ReactionStart.Now"/>.
+    /// Whether the reaction also handles past events on its first run. Default: <see cref="ReactionStart.Now"/>, only new events.
     /// </summary>
+    /// <remarks>It applies to each partition for which the reaction has no stored progress.</remarks>
     public ReactionStart Start { get; init; } = ReactionStart.Now;
 
     /// <summary>
@@ -24,7 +28,7 @@ public sealed class ReactionAttribute(string name) : Attribute
     public bool InOrder { get; init; }
 }
 
-/// <summary>Where a new reaction starts.</summary>
+/// <summary>Specifies whether a newly added reaction handles past events too, or only new ones.</summary>
 public enum ReactionStart
 {
     /// <summary>The reaction handles only new events, and skips an existing book's history.</summary>

@@ -10,6 +10,6 @@ namespace Daybook.Projections;
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class ReceivesEngineEventsAttribute(params Type[] events) : Attribute
 {
-    /// <summary>The event types.</summary>
+    /// <summary>The built-in Daybook event types, such as <c>EventRedacted</c>, that the marked projection or reaction receives.</summary>
     public IReadOnlyList<Type> Events { get; } = events;
 }

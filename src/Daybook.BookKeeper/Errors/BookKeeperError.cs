@@ -12,13 +12,13 @@ public enum BookKeeperError
     /// <summary>Too few bookies (storage servers) are available for the ledger's replication settings.</summary>
     NotEnoughBookies = -6,
 
-    /// <summary>The bookie has never seen the ledger.</summary>
+    /// <summary>The storage server (bookie) that received the request has no data for this ledger.</summary>
     NoSuchLedger = -7,
 
     /// <summary>The bookie could not be reached, or the connection broke. A write may have been carried out.</summary>
     BookieUnavailable = -8,
 
-    /// <summary>The ledger is closed.</summary>
+    /// <summary>The ledger is closed, so no more entries can be appended to it.</summary>
     LedgerClosed = -11,
 
     /// <summary>A write failed on a bookie for a reason that has no more specific code. It may still have been stored.</summary>
@@ -27,13 +27,13 @@ public enum BookKeeperError
     /// <summary>The entry was not found on any of the bookies that should store it.</summary>
     NoSuchEntry = -13,
 
-    /// <summary>An argument is not acceptable; nothing was sent.</summary>
+    /// <summary>An argument is invalid, so the client did not send the request.</summary>
     IncorrectParameter = -14,
 
     /// <summary>A bookie does not support the requested protocol version.</summary>
     ProtocolVersion = -16,
 
-    /// <summary>Another client changed the ledger's metadata.</summary>
+    /// <summary>An update of the ledger's metadata failed because another client changed it first.</summary>
     MetadataVersion = -17,
 
     /// <summary>Another client has already created a ledger with this id.</summary>
@@ -45,7 +45,7 @@ public enum BookKeeperError
     /// <summary>The ledger was not found in ZooKeeper: it never existed, or was deleted.</summary>
     NoSuchLedgerMetadata = -25,
 
-    /// <summary>The writer can no longer append, because another client has started to recover the ledger.</summary>
+    /// <summary>The writer can no longer append, because another client has started to take over and close the ledger.</summary>
     LedgerFenced = -101,
 
     /// <summary>The password is wrong, or the connection is not authenticated.</summary>
@@ -78,8 +78,8 @@ public enum BookKeeperError
     EntryUnavailable = -1005,
 
     /// <summary>
-    /// The writer accepts no more appends after an earlier, possibly transient, failure. Recover the ledger and continue in a new one. This
-    /// code is specific to Daybook.
+    /// An earlier failure, even a transient one, has permanently stopped this writer. Close its ledger with
+    /// <c>BookKeeperClient.RecoverAsync</c>, and continue in a new ledger. This code is specific to Daybook.
     /// </summary>
     WriterFailed = -1006,
 }

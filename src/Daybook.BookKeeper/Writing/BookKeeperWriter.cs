@@ -6,10 +6,10 @@ namespace Daybook.BookKeeper;
 
 /// <summary>Appends entries to a BookKeeper ledger. Each ledger has only one writer.</summary>
 /// <remarks>
-/// <para>It sends each entry to its write quorum immediately, and acknowledges entries in order once the ack quorum has them (invariants
-/// L2, L3). It replaces a failed bookie. If there is no replacement, it continues as long as every entry reaches its ack quorum.</para>
+/// <para>It sends each entry to its write quorum immediately, and acknowledges entries in order once the ack quorum has them.
+/// It replaces a failed bookie. If there is no replacement, it continues as long as every entry reaches its ack quorum.</para>
 /// <para>A failed append makes the writer unusable. Recover the ledger, read it to see which in-doubt entries were stored, and continue in
-/// a new ledger (L14, L15).</para>
+/// a new ledger.</para>
 /// </remarks>
 public sealed class BookKeeperWriter : ILedgerWriter
 {
@@ -28,7 +28,7 @@ public sealed class BookKeeperWriter : ILedgerWriter
 
     /// <summary>Appends an entry. Entries get consecutive ids from 0 in call order, and are acknowledged in that order.</summary>
     /// <param name="entry">The entry's data. Do not modify it until the task completes.</param>
-    /// <exception cref="InDoubtException">The entry may have been written. Recover and read the ledger to find out (L15).</exception>
+    /// <exception cref="InDoubtException">The entry may have been written. Recover and read the ledger to find out.</exception>
     /// <exception cref="DaybookException">
     /// <see cref="ErrorCode.TooLarge"/>: nothing was written, and the writer is still usable. <see cref="ErrorCode.LedgerFenced"/> or
     /// <see cref="ErrorCode.NoSuchLedger"/>: a later owner has fenced or deleted the ledger; an entry in flight may still have been
@@ -38,7 +38,7 @@ public sealed class BookKeeperWriter : ILedgerWriter
     /// </exception>
     /// <remarks>
     /// The call never blocks. Entries beyond <see cref="BookKeeperOptions.MaxPendingAdds"/> or
-    /// <see cref="BookKeeperOptions.MaxPendingAddBytes"/> are queued (invariant L23). The queue is unbounded, so limit it by awaiting
+    /// <see cref="BookKeeperOptions.MaxPendingAddBytes"/> are queued. The queue is unbounded, so limit it by awaiting
     /// appends. Each queued entry holds the caller's buffer and about 200 more bytes.
     /// </remarks>
     public Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry) => _driver.Append(entry);

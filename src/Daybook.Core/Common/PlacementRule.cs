@@ -23,7 +23,9 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
         _categories = parts.Categories.ToFrozenSet(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
     }
 
-    /// <summary>Distributes streams over the partitions by their full names, without grouping them. This is the default.</summary>
+    /// <summary>
+    /// The default rule, which picks each stream's partition by hashing its full name. Related streams are not kept together.
+    /// </summary>
     public static PlacementRule Spread { get; } = new(new PlacementText(null, null, []));
 
     internal bool IsSpread => _parts is { SpreadTenants: null, Separator: null };
@@ -38,8 +40,9 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
     internal IReadOnlyList<string> SpreadTenants => _parts.SpreadTenants ?? [];
 
     /// <summary>
-    /// Stores all of a tenant's streams, tags and unique values in one partition. Streams without a tenant are spread over all partitions.
+    /// Creates a rule that stores all of a tenant's streams in one partition. Streams without a tenant are spread over all partitions.
     /// </summary>
+    /// <remarks>The tenant's <c>[Tag]</c> and <c>[Unique]</c> values are stored in that partition too.</remarks>
     /// <param name="except">Tenants that are too large for one partition. They stay spread, or follow a key prefix.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a name is invalid, or there are too many.</exception>
     public static PlacementRule ByTenant(params string[] except) => new(new PlacementText(PlacementText.Names(except), null, []));
@@ -54,7 +57,8 @@ public sealed class PlacementRule : IEquatable<PlacementRule>
     public static PlacementRule ByKeyPrefix(char separator, params string[] categories) =>
         new(new PlacementText(null, separator, PlacementText.Names(categories)));
 
-    /// <summary>Parses a rule from the text that <see cref="ToString"/> returns.</summary>
+    /// <summary>Parses a rule for assigning streams to partitions, such as <c>spread</c> or <c>tenant except acme,globex</c>.</summary>
+    /// <remarks>It accepts the text that <see cref="ToString"/> returns.</remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text is not a rule.</exception>
     public static PlacementRule Parse(string text) => new(PlacementText.Parse(text));
 

@@ -36,7 +36,7 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
         GrainContext.ObservableLifecycle.Subscribe(nameof(LedgerGrain), GrainLifecycleStage.SetupState, RefreshAsync);
     }
 
-    /// <summary>The state; null while the aggregate has no events.</summary>
+    /// <summary>The current state of this grain's aggregate, built from its events. Null if it has no events yet.</summary>
     protected TState? State => _aggregate.Known.State;
 
     /// <summary>The aggregate's version: the number of events applied to the state.</summary>
@@ -46,9 +46,10 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
     protected Task RaiseAsync(object @event, CancellationToken cancellationToken = default) => RaiseAsync([@event], cancellationToken);
 
     /// <summary>
-    /// Appends events to the aggregate, atomically, if it is still at <see cref="Version"/>. They are durable, and part of
-    /// <see cref="State"/>, when this returns.
+    /// Atomically stores events for this grain's aggregate and applies them to <see cref="State"/>. Throws if the aggregate has changed
+    /// since its state was read.
     /// </summary>
+    /// <remarks>The expected version is <see cref="Version"/>. The events are durable when the task completes.</remarks>
     /// <param name="events">Values of registered event types.</param>
     /// <param name="cancellationToken">Honoured until the events are handed to the partition; after that point it has no effect.</param>
     /// <exception cref="InconsistentStateException">
@@ -109,7 +110,7 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
     }
 }
 
-/// <summary>Converts aggregate keys to grain keys.</summary>
+/// <summary>Provides <see cref="KeyOf"/>, which returns the Orleans grain key for a Daybook aggregate.</summary>
 public static class LedgerGrain
 {
     /// <summary>

@@ -48,7 +48,9 @@ public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgi
 
     JobSupervisor IHasJobs.Jobs => _jobs;
 
-    /// <summary>Connects, checks the server, and creates or migrates the schema if the options allow it.</summary>
+    /// <summary>
+    /// Connects to PostgreSQL and checks that it can store events safely. Creates or migrates Daybook's tables if the options allow it.
+    /// </summary>
     /// <param name="options">The database and its schema.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException">The database cannot be reached, or cannot store a book safely.</exception>
@@ -110,7 +112,9 @@ public sealed class PostgresLedgerStore : ILedgerStore, ISharedLedgerIds, IPurgi
         }
     }
 
-    /// <summary>Closes the connections. Appends in flight fail, and open ledgers stay open.</summary>
+    /// <summary>
+    /// Closes the database connections, which fails pending appends. Ledgers that were being written are not marked as closed.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0)

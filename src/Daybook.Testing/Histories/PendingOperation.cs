@@ -1,7 +1,7 @@
 namespace Daybook.Testing.Histories;
 
 /// <summary>
-/// A call in a test history that has started. Use this object to record how the call ended; until then, its outcome counts as unknown.
+/// A call whose start a consistency test has recorded. Use it to record how the call ended; until then, its outcome is unknown.
 /// </summary>
 /// <typeparam name="TCall">The request type.</typeparam>
 /// <typeparam name="TReturn">The response type.</typeparam>
@@ -13,7 +13,7 @@ public readonly record struct PendingOperation<TCall, TReturn>
     internal PendingOperation(HistoryRecorder<TCall, TReturn> recorder, int index) => (_recorder, _index) = (recorder, index);
 
     /// <summary>
-    /// Records the operation's completion. Call it after the response arrives. An unknown outcome leaves the operation open.
+    /// Records how a call in a consistency test ended, after its response arrives. A call with an unknown outcome counts as still running.
     /// </summary>
     /// <exception cref="InvalidOperationException">It was completed before.</exception>
     public void Complete(Observed<TReturn> seen) => _recorder.Complete(_index, seen);

@@ -21,7 +21,9 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
     private readonly Signal _changed = new(scheduler ?? Scheduler.ThreadPool);
     private Exception? _failure;
 
-    /// <summary>A decoder that returns the original event objects that were appended to any <see cref="MemoryEventFeed"/>.</summary>
+    /// <summary>
+    /// Converts an event read from any <see cref="MemoryEventFeed"/> back to the object that the test passed to <see cref="Append"/>.
+    /// </summary>
     public static IEventDecoder Decoder { get; } = new BodyDecoder();
 
     /// <inheritdoc/>
@@ -47,7 +49,10 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
         }
     }
 
-    /// <summary>Adds events for one stream to the feed, as a single log record. With no events, it adds an empty record.</summary>
+    /// <summary>
+    /// Adds test events for one stream, all at the same position, and returns that position. A call without events still uses up a
+    /// position.
+    /// </summary>
     /// <returns>The record's position.</returns>
     public Position Append(string stream, params object[] bodies)
     {

@@ -24,27 +24,23 @@ public sealed partial class Scenario
     /// <summary>Goes on after what was written so far.</summary>
     internal Scenario(ScenarioScript script) => (_configure, _before, _now) = (script.Configure, script.Steps, script.Last.Time);
 
-    /// <summary>
-    /// Creates a scenario with all handlers of the assembly that <typeparamref name="T"/> is in, as
-    /// <see cref="DaybookBuilder.AddHandlersFrom{T}"/> does.
-    /// </summary>
+    /// <summary>Starts a given-when-then test of the command handlers in the assembly that contains <typeparamref name="T"/>.</summary>
     /// <remarks>
     /// Upcasts are part of the registration, so a scenario with old events needs <see cref="For(Action{DaybookBuilder})"/>.
     /// </remarks>
     public static Scenario For<T>() => new(book => book.AddHandlersFrom<T>());
 
-    /// <summary>Creates a scenario with the handlers of one class, as <see cref="DaybookBuilder.AddHandlers"/> does.</summary>
+    /// <summary>Starts a given-when-then test of the command handlers in the given class.</summary>
+    /// <remarks>It registers them with <see cref="DaybookBuilder.AddHandlers"/>.</remarks>
     public static Scenario For(Type handlers) => new(book => book.AddHandlers(handlers));
 
-    /// <summary>
-    /// Creates a scenario from an application's registrations, including upcasts, serializers and options. The scenario supplies its own
-    /// ledger store.
-    /// </summary>
+    /// <summary>Starts a given-when-then test that uses your application's Daybook configuration, but stores events in memory.</summary>
+    /// <remarks>The configuration includes handlers, upcasts, serializers and options.</remarks>
     public static Scenario For(Action<DaybookBuilder> configure) => new(configure);
 
     /// <summary>
-    /// Sets the time that the next command sees in <see cref="CommandContext.Time"/>. The clock starts on 1 January 2026, 00:00 UTC, and
-    /// does not advance by itself.
+    /// Sets the test's clock, which the next command's handler reads from <c>CommandContext.Time</c>. The clock starts on 1 January 2026,
+    /// 00:00 UTC, and does not advance by itself.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The time is earlier than a previous command's.</exception>
     public Scenario At(DateTimeOffset time)
@@ -55,7 +51,7 @@ public sealed partial class Scenario
         return this;
     }
 
-    /// <summary>Advances the clock.</summary>
+    /// <summary>Advances the test's simulated clock by the given time before the next command runs.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The span is negative, or the resulting time is out of range.</exception>
     public Scenario After(TimeSpan span)
     {

@@ -7,8 +7,10 @@ namespace Daybook;
 /// <summary>Extension methods that configure where the encryption keys for personal data are stored.</summary>
 public static class SubjectKeysExtensions
 {
-    /// <summary>Chooses the store of the keys that encrypt <see cref="PersonalDataAttribute">personal data</see>. By default, a book in
-    /// a folder or in PostgreSQL keeps them there.</summary>
+    /// <summary>
+    /// Sets where the encryption keys for <see cref="PersonalDataAttribute">personal data</see> are stored. By default, they are in the
+    /// book's own folder or PostgreSQL database, if it uses one.
+    /// </summary>
     /// <param name="builder">The book.</param>
     /// <param name="store">Where the keys are stored.</param>
     /// <param name="wrappedBy">Encrypts the keys before they are stored, so that a copy of the store alone decrypts nothing. Null to
@@ -20,7 +22,7 @@ public static class SubjectKeysExtensions
         return Use(builder, new SubjectKeyRing(Wrapped(store, wrappedBy)));
     }
 
-    /// <summary>Chooses a key store that comes from the host's container, or is created from its services.</summary>
+    /// <summary>Sets where the encryption keys for personal data are stored, with a factory that can use dependency injection.</summary>
     /// <param name="builder">The book.</param>
     /// <param name="store">Returns the store. It is called once, before the book opens.</param>
     /// <param name="wrappedBy">Returns the provider that encrypts the keys before they are stored; null to store them unencrypted.</param>
@@ -46,7 +48,10 @@ public static class SubjectKeysExtensions
         return builder;
     }
 
-    /// <summary>Sets the key store to use if the application does not configure one. For storage providers.</summary>
+    /// <summary>
+    /// Sets where the encryption keys for personal data are stored if the application does not call <c>UseSubjectKeys</c>. For authors of
+    /// storage providers.
+    /// </summary>
     public static DaybookBuilder UseSubjectKeysByDefault(this DaybookBuilder builder, ISubjectKeyStore store)
     {
         ArgumentNullException.ThrowIfNull(builder);

@@ -1,19 +1,19 @@
 namespace Daybook.Projections;
 
 /// <summary>
-/// Holds one document while events are applied to it. It is loaded once, changed by any number of events, and written back once.
+/// Holds one read model document in memory while a projection applies a batch of events, so that it is loaded and saved only once.
 /// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class DocumentSlot<TDocument>(string key)
     where TDocument : class
 {
-    /// <summary>The document's key.</summary>
+    /// <summary>The key that identifies the document in its read model.</summary>
     public string Key { get; } = key;
 
-    /// <summary>The document as of the last event applied; null when there is none.</summary>
+    /// <summary>The read model document with the events applied so far, or null if it does not exist or was deleted.</summary>
     public TDocument? Document { get; internal set; }
 
-    /// <summary>Whether the document was already stored before the current events were applied.</summary>
+    /// <summary>Whether the document was already in the read model before the current batch of events.</summary>
     public bool Existed { get; private set; }
 
     /// <summary>

@@ -6,9 +6,9 @@ public static class ProjectionErrors
     private const string ForeignMark = "Daybook.ForeignReadModel";
 
     /// <summary>
-    /// Creates the exception for a projection writer that does not own the partition: a newer owner took over, or the writer never claimed
-    /// it.
+    /// Creates the exception to throw when a process writes to a read model for a partition that it does not own, as after a failover.
     /// </summary>
+    /// <remarks>Either a newer owner took over, or the writer never claimed the partition.</remarks>
     public static DaybookException Stale(ProjectionId projection, PartitionId partition, Epoch epoch, Epoch claimed) =>
         new CheckpointRules(projection).Stale(partition, epoch, claimed);
 
@@ -28,10 +28,9 @@ public static class ProjectionErrors
         };
 
     /// <summary>
-    /// Returns a text that marks a read model as invalid, because it contains events that the event log has since lost. Store it with the
-    /// projection's saved progress.
+    /// Returns a marker for a read model that contains events which the book has lost, as after restoring an older backup. A read model
+    /// store saves it in place of the book's id, so that the read model is rejected from then on.
     /// </summary>
-    /// <remarks>A sink stores the marker instead of the book's id.</remarks>
     /// <param name="book">The id of the book; null where the sink does not know it.</param>
     /// <param name="head">The first offset that the journal lacks.</param>
     public static string LostFrom(string? book, JournalOffset head) => $"{book} with records from offset {head} on that this book's " +

@@ -5,15 +5,18 @@ namespace Daybook.Projections;
 public sealed record ProjectionOptions
 {
     /// <summary>
-    /// The approximate number of event log records that a projection applies in one database transaction; at least 1. Default 8,192.
+    /// Roughly how many event log writes, each with its events, a projection applies per transaction; at least 1. Default 8,192.
     /// </summary>
     public int BatchRecords { get; init; } = 8192;
 
     /// <summary>
-    /// The approximate batch size, in event log records, for a projection that is at least this far behind; at least 1.
-    /// <see cref="BatchRecords"/> applies if larger. Larger batches write each document less often, but shrink to fit the memory budget. A
-    /// document projection that merges partitions takes up to 4 times as many. Default 32,768.
+    /// A larger batch size that replaces <see cref="BatchRecords"/> while a projection is at least this many event log writes behind; at
+    /// least 1. Batches shrink to fit in memory. Default 32,768.
     /// </summary>
+    /// <remarks>
+    /// <see cref="BatchRecords"/> applies if it is larger. Larger batches write each document less often. A document projection that merges
+    /// partitions uses batches up to 4 times this size.
+    /// </remarks>
     public int CatchUpRecords { get; init; } = 32_768;
 
     /// <summary>
@@ -22,27 +25,31 @@ public sealed record ProjectionOptions
     /// </summary>
     public TimeSpan WriteInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The pause after the first failed attempt; doubles with each further one. Default 100 ms.</summary>
+    /// <summary>The delay before a failed projection's first retry; it doubles after each failure. Default 100 ms.</summary>
     public TimeSpan FirstRetryDelay { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The longest pause between two attempts. Default 30 s.</summary>
+    /// <summary>The maximum delay between retries of a failed projection. Default 30 s.</summary>
     public TimeSpan MaxRetryDelay { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How many attempts in a row may fail with an unrecognized error before a projection parks (waits for an operator); at least 1.
-    /// Default 10, about 45 s.
+    /// How many times in a row a projection may fail with an unrecognized error before it stops until resumed; at least 1. Default 10,
+    /// about 45 s.
     /// </summary>
     public int AttemptsBeforeParking { get; init; } = 10;
 
     /// <summary>
-    /// The number of automatic retries after a failure has parked (stopped) a projection, a reaction or publishing to a broker. Retries
-    /// stay within the limits of a reaction's <c>RetryPolicy</c>, and an event that crashed the process is not retried. From 0 to 100.
+    /// How many times a projection, reaction or message publisher that a failure has stopped is resumed automatically. From 0 to 100.
     /// Default 0.
     /// </summary>
+    /// <remarks>
+    /// Retries stay within the limits of a reaction's <c>RetryPolicy</c>. An event that crashed the process is not retried.
+    /// </remarks>
     public int RetriesAfterParking { get; init; }
 
-    /// <summary>The delay before the first of the <see cref="RetriesAfterParking"/>. Each further one is four times as long, up to a day.
-    /// From 2 ms to a day. Default 60 s.</summary>
+    /// <summary>
+    /// The delay before a stopped projection is first resumed, if <see cref="RetriesAfterParking"/> is set. Each later delay is four times
+    /// as long, up to a day. From 2 ms to a day. Default 60 s.
+    /// </summary>
     public TimeSpan FirstParkedDelay { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
@@ -55,26 +62,31 @@ public sealed record ProjectionOptions
     /// Default 5 s.</summary>
     public TimeSpan ReadModelWait { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long the reply to an accepted command waits for read models, before it reports them as behind. From 1 ms to an hour.
-    /// Default 5 s.</summary>
+    /// <summary>
+    /// How long a command's reply waits for read models to include its events, before it reports them as behind. From 1 ms to an hour.
+    /// Default 5 s.
+    /// </summary>
     public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// During a deployment, the longest time that a new process fails the <c>ready</c> health check to build its read models while the old
-    /// release still runs. The wait ends early if a failure stops a projection, or nothing progresses for <see cref="OverdueAfter"/>. Zero
-    /// disables the wait; with <c>Timeout.InfiniteTimeSpan</c> it never gives up. Default 600 s.
+    /// The longest time that a newly deployed process reports not ready while it builds its read models, so that the old release keeps
+    /// serving. Zero disables the wait; <c>Timeout.InfiniteTimeSpan</c> never gives up. Default 600 s.
     /// </summary>
+    /// <remarks>
+    /// This affects the <c>ready</c> health check. A finite wait ends early if a failure stops a projection, or nothing progresses for
+    /// <see cref="OverdueAfter"/>.
+    /// </remarks>
     public TimeSpan MaxReadinessDelay { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The maximum number of dead letters (failed events that were set aside) per reaction or named subscription. A large event counts as
-    /// one dead letter per 16 KiB. At the limit, a reaction parks (waits for an operator). From 1 to 10,000. Default 1,000.
+    /// How many failed events (dead letters) each reaction or named subscription can set aside. A large event counts once per 16 KiB. At
+    /// the limit, a reaction stops until resumed. From 1 to 10,000. Default 1,000.
     /// </summary>
     public int MaxDeadLetters { get; init; } = 1000;
 
     /// <summary>
-    /// How long a dead letter is kept after its replay, so that restoring the book to an earlier time can bring it back. It is removed
-    /// sooner if new dead letters need the space. Default 7 d.
+    /// How long a failed event (dead letter) is kept after it is retried, in case the book is restored to before the retry. New dead
+    /// letters can evict it sooner. Default 7 d.
     /// </summary>
     public TimeSpan ReplayedLetterRetention { get; init; } = TimeSpan.FromDays(7);
 

@@ -1,24 +1,28 @@
 namespace Daybook.Testing.Histories.Serializability;
 
-/// <summary>Why one transaction must come before another.</summary>
+/// <summary>The reason why a serializability check must order one recorded transaction before another.</summary>
 [Flags]
 public enum DependencyKind
 {
-    /// <summary>No dependency.</summary>
+    /// <summary>Nothing requires one of the two transactions to be ordered before the other.</summary>
     None = 0,
 
-    /// <summary>Write-write (ww): the second transaction appended to the same list after the first.</summary>
+    /// <summary>
+    /// One transaction must precede another because it appended to the same test list first: a write-write (ww) dependency.
+    /// </summary>
     WriteWrite = 1,
 
-    /// <summary>Write-read (wr): the second transaction read what the first appended.</summary>
+    /// <summary>One transaction must precede another that read a value that it wrote: a write-read (wr) dependency.</summary>
     WriteRead = 2,
 
-    /// <summary>Read-write (rw): the first transaction's read did not see what the second appended.</summary>
+    /// <summary>
+    /// One transaction must precede another because its read did not see the other's write: a read-write (rw) dependency.
+    /// </summary>
     ReadWrite = 4,
 
-    /// <summary>The same test client started the second transaction after the first had completed.</summary>
+    /// <summary>One transaction must precede another because the same test client completed it before starting the other.</summary>
     Process = 8,
 
-    /// <summary>The second transaction was invoked after the first had completed.</summary>
+    /// <summary>One transaction must precede another because it completed before the other started.</summary>
     RealTime = 16,
 }

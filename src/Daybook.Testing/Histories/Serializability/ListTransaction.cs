@@ -1,14 +1,13 @@
 namespace Daybook.Testing.Histories.Serializability;
 
-/// <summary>
-/// A transaction on append-only lists. In a request, its reads have no results. The response has the same operations, with the values read.
-/// </summary>
+/// <summary>A transaction in a serializability test, which reads and appends to named lists of numbers.</summary>
+/// <remarks>In a request, its reads have no results. The response has the same operations, with the values read.</remarks>
 public sealed class ListTransaction
 {
-    /// <summary>A transaction that does these operations in order.</summary>
+    /// <summary>Creates a transaction for a serializability test from list reads and appends, in the order in which they run.</summary>
     public ListTransaction(params IEnumerable<ListOperation> operations) => Operations = [.. operations];
 
-    /// <summary>The operations in order.</summary>
+    /// <summary>The test transaction's list reads and appends, in the order in which they run.</summary>
     public IReadOnlyList<ListOperation> Operations { get; }
 
     /// <inheritdoc />

@@ -34,29 +34,30 @@ public interface IPersonalData
     IAsyncEnumerable<PersonalEvent> EventsOfAsync(StreamId subject, CancellationToken cancellationToken = default);
 }
 
-/// <summary>The result of <see cref="IPersonalData.ForgetAsync"/>.</summary>
-/// <param name="Subject">The name of the data subject whose key was erased.</param>
-/// <param name="At">When the data subject's encryption key was erased.</param>
+/// <summary>Reports whose personal data <see cref="IPersonalData.ForgetAsync"/> erased, and when.</summary>
+/// <param name="Subject">The id of the person whose data was erased, such as <c>customer/17</c>.</param>
+/// <param name="At">When the person's data was made unreadable by erasing their encryption key.</param>
 /// <param name="Positions">
-/// The position of the erasure in each partition. Pass them to <c>IProjections.WaitForAsync</c> to wait until a projection has handled it.
+/// The positions of the events that record the erasure of the person's data, one per partition. Pass them to
+/// <c>IProjections.WaitForAsync</c> to wait until a projection has applied those events.
 /// </param>
 public sealed record ForgottenSubject(StreamId Subject, DateTimeOffset At, IReadOnlyList<Position> Positions);
 
-/// <summary>An event with personal data.</summary>
-/// <param name="Recorded">The event as it is stored.</param>
+/// <summary>A stored event that contains a person's data, and whether that data is encrypted, erased or in plain text.</summary>
+/// <param name="Recorded">The stored event that contains the personal data.</param>
 /// <param name="State">Whether the data is encrypted, erased or in plain text.</param>
 public sealed record PersonalEvent(RecordedEvent Recorded, PersonalDataState State);
 
 /// <summary>Specifies how the personal data in a stored event is protected.</summary>
 public enum PersonalDataState
 {
-    /// <summary>The data is encrypted, and its key is available.</summary>
+    /// <summary>The personal data is encrypted, and can still be read because its key has not been erased.</summary>
     Encrypted = 1,
 
     /// <summary>The data is unreadable because its key was erased.</summary>
     Erased = 2,
 
-    /// <summary>The personal data is stored unencrypted, so forgetting the person (the data subject) does not erase it.</summary>
+    /// <summary>The personal data is stored unencrypted, so <see cref="IPersonalData.ForgetAsync"/> cannot erase it.</summary>
     /// <remarks>
     /// Either the event was stored before <see cref="PersonalDataAttribute"/> was applied, or its stream name contains a
     /// <see cref="UniqueAttribute"/> value.

@@ -10,7 +10,7 @@ public sealed class OutboxDraft
     private readonly IBookHost _host;
     private readonly string _outbox;
 
-    /// <summary>Checks and serializes a command, with the tenant, user and trace of the caller.</summary>
+    /// <summary>Validates and serializes a command for an outbox table, along with the caller's tenant, user and trace context.</summary>
     /// <exception cref="DaybookException">The book has no such outbox, or the command is invalid.</exception>
     public OutboxDraft(IDaybook book, string outbox, object command, CommandId? id, CommandOptions? options)
     {
@@ -30,30 +30,31 @@ public sealed class OutboxDraft
     /// <summary>The outbox table that the command is written to.</summary>
     public IOutboxTable Table => Site.Table;
 
-    /// <summary>The key of the command's row; null until the row is written.</summary>
+    /// <summary>The key of the command's row in the outbox table; null until the row is written.</summary>
     public string? Key { get; set; }
 
-    /// <summary>Whether the database transaction's result is unknown, so that it may still commit.</summary>
+    /// <summary>
+    /// Whether it is unknown if the transaction that inserts this outbox row committed, as after a lost connection. It may still commit.
+    /// </summary>
     public bool IsInDoubt { get; set; }
 
-    /// <summary>Whether the database transaction is known to have committed.</summary>
+    /// <summary>Whether the database transaction that inserts this command into the outbox is known to have committed.</summary>
     public bool HasCommitted { get; set; }
 
-    /// <summary>Whether the database transaction is known to have rolled back.</summary>
+    /// <summary>Whether the database transaction that inserts this command into the outbox is known to have rolled back.</summary>
     public bool HasRolledBack { get; set; }
 
     /// <summary>Whether a different command with the same id replaced this one before it was saved.</summary>
     public bool IsReplaced { get; set; }
 
     /// <summary>
-    /// The command id that the book stores. For a tenant's command, it is derived from the original id and the tenant; otherwise it is the
-    /// original id.
+    /// The id under which this outbox command is recorded: the command's own id or, if it has a tenant, an id derived from both.
     /// </summary>
     public Guid RecordedId => Entry.Id;
 
     /// <summary>
-    /// Whether the outbox provider may add a prefix to this row's key, to sort it after other rows. Read it after calling
-    /// <see cref="SealAsync"/>.
+    /// Whether the code that inserts this outbox row may prefix its key so that it sorts after earlier rows. Always false until
+    /// <see cref="SealAsync"/> has completed.
     /// </summary>
     /// <remarks>It depends on the book's compatibility level: the oldest Daybook release that can open the book.</remarks>
     public bool AllowsKeyPrefix { get; private set; }
@@ -67,11 +68,13 @@ public sealed class OutboxDraft
 
     internal CommandOptions? Options { get; }
 
-    /// <summary>Returns the next row key in a transaction. Pass null to get the first key of a new transaction.</summary>
+    /// <summary>
+    /// Generates the key for the outbox row that follows the given row in the same database transaction. Pass null for the first row.
+    /// </summary>
     public string KeyAfter(string? previous) =>
         previous is null ? OutboxKey.First(Site.Clock.GetUtcNow(), Site.Scheduler.NewId()) : OutboxKey.Next(previous);
 
-    /// <summary>Returns the content of the command's row, with personal data encrypted.</summary>
+    /// <summary>Returns the JSON to store in the command's outbox row, with personal data encrypted.</summary>
     public async Task<string> SealAsync(CancellationToken cancellationToken)
     {
         using var outside = OutcomeWait.OutsideTransaction(); // a key must not roll back with the application's transaction
@@ -80,20 +83,23 @@ public sealed class OutboxDraft
         return entry.ToJson();
     }
 
-    /// <summary>Logs that the command was discarded before its row was written.</summary>
+    /// <summary>Logs a warning that the command was discarded without being saved to the outbox table.</summary>
     public void WarnUnsaved() => Site.WarnUnsaved(Entry);
 
-    /// <summary>Logs that a different command with the same id replaced this one.</summary>
+    /// <summary>Logs a warning that this unsaved outbox command was replaced by a different command with the same id.</summary>
     public void WarnReplaced() => Site.WarnReplaced(Entry);
 
-    /// <summary>Returns whether another draft holds a command of the same type and content as this one.</summary>
+    /// <summary>Returns whether another outbox command has the same type and serialized content as this one.</summary>
     public bool HasSameCommand(OutboxDraft other)
     {
         ArgumentNullException.ThrowIfNull(other);
         return Entry.Type == other.Entry.Type && Entry.Body.AsSpan().SequenceEqual(other.Entry.Body);
     }
 
-    /// <summary>Notifies the background sender that the row is committed, or soon will be. It does not block or throw.</summary>
+    /// <summary>
+    /// Tells the background task that sends outbox commands to look for this command's row. Call it when the row is committed, or soon will
+    /// be. It does not block or throw.
+    /// </summary>
     public void Announce() => Site.Announce(Key ?? "");
 
     /// <summary>Whether a commit that threw may have succeeded, as after a lost connection or a cancellation.</summary>
@@ -103,10 +109,13 @@ public sealed class OutboxDraft
         return TransientErrors.Is(failure);
     }
 
-    /// <summary>Records a commit failure, and sets <see cref="IsInDoubt"/> if the commit may have succeeded.</summary>
+    /// <summary>
+    /// Sets <see cref="IsInDoubt"/> if the exception from a database commit, such as a lost connection, means that the outbox row may still
+    /// have been saved.
+    /// </summary>
     public void NoteFailure(Exception failure) => IsInDoubt |= MayHaveCommitted(failure);
 
-    /// <summary>Creates the <see cref="QueuedCommand"/> to return to the application.</summary>
+    /// <summary>Creates the <see cref="QueuedCommand"/> with which the application can wait for this outbox command's outcome.</summary>
     /// <param name="hasEnded">Finds out whether the row's transaction has ended.</param>
     public QueuedCommand ToQueued(Func<CancellationToken, ValueTask<bool>> hasEnded)
     {

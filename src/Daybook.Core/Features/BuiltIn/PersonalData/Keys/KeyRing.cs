@@ -1,6 +1,8 @@
 namespace Daybook;
 
-/// <summary>A key provider with a fixed set of keys in memory. The key with the highest id encrypts new data.</summary>
+/// <summary>
+/// Provides encryption keys from a fixed set in memory. The key with the highest id encrypts new data; the others decrypt older data.
+/// </summary>
 public sealed class KeyRing : IKeyProvider
 {
     private readonly Dictionary<int, EncryptionKey> _keys = [];
