@@ -6,7 +6,9 @@ namespace Daybook.AspNetCore;
 /// <summary>Reads a command's id and options from HTTP request headers.</summary>
 public static class CommandHeaders
 {
-    /// <summary>The header that holds the id of the command.</summary>
+    /// <summary>
+    /// The name of the HTTP header, <c>Idempotency-Key</c>, that identifies a command so that a retry does not run it twice.
+    /// </summary>
     public const string IdempotencyKey = "Idempotency-Key";
 
     /// <summary>
@@ -35,8 +37,8 @@ public static class CommandHeaders
     }
 
     /// <summary>
-    /// Gets the command id from the <c>Idempotency-Key</c> header. Use this instead of <see cref="IdOf"/> if the id is a property of the
-    /// command, or if your endpoint chooses the tenant.
+    /// Gets the command id from the <c>Idempotency-Key</c> header. Use it instead of <see cref="IdOf"/> if you need the id to construct the
+    /// command, or if your endpoint sets the command's tenant itself.
     /// </summary>
     /// <param name="request">The request.</param>
     /// <param name="options">The options that the command will be sent with. The key belongs to their tenant, if they have one.</param>

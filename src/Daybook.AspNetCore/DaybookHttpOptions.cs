@@ -3,7 +3,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Options for the HTTP gateway that <see cref="DaybookEndpoints.MapDaybook"/> maps.</summary>
+/// <summary>
+/// Options for the HTTP endpoints that <see cref="DaybookEndpoints.MapDaybook"/> adds to send commands and read aggregates.
+/// </summary>
 public sealed class DaybookHttpOptions
 {
     private readonly HashSet<Type> _exposed = [];
@@ -25,8 +27,8 @@ public sealed class DaybookHttpOptions
     public string? Book { get; set; }
 
     /// <summary>
-    /// The maximum size of a command's request body, in bytes. Default 1 MiB. It replaces the server's own limit. If you set it, it also
-    /// applies to the group's <c>MapCommand</c> routes.
+    /// The maximum size of a command's request body, in bytes, replacing the web server's limit. Default 1 MiB. If set, it also limits
+    /// <c>MapCommand</c> routes in the same route group.
     /// </summary>
     public long MaxBodyBytes { get; set => (field, HasBodyLimit) = (value, true); } = 1024 * 1024;
 
@@ -37,14 +39,17 @@ public sealed class DaybookHttpOptions
     public TimeSpan EventHeartbeat { get; set; } = DefaultHeartbeat;
 
     /// <summary>
-    /// Gets a request's tenant (<see cref="CommandOptions.Tenant"/>), or null if it has none. This alone does not isolate data; see
-    /// <see cref="SeparateTenants"/>. Clients can forge headers, so take the tenant from the authenticated user if handlers rely on it.
-    /// Default: the header <see cref="TenantHeader"/>.
+    /// A function that returns a request's tenant, or null. It does not isolate data; <see cref="SeparateTenants"/> does. Default: the
+    /// header <see cref="TenantHeader"/>, which clients can forge, so prefer a claim of the authenticated user.
     /// </summary>
+    /// <remarks>The result becomes <see cref="CommandOptions.Tenant"/>.</remarks>
     public Func<HttpContext, string?> TenantOf { get; set; } = static context => CommandHeaders.TextOf(context.Request, TenantHeader);
 
-    /// <summary>Whether commands record the authenticated user (<see cref="CommandOptions.User"/>): the name identifier claim, or else the
-    /// <c>sub</c> claim or the name. No header or body can set it, and anonymous requests record none. Default false.</summary>
+    /// <summary>
+    /// Whether to store the authenticated user's id with each command's events. The id is the name identifier claim, or else the <c>sub</c>
+    /// claim or the user name. Default false.
+    /// </summary>
+    /// <remarks>It becomes <see cref="CommandOptions.User"/>. No header or body can set it, and anonymous requests record none.</remarks>
     public bool RecordUser { get; set; }
 
     /// <summary>
@@ -54,11 +59,11 @@ public sealed class DaybookHttpOptions
     /// <remarks>Listing them adds two arguments to the read methods of a generated client.</remarks>
     public bool DescribeAsOf { get; set; }
 
-    /// <summary>
-    /// Isolates tenants, so that each request sees only its own tenant's data (<see cref="TenantExtensions.ForTenant"/>). This covers
-    /// commands, aggregates, events, idempotency keys, ETags and any Daybook service that the request uses. A request without a valid
-    /// tenant gets 403.
-    /// </summary>
+    /// <summary>Limits each HTTP request to its own tenant's data. A request without a valid tenant gets 403 Forbidden.</summary>
+    /// <remarks>
+    /// This covers commands, aggregates, events, idempotency keys, ETags and any Daybook service that the request uses. See
+    /// <see cref="TenantExtensions.ForTenant"/>.
+    /// </remarks>
     /// <param name="tenantOf">Finds the tenant, and becomes <see cref="TenantOf"/>. Take it from the authenticated user.</param>
     public DaybookHttpOptions SeparateTenants(Func<HttpContext, string?> tenantOf)
     {
@@ -78,15 +83,19 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Hides all commands and aggregates that are not explicitly exposed. Use it for a group with only events and custom endpoints.
+    /// Stops <c>MapDaybook</c> from serving commands and aggregates over HTTP, except those that you select with another <c>Expose</c>
+    /// method.
     /// </summary>
+    /// <remarks>Use it for a route group with only events and custom endpoints.</remarks>
     public DaybookHttpOptions ExposeNothing()
     {
         _isRestricted = true;
         return this;
     }
 
-    /// <summary>Exposes all aggregates for reading. Unless you also expose commands, the gateway is read-only.</summary>
+    /// <summary>
+    /// Lets HTTP clients read all aggregates. Commands are then served only if you select them with another <c>Expose</c> method.
+    /// </summary>
     public DaybookHttpOptions ExposeAggregates()
     {
         _exposesAggregates = true;
@@ -104,9 +113,12 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Requires an authorization policy to send a command type or read an aggregate type, in addition to the route group's policies. If the
-    /// command is not exposed, the policy applies to its <c>MapCommand</c> routes in the group.
+    /// Requires HTTP callers to satisfy an authorization policy before they send the command, or read the aggregate, of type <c>T</c>.
     /// </summary>
+    /// <remarks>
+    /// The route group's policies also apply. If <c>MapDaybook</c> does not expose the command, the policy applies to its <c>MapCommand</c>
+    /// routes in the group.
+    /// </remarks>
     /// <param name="policy">The name of the policy.</param>
     public DaybookHttpOptions Authorize<T>(string policy)
     {
@@ -116,9 +128,10 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Exposes the commands of all loaded plugins over HTTP. Like every <c>Expose</c> method, it hides the types that you have not exposed.
-    /// If you call no <c>Expose</c> method, plugin commands are already available.
+    /// Lets HTTP clients send the commands of all loaded plugins. Other commands and aggregates are then served only if you select them
+    /// with another <c>Expose</c> method.
     /// </summary>
+    /// <remarks>If you call no <c>Expose</c> method, plugin commands are already available.</remarks>
     /// <param name="policy">An additional authorization policy for these commands, or null.</param>
     public DaybookHttpOptions ExposePlugins(string? policy = null)
     {

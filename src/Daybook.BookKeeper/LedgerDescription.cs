@@ -17,16 +17,19 @@ public sealed record LedgerDescription
     /// <summary>The number of bookies (storage servers) that must store an entry before the write succeeds.</summary>
     public required int AckQuorum { get; init; }
 
-    /// <summary>The checksum type of the entries, or null for version 1 metadata, which does not record it.</summary>
+    /// <summary>
+    /// The checksum algorithm that protects the ledger's entries. Null if the ledger uses BookKeeper's old metadata format (version 1),
+    /// which does not record it.
+    /// </summary>
     public required DigestType? Digest { get; init; }
 
     /// <summary>Whether the ledger is closed. The last entry of a closed ledger never changes.</summary>
     public required bool IsClosed { get; init; }
 
     /// <summary>
-    /// Whether a client has started to force the ledger closed (recovery), usually after its writer crashed, and has not finished. The
-    /// recovery may still be running, or may have failed.
+    /// Whether a client has started, but not finished, closing the ledger in place of its writer, usually because the writer crashed.
     /// </summary>
+    /// <remarks>BookKeeper calls this recovery. It may still be running, or may have failed.</remarks>
     public required bool IsInRecovery { get; init; }
 
     /// <summary>The id of the last entry, or <see cref="EntryId.None"/> if the ledger is empty or not closed.</summary>
@@ -58,6 +61,8 @@ public sealed record LedgerDescription
 }
 
 /// <summary>A range of consecutive ledger entries that are stored on the same set of bookies (storage servers).</summary>
-/// <param name="First">The fragment's first entry. The fragment ends where the next one begins.</param>
-/// <param name="Bookies">The bookies (storage servers) that hold the fragment's entries, in the order of the ledger's metadata.</param>
+/// <param name="First">The id of the first entry in this range of a ledger's entries. The range ends where the next one begins.</param>
+/// <param name="Bookies">
+/// The bookies (storage servers) that hold this range of a ledger's entries, in the order that BookKeeper lists them.
+/// </param>
 public sealed record LedgerFragment(EntryId First, IReadOnlyList<BookieId> Bookies);

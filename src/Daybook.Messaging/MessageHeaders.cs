@@ -11,17 +11,25 @@ public static class MessageHeaders
     /// <summary>The header with the id of the book that the event came from.</summary>
     public const string Book = "daybook-book";
 
-    /// <summary>The header with the name of the outlet (the publisher added with <c>AddOutlet</c>) that sent the message.</summary>
+    /// <summary>The message header with the name of the publisher that sent the message, as registered with <c>AddOutlet</c>.</summary>
     public const string Outlet = "daybook-outlet";
 
-    /// <summary>The header with the event's partition number. Each partition is published in order.</summary>
+    /// <summary>
+    /// The message header with the number of the Daybook partition (not the broker's) that stores the event. Each partition's events are
+    /// published in order.
+    /// </summary>
     public const string Partition = "daybook-partition";
 
-    /// <summary>The header with the publisher's fencing token: a number that increases whenever the partition gets a new owner.</summary>
+    /// <summary>
+    /// The message header with a number that increases each time a process takes over the event's Daybook partition. It distinguishes the
+    /// current publisher's messages from a former one's.
+    /// </summary>
     /// <remarks>It never decreases within a partition's log.</remarks>
     public const string Epoch = "daybook-epoch";
 
-    /// <summary>The header with the event's position in its partition's log.</summary>
+    /// <summary>
+    /// The message header with the event's position in the Daybook partition that stores it. It is unrelated to the broker's offsets.
+    /// </summary>
     /// <remarks>Events that are stored in one record have the same offset.</remarks>
     public const string Offset = "daybook-offset";
 
@@ -31,7 +39,7 @@ public static class MessageHeaders
     /// <summary>The header with the event's version in its stream. Versions are consecutive and start at 1.</summary>
     public const string Version = "daybook-version";
 
-    /// <summary>The header with the event's stored type name.</summary>
+    /// <summary>The message header with the name that the event's type is stored under, such as <c>opened.v1</c>.</summary>
     public const string Type = "daybook-type";
 
     /// <summary>The header with the time at which the event's command was handled, in UTC and ISO 8601 format.</summary>
@@ -51,10 +59,10 @@ public static class MessageHeaders
     /// </remarks>
     public const string TransactionEvents = "daybook-transaction-events";
 
-    /// <summary>The header with the event's causation id, if it has one.</summary>
+    /// <summary>The message header with the id of the message or command that caused the event's command, if there is one.</summary>
     public const string Causation = "daybook-causation";
 
-    /// <summary>The header with the event's correlation id, if it has one.</summary>
+    /// <summary>The message header with the id that all commands and events of one workflow share, if the event has one.</summary>
     public const string Correlation = "daybook-correlation";
 
     /// <summary>The header with the event's tenant, if it has one.</summary>

@@ -21,7 +21,7 @@ namespace Daybook.Postgres;
 /// <remarks>
 /// Each version of a projection has a table, in a dedicated schema that this class creates and migrates. Rows, checkpoint and epoch are
 /// written in one transaction, and the statement that moves the checkpoint checks the epoch, so each event is applied exactly once and a
-/// former owner cannot write (invariants F2, F8). A crash of the server may undo the last transactions completely
+/// former owner cannot write. A crash of the server may undo the last transactions completely
 /// (<see cref="PostgresProjectionOptions.SynchronousCommit"/>); the projection then repeats them. Versions are kept until an operator drops
 /// them. Many nodes can use one schema concurrently.
 /// </remarks>
@@ -56,7 +56,10 @@ public sealed class PostgresProjections
     /// <summary>The first build of every requested projection.</summary>
     internal ICollection<PostgresProjectionWriter> Writers => _writers.Values;
 
-    /// <summary>Connects, and creates or migrates the schema, for hosts that check early whether the database is usable.</summary>
+    /// <summary>
+    /// Connects to PostgreSQL and creates or migrates the read models' schema now, instead of on first use. Call it to detect database
+    /// problems at startup.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>: a newer version of Daybook made the schema.
     /// <see cref="ErrorCode.StoreFailed"/>: no database or user of that name, or rights are missing; the message names which.
     /// <see cref="ErrorCode.Unavailable"/>: no server answers, or it does not accept connections yet.</exception>
@@ -164,7 +167,7 @@ public sealed class PostgresProjections
         return BuildKey.Qualified(Database.Schema, new BuildKey(projection).LiveView);
     }
 
-    /// <summary>Returns the names of a projection's PostgreSQL schemas.</summary>
+    /// <summary>Returns the names of the PostgreSQL schemas in which a projection's data is stored and queried.</summary>
     /// <remarks>
     /// They are the names in use before any rebuild. To query the projection's data, use the schema that
     /// <see cref="ProjectionSchemas.Shown"/> names.
@@ -203,7 +206,9 @@ public sealed class PostgresProjections
         await new ProjectionOperations(Database.Options, TextWriter.Null).RebuildAsync(projection, waits: false,
             cancellationToken: cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Closes the connections. Every later call fails with <see cref="ErrorCode.Closed"/>.</summary>
+    /// <summary>
+    /// Closes the PostgreSQL connections. Later operations throw a <c>DaybookException</c> with the code <see cref="ErrorCode.Closed"/>.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await Jobs.DisposeAsync().ConfigureAwait(false);

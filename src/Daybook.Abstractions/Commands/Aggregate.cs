@@ -1,7 +1,7 @@
 namespace Daybook;
 
-/// <summary>The result of reading an aggregate: its state after <paramref name="Version"/> events.</summary>
-/// <param name="Stream">The aggregate's stream.</param>
+/// <summary>The result of reading an aggregate: its state, and the number of events that produced that state.</summary>
+/// <param name="Stream">The id of the stream that holds the aggregate's events, such as <c>account/alice</c>.</param>
 /// <param name="Version">The number of events applied to the state.</param>
 /// <param name="State">The state, or null if the stream has no events.</param>
 /// <typeparam name="TState">The state type.</typeparam>

@@ -27,6 +27,6 @@ public class DaybookException : Exception
 
 /// <summary>The exception thrown when a write may or may not have taken effect.</summary>
 /// <remarks>
-/// Reread the authoritative state before acting on it (invariants T6, L15). The command API returns <see cref="Outcome.InDoubt"/> instead.
+/// Reread the authoritative state before acting on it. The command API returns <see cref="Outcome.InDoubt"/> instead.
 /// </remarks>
 public sealed class InDoubtException(ErrorCode code, string message, Exception? inner = null) : DaybookException(code, message, inner);

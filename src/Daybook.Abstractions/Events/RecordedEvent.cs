@@ -3,12 +3,12 @@ using System.Text.Json.Serialization;
 namespace Daybook;
 
 /// <summary>A committed event in its stored form, with its stream, position and metadata.</summary>
-/// <param name="Stream">The stream it belongs to.</param>
+/// <param name="Stream">The id of the stream (one aggregate's events) that contains the event, such as <c>account/alice</c>.</param>
 /// <param name="Version">The event's number in its stream, from 1.</param>
-/// <param name="Position">The event's partition, and the offset in that partition's log at which it became visible to readers.</param>
-/// <param name="Type">The stored type name.</param>
-/// <param name="Data">The body as stored; stays valid as long as it is referenced.</param>
-/// <param name="Metadata">The metadata of the command that produced it.</param>
+/// <param name="Position">Where the event is in the book: its Daybook partition, and its offset in that partition's event log.</param>
+/// <param name="Type">The name that the event's type is stored under, such as <c>opened.v1</c>.</param>
+/// <param name="Data">The serialized event. The buffer stays valid, so you can keep it without copying.</param>
+/// <param name="Metadata">Information about the command that produced the event, such as its id and time.</param>
 public sealed record RecordedEvent(
     [property: JsonConverter(typeof(IdentifierConverter))] StreamId Stream,
     [property: JsonConverter(typeof(IdentifierConverter))] StreamVersion Version,
@@ -18,14 +18,19 @@ public sealed record RecordedEvent(
     EventMetadata Metadata)
 {
     /// <summary>
-    /// The names of all streams that the event belongs to through <see cref="TagAttribute"/>, starting with its own stream. Null if it
-    /// belongs only to its own stream.
+    /// The aggregates that share this event, such as <c>course/7</c> and <c>student/42</c> for an enrollment. Null if the event belongs to
+    /// only one aggregate.
     /// </summary>
+    /// <remarks>
+    /// Each item is a stream name, and the event's own stream is first. To share an event, mark its properties with
+    /// <see cref="TagAttribute"/>.
+    /// </remarks>
     public IReadOnlyList<string>? Tags { get; init; }
 
     /// <summary>
-    /// The body's media type, as given in <see cref="EventData.ContentType"/>. Null if the book's serializer wrote the body.
+    /// The media type of the event's data, if the application supplied the bytes itself. Null if the book serialized the event.
     /// </summary>
+    /// <remarks>It is the value that was given in <see cref="EventData.ContentType"/>.</remarks>
     public string? ContentType { get; init; }
 
     /// <summary>Whether this is the event as it stands in another stream than its own.</summary>

@@ -21,7 +21,9 @@ public static class LedgerErrors
     public static DaybookException Closed(LedgerId ledger) =>
         new(ErrorCode.LedgerClosed, $"Ledger {ledger} is closed and accepts no more entries from this writer.");
 
-    /// <summary>Creates the exception for a restored ledger whose id is already taken.</summary>
+    /// <summary>
+    /// Creates the exception thrown when a ledger cannot be restored from a backup because the store has given its id to another ledger.
+    /// </summary>
     public static DaybookException IdTaken(LedgerId ledger, Exception? inner = null) =>
         new(ErrorCode.InvalidArgument,
             $"The ledger store has already assigned id {ledger} to another ledger, and the restored records refer to that id. Restore " +
@@ -30,7 +32,7 @@ public static class LedgerErrors
     /// <summary>The most metadata that a ledger can be created with, in bytes.</summary>
     public const int MaxMetadataBytes = 1024;
 
-    /// <summary>Checks the metadata of a ledger that is to be created.</summary>
+    /// <summary>Throws a <c>DaybookException</c> if the metadata for a new ledger is larger than <see cref="MaxMetadataBytes"/>.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.TooLarge"/>.</exception>
     public static void CheckMetadata(ReadOnlyMemory<byte> metadata)
     {

@@ -1,30 +1,35 @@
 namespace Daybook.Reactions;
 
-/// <summary>A read model store that can also save how far each reaction has got, next to its projections' checkpoints.</summary>
+/// <summary>
+/// Implemented by read model stores that can also save how far each reaction (side-effect handler) has read, so that it resumes there.
+/// </summary>
 public interface ICheckpointSink
 {
-    /// <summary>Returns the checkpoints of the reaction with the given name. It does no I/O.</summary>
+    /// <summary>
+    /// Returns the object that loads and saves how far the named reaction has read the book's events. This call does no I/O.
+    /// </summary>
     /// <param name="name">At most 60 characters, beginning with <see cref="Projections.ProjectionId.ReactionPrefix"/>.</param>
     ICheckpoints Checkpoints(string name);
 
-    /// <summary>
-    /// Reads the progress of all reactions on all partitions, including those in other processes. The default returns an empty list, for
-    /// sinks that serve one process.
-    /// </summary>
+    /// <summary>Returns how far every reaction has read in each partition, including reactions in other processes.</summary>
+    /// <remarks>The default implementation returns an empty list, which suits stores that only one process uses.</remarks>
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask<IReadOnlyList<ReactionProgress>> ReadProgressAsync(CancellationToken cancellationToken = default) => new([]);
 }
 
-/// <summary>A reaction's progress through the events of one partition.</summary>
-/// <param name="Name">The reaction's name, including <see cref="Projections.ProjectionId.ReactionPrefix"/>.</param>
-/// <param name="Next">The position of the first record in the event log that the reaction has not handled.</param>
+/// <summary>How far a reaction, which runs side effects for events, has read in one of the book's partitions.</summary>
+/// <param name="Name">The reaction's name with the prefix <c>reaction:</c>, such as <c>reaction:send-email</c>.</param>
+/// <param name="Next">The position from which the reaction continues reading its partition's events.</param>
 public readonly record struct ReactionProgress(string Name, Position Next);
 
 /// <summary>Stores how far a reaction has read in each partition.</summary>
 /// <remarks>Each checkpoint has an offset, and the epoch of the owner that may advance it.</remarks>
 public interface ICheckpoints
 {
-    /// <summary>Makes the caller the only writer for a partition, and returns the offset to resume from.</summary>
+    /// <summary>
+    /// Returns the offset at which a reaction resumes reading a partition's events. From then on, the partition's former owners can no
+    /// longer save the reaction's progress.
+    /// </summary>
     /// <remarks>
     /// The <paramref name="epoch"/> is the caller's fencing token: a number that increases with each new owner of the partition. In a
     /// persistent sink, the claim and the checkpoint survive a power failure.
@@ -39,11 +44,12 @@ public interface ICheckpoints
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Marks a reaction's stored progress as invalid because it is past the end of the event log (<paramref name="head"/>), after a restore
-    /// or data loss.
+    /// Marks a reaction's saved progress as invalid because it counts events that the book no longer has, as after restoring an older
+    /// backup.
     /// </summary>
     /// <remarks>
-    /// <see cref="StartAsync"/> then fails with <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.
+    /// <paramref name="head"/> is the current end of the partition's event log. <see cref="StartAsync"/> then fails with
+    /// <see cref="ErrorCode.OtherBook"/>. The default implementation does nothing.
     /// </remarks>
     ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
         ValueTask.CompletedTask;
@@ -60,9 +66,8 @@ public interface ICheckpoints
     ValueTask AdvanceAsync(PartitionId partition, Epoch epoch, JournalOffset from, JournalOffset next,
         CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Records an event that an operator skipped, before the checkpoint moves past it. The call is idempotent. Default: records nothing.
-    /// </summary>
+    /// <summary>Records that an operator told the reaction to skip an event. The default implementation does nothing.</summary>
+    /// <remarks>It is called before the saved progress moves past the event, and must be idempotent.</remarks>
     ValueTask SkipAsync(RecordedEvent skipped, CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
 
     /// <summary>
@@ -70,6 +75,6 @@ public interface ICheckpoints
     /// </summary>
     ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) => ValueTask.FromResult(0);
 
-    /// <summary>Makes all checkpoint updates so far survive a power failure.</summary>
+    /// <summary>Flushes the reaction's saved progress to disk, so that it survives a power failure.</summary>
     ValueTask FlushAsync(CancellationToken cancellationToken = default);
 }

@@ -2,7 +2,10 @@ using Daybook.Projections;
 
 namespace Daybook.Reactions;
 
-/// <summary>One delivery of an event to a reaction. It is not thread-safe.</summary>
+/// <summary>
+/// What a reaction (a side-effect handler) receives for each event: the event, an idempotency key and a way to send commands. It is not
+/// thread-safe.
+/// </summary>
 /// <param name="projected">The event.</param>
 /// <param name="id">See <see cref="Id"/>.</param>
 /// <param name="book">Where commands are sent.</param>
@@ -10,7 +13,9 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
 {
     private readonly HashSet<string> _steps = new(StringComparer.Ordinal);
 
-    /// <summary>The deserialized event, converted (upcast) to its current type.</summary>
+    /// <summary>
+    /// The deserialized event to react to. Any conversions from older event types (<c>AddUpcast</c>) have already been applied.
+    /// </summary>
     public object Event => projected.Body;
 
     /// <summary>The event as stored, with stream, version, position and metadata.</summary>
@@ -19,7 +24,7 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     /// <summary>The idempotency key for this reaction and event. It is the same for every delivery.</summary>
     public IdempotencyId Id => id;
 
-    /// <summary>The number of this attempt, from 1.</summary>
+    /// <summary>Which attempt this is at running the reaction for the event: 1 at first, 2 on the first retry, and so on.</summary>
     /// <remarks>
     /// It starts again after an operator's retry. It continues after a restart or takeover only if the retry policy has a limit.
     /// </remarks>
@@ -30,7 +35,7 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
 
     /// <summary>Sends a command from a reaction. The command takes effect only once, even if the event is delivered again.</summary>
     /// <remarks>
-    /// The command's id is derived from <see cref="Id"/> and the step, and is remembered forever (invariant J5). The command inherits the
+    /// The command's id is derived from <see cref="Id"/> and the step, and is remembered forever. The command inherits the
     /// event's correlation id and tenant, and has the event's command as its cause. If it is rejected as <c>not-found</c> and the attempt
     /// fails next, the retry sends it as a new command.
     /// </remarks>

@@ -11,15 +11,15 @@ public sealed record EventFilter
     public string? Category { get; init; }
 
     /// <summary>
-    /// Selects only the events with these stored type names (<see cref="EventTypeAttribute.Name"/>). Default: all of the application's
+    /// Selects only the events with these <c>[EventType]</c> names, such as <c>opened.v1</c>. Default: all of the application's event
     /// types.
     /// </summary>
     /// <remarks>A name also selects the earlier and later versions that upcasts connect it with.</remarks>
     public IReadOnlyCollection<string>? Types { get; init; }
 
     /// <summary>
-    /// Selects only the streams whose keys have this prefix, in a book that groups streams by key prefix (<c>UsePlacement</c>). Default:
-    /// all streams.
+    /// Selects only the events of aggregates that share a key prefix, such as <c>17</c> for <c>customer/17</c> and <c>wallet/17:eur</c>.
+    /// The book must group them with <c>UsePlacement</c>. Default: all aggregates.
     /// </summary>
     /// <remarks>
     /// The book's placement rule defines the prefix, such as <c>17</c> for <c>customer/17</c> and <c>wallet/17:eur</c>. Only the group's

@@ -19,9 +19,7 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
     /// <summary>The TLS options for bookies that support START_TLS. Requires protocol v3. Default null: plain TCP.</summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 
-    /// <summary>
-    /// The maximum size of a sent or received frame, in bytes. Match the bookies' <c>nettyMaxFrameSizeBytes</c>. Default 5 MiB.
-    /// </summary>
+    /// <summary>The maximum size of a network message, in bytes. Match the bookies' <c>nettyMaxFrameSizeBytes</c>. Default 5 MiB.</summary>
     public int MaxFrameBytes { get; init; } = 5 * 1024 * 1024;
 
     /// <summary>How long to try to connect to a bookie. Default 10 s.</summary>
@@ -40,9 +38,10 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
     public TimeSpan LongPollTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long an idle writer waits before it tells the bookies its last acknowledged entry (the last add confirmed, or LAC), so that
-    /// readers can see the newest entries. Zero disables this. Default 100 ms.
+    /// How long an idle writer waits before telling the bookies that its latest entries are confirmed, which lets readers see them. Zero
+    /// disables this. Default 100 ms.
     /// </summary>
+    /// <remarks>LAC is BookKeeper's "last add confirmed": the last acknowledged entry.</remarks>
     public TimeSpan ExplicitLacAfter { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
@@ -54,13 +53,11 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
     public int MaxPendingAdds { get; init; } = 5000;
 
     /// <summary>
-    /// The maximum bytes that a writer has in flight. Further entries are queued, but one entry is always allowed. Default 64 MiB.
+    /// The most unacknowledged bytes that a ledger writer sends; further entries wait. A larger entry is sent alone. Default 64 MiB.
     /// </summary>
     public long MaxPendingAddBytes { get; init; } = 64L * 1024 * 1024;
 
-    /// <summary>
-    /// How long a bookie is not chosen for ledgers after a write to it fails, if other bookies are available. Default 30 s.
-    /// </summary>
+    /// <summary>How long to prefer other bookies after a write to one fails. Repeated failures extend the time. Default 30 s.</summary>
     public TimeSpan AvoidFor { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long to try to reach ZooKeeper before an operation on metadata fails. Default 30 s.</summary>
@@ -79,7 +76,7 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
     /// <remarks>The random numbers are used for placement, creation tokens and retry jitter.</remarks>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
-    /// <summary>The logger factory. Default: no logging, or the book's logger factory.</summary>
+    /// <summary>The logger factory. Default: the book's, if any; otherwise no logging.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 
     /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/>,

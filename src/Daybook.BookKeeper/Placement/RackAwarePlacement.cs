@@ -29,7 +29,8 @@ public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsembl
     } = 2;
 
     /// <summary>
-    /// Whether placement fails if it cannot satisfy <see cref="MinRacks"/>. Default false: it uses as many racks as are available.
+    /// Whether choosing bookies for a ledger fails if an entry's copies cannot be spread across <see cref="MinRacks"/> racks. Default
+    /// false: as many racks as are available are used.
     /// </summary>
     public bool Strict { get; init; }
 

@@ -130,7 +130,9 @@ public sealed partial class BookKeeperLedgerStore
         LedgerId ledger, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
         CreateAsync(ledger, metadata, cancellationToken);
 
-    /// <summary>Closes the client. Writers that are open fail, and their ledgers stay open.</summary>
+    /// <summary>
+    /// Disconnects from BookKeeper. Ledgers that are still being written are not closed, but further appends from this store fail.
+    /// </summary>
     public ValueTask DisposeAsync() => _client.DisposeAsync();
 
     private async ValueTask<ILedgerWriter> CreateAsync(LedgerId? ledger, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)

@@ -152,7 +152,7 @@ public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, I
         await _space.PurgeAsync(cancellationToken);
     }
 
-    /// <summary>Writes and acknowledges the accepted appends, then closes the files and unlocks the folder.</summary>
+    /// <summary>Finishes pending writes, then closes the store's files and unlocks its folder.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_disposed)

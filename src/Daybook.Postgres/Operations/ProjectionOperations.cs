@@ -35,7 +35,10 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         return runs;
     }
 
-    /// <summary>Rebuilds a projection's data as a new copy (a build), and switches queries to that copy once it has caught up.</summary>
+    /// <summary>
+    /// Recomputes a projection's read model from the events, into a new copy. By default, queries switch to that copy once it has caught
+    /// up.
+    /// </summary>
     /// <param name="projection">The projection.</param>
     /// <param name="version">The version, or null for the current one.</param>
     /// <param name="manual">Whether to leave the switch to <see cref="SwitchAsync"/>.</param>
@@ -45,7 +48,11 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         string projection, int? version = null, bool manual = false, bool waits = true, CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Rebuilding.RunAsync(context, projection, version, manual, waits, cancellationToken));
 
-    /// <summary>Switches queries to another build (copy of the projection's data) that has caught up with the events.</summary>
+    /// <summary>
+    /// Switches queries to another copy of a projection's read model, such as one that <c>RebuildAsync</c> made. By default, the copy must
+    /// have caught up with the events.
+    /// </summary>
+    /// <remarks>Each copy is called a build, and has a number.</remarks>
     /// <param name="projection">The projection.</param>
     /// <param name="version">The build's version, or null for the current one.</param>
     /// <param name="build">Its number; null for the newest one that is being filled.</param>
@@ -55,14 +62,20 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Switching.SwitchAsync(context, projection, version, build, behind, cancellationToken));
 
-    /// <summary>Switches queries back to the previous build (copy of the projection's data).</summary>
+    /// <summary>
+    /// Switches queries back to the copy of a projection's read model that they used before, for example to undo a rebuild.
+    /// </summary>
     /// <param name="projection">The projection.</param>
     /// <param name="behind">As for <see cref="SwitchAsync"/>.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public Task BackAsync(string projection, bool behind = false, CancellationToken cancellationToken = default) =>
         RunAsync(projection, context => Switching.BackAsync(context, projection, behind, cancellationToken));
 
-    /// <summary>Deletes an unused build (copy of the projection's data), or a whole unused version of the projection.</summary>
+    /// <summary>
+    /// Deletes a copy of a projection's read model that queries do not use, such as the old one after a rebuild. It can also delete all
+    /// copies of an unused version of the projection.
+    /// </summary>
+    /// <remarks>Each copy is called a build, and has a number.</remarks>
     /// <param name="projection">The projection.</param>
     /// <param name="version">The version, or null for the current one.</param>
     /// <param name="build">The build, or null for the whole version. A version or a build is required.</param>

@@ -13,11 +13,15 @@ namespace Daybook.Postgres.Raw;
 /// </remarks>
 public interface ISchemaProjection
 {
-    /// <summary>The .NET types that the projection stores. If their properties change, give the projection a new version.</summary>
+    /// <summary>
+    /// The .NET types that the projection saves in its tables, listed so that Daybook can detect changes to them. If their properties
+    /// change, increase the version in the <c>[Projection]</c> attribute.
+    /// </summary>
     IReadOnlyCollection<Type> Stored { get; }
 
     /// <summary>
-    /// Creates the projection's tables, on the first start and for each rebuild. Put them in the schema given by <c>schemas.Build</c>.
+    /// Creates the projection's tables, on the first start and for each rebuild. Create them in the PostgreSQL schema whose name is passed
+    /// in <c>schemas.Build</c>.
     /// </summary>
     /// <remarks>It runs in the transaction that records the build.</remarks>
     /// <param name="connection">The connection, in that transaction.</param>

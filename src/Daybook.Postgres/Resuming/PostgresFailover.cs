@@ -17,7 +17,7 @@ public static class PostgresFailover
         ResumeAsync(options, onlyIfStopped: true, AcceptAsync, cancellationToken);
 
     /// <summary>
-    /// Resumes a book that stopped because of possible data loss, by confirming that the database has every acknowledged commit.
+    /// Resumes a book that stopped because PostgreSQL might have lost committed events. Call it only if you know that none were lost.
     /// </summary>
     /// <remarks>Use it after a PostgreSQL upgrade, for example. Running processes continue by themselves.</remarks>
     /// <returns>False if the book was not stopped; nothing is changed then.</returns>

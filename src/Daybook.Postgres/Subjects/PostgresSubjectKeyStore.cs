@@ -35,8 +35,13 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     /// <inheritdoc/>
     public bool IsShared => true;
 
-    /// <summary>Whether erasing a key rewrites the table, which is locked meanwhile. Default true. For a table of more than about a million
-    /// keys, set it to false and schedule <c>VACUUM FULL</c>: until that runs, erased keys can be found in the table's file.</summary>
+    /// <summary>
+    /// Whether erasing a person's encryption key also locks and rewrites the PostgreSQL table, so that the key does not remain in the
+    /// table's file. Default true.
+    /// </summary>
+    /// <remarks>
+    /// Above about a million keys, set it to false and schedule <c>VACUUM FULL</c>. Until that runs, erased keys can be found in the file.
+    /// </remarks>
     public bool RewritesTable { get; init; } = true;
 
     /// <summary>For the tool. A missing table is not created, and reads as empty.</summary>

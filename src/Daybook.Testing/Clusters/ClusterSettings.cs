@@ -16,8 +16,8 @@ public sealed record ClusterSettings
     public bool IsSpread { get; init; }
 
     /// <summary>
-    /// Whether the simulated storage persists all writes in call order, even writes to different ledgers (logs), as a single-machine store
-    /// does. Default null: chosen at random from the test's seed.
+    /// Whether the simulated storage saves all writes in the order they were made. If false, writes to different ledgers can overtake each
+    /// other. Default null: chosen from the test's random seed.
     /// </summary>
     public bool? IsOrdered { get; init; }
 
@@ -29,15 +29,15 @@ public sealed record ClusterSettings
     public TimeSpan FaultEvery { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// Limits a run to some of its random faults, to reproduce a failure. Faults are numbered in order from 1. Default null: all are
-    /// injected.
+    /// Which of the simulation's random faults to inject, such as <c>[1, 3]</c> for the first and third. Use it to narrow down a test
+    /// failure. Default null: all are injected.
     /// </summary>
     /// <remarks>After a failure is minimized, its report lists the faults that reproduce it.</remarks>
     public IReadOnlyCollection<int>? Faults { get; init; }
 
     /// <summary>
-    /// Limits <see cref="SimulatedCluster.RunClientsAsync"/> to some of its clients, to reproduce a failure. Clients are numbered from 1.
-    /// Default null: all run.
+    /// Which simulated clients <see cref="SimulatedCluster.RunClientsAsync"/> runs, such as <c>[1, 3]</c> for the first and third. Use it
+    /// to narrow down a test failure. Default null: all run.
     /// </summary>
     public IReadOnlyCollection<int>? Clients { get; init; }
 

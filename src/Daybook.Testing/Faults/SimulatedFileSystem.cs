@@ -2,7 +2,9 @@ using Daybook.Files;
 
 namespace Daybook.Testing.Faults;
 
-/// <summary>An in-memory file system that loses unsynced data as a real one does.</summary>
+/// <summary>
+/// An in-memory file system for crash tests. As on a real disk, a simulated power failure can lose writes that were not flushed.
+/// </summary>
 /// <remarks>
 /// A <see cref="Crash"/> keeps a random subset of the unsynced 512-byte sectors, some torn, and a prefix of the unsynced directory changes.
 /// Plan failures and crashes with <see cref="Faults"/>. The same seed and calls give the same bytes. <see cref="FileFaults.WindowsRules"/>
@@ -16,7 +18,7 @@ public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
     private int _life;
     private bool _stopped;
 
-    /// <summary>The faults to inject.</summary>
+    /// <summary>The settings that make this file system's operations fail or crash during a test.</summary>
     public FileFaults Faults { get; } = new();
 
     internal Lock Gate { get; } = new();
@@ -45,8 +47,8 @@ public sealed class SimulatedFileSystem(int seed = 0) : IFileSystem
     }
 
     /// <summary>
-    /// Returns a view of the file system for one process. It stops working after <see cref="Crash"/> or <see cref="Kill"/>, so that the
-    /// process's leftover threads cannot touch the files.
+    /// Returns a wrapper of this file system to give to one simulated process. The wrapper stops working after <see cref="Crash"/> or
+    /// <see cref="Kill"/>, so that the dead process's threads cannot touch the files.
     /// </summary>
     public IFileSystem ForOneProcess()
     {

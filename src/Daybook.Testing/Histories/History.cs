@@ -10,7 +10,9 @@ public sealed class History<TCall, TReturn>
 {
     private readonly Operation<TCall, TReturn>[] _operations;
 
-    /// <summary>Creates a history. The operations are sorted by invocation time and renumbered.</summary>
+    /// <summary>
+    /// Creates a test history from the calls that clients made and their results. The calls are sorted by start time and numbered from 0.
+    /// </summary>
     /// <exception cref="ArgumentException">An operation completes before it is invoked, or has a completion where its outcome is
     /// unknown.</exception>
     public History(IEnumerable<Operation<TCall, TReturn>> operations)

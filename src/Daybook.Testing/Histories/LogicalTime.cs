@@ -5,10 +5,12 @@ namespace Daybook.Testing.Histories;
 /// <summary>
 /// A logical timestamp that orders the calls and responses in a recorded test history. Only the order is meaningful, not the distance.
 /// </summary>
-/// <param name="Tick">The number of calls and responses that were recorded before this time.</param>
+/// <param name="Tick">The timestamp as a number: how many calls and responses the test had recorded before it.</param>
 public readonly record struct LogicalTime(long Tick) : IComparable<LogicalTime>
 {
-    /// <summary>A time later than every event, used as the completion time of an operation with an unknown outcome.</summary>
+    /// <summary>
+    /// A timestamp later than all others. A test records it as the end time of a call whose result is unknown, as after a timeout.
+    /// </summary>
     public static readonly LogicalTime Never = new(long.MaxValue);
 
     /// <inheritdoc />

@@ -13,7 +13,7 @@ public enum ZooKeeperState
     ConnectedReadOnly,
 
     /// <summary>The connection is lost, and requests wait until the client reconnects.</summary>
-    /// <remarks>Work that depends on the session should pause until it reconnects (invariant F5).</remarks>
+    /// <remarks>Work that depends on the session should pause until it reconnects.</remarks>
     Suspended,
 
     /// <summary>

@@ -35,10 +35,10 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     private KeyNaming? _keyNaming;
     private ILoggerFactory? _logging;
 
-    /// <summary>The document types of the added projections, for hosts that register read models themselves.</summary>
+    /// <summary>The document types that the registered projections store, for adding read models to your own DI container.</summary>
     public IReadOnlyList<Type> DocumentTypes => Projections.Documents;
 
-    /// <summary>The scheduler that runs the book's work. Default: the thread pool.</summary>
+    /// <summary>The scheduler that runs the book's background tasks, as set by <c>UseScheduler</c>. Default: the thread pool.</summary>
     public Scheduler Scheduler { get; private set; } = Scheduler.ThreadPool;
 
     /// <summary>Configures the book's options.</summary>
@@ -74,9 +74,10 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     }
 
     /// <summary>
-    /// Adds a behavior that runs around every command. Behaviors run in registration order; the first is outermost. Constructor arguments
-    /// come from the container, if there is one.
+    /// Adds middleware that runs around every command, for example to validate it. Middleware runs in registration order; the first is
+    /// outermost.
     /// </summary>
+    /// <remarks>Constructor arguments come from dependency injection, if available.</remarks>
     /// <param name="lifetime">
     /// Whether all commands share one instance (the default), or each gets a new instance in its own scope, for services such as a
     /// <c>DbContext</c>.
@@ -109,7 +110,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         where TState : class => Register(model => model.AddAggregate(typeof(TState)));
 
     /// <summary>
-    /// Registers an event type that has no <c>Create</c> or <c>Apply</c> method, so that handlers can emit it and projections can read it.
+    /// Registers an event type, so that handlers can emit it and projections can read it. Use it for events that no aggregate takes in a
+    /// <c>Create</c> or <c>Apply</c> method.
     /// </summary>
     /// <exception cref="DaybookException">It has no <see cref="EventTypeAttribute"/>, or another type has its name.</exception>
     [RequiresUnreferencedCode(TypeReflection.Needed)]
@@ -124,7 +126,9 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         where TNew : class =>
         Register(BookModelBuilder.Upcast(upcast));
 
-    /// <summary>Makes states, projections and reactions skip stored events of a type that was removed from the application.</summary>
+    /// <summary>
+    /// Makes aggregates, projections and reactions skip stored events with this type name. Use it after you delete the event's class.
+    /// </summary>
     /// <remarks>
     /// Without this call, they fail at such an event with <see cref="ErrorCode.UnknownType"/>. Reading a stream still returns these events.
     /// </remarks>
@@ -137,7 +141,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return Register(model => model.Ignore(eventType));
     }
 
-    /// <summary>Adds a source-generated context to the JSON serializer.</summary>
+    /// <summary>Adds a source-generated <c>JsonSerializerContext</c> to the book's JSON serializer, for example for Native AOT.</summary>
     public DaybookBuilder AddJson(JsonSerializerContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
@@ -151,7 +155,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return Register(model => model.Serializer = serializer);
     }
 
-    /// <summary>Adds a document projection and its read model. Constructor arguments come from the container, if there is one.</summary>
+    /// <summary>Registers a projection that turns events into documents stored by key, and the read model for querying them.</summary>
+    /// <remarks>Constructor arguments come from dependency injection, if available.</remarks>
     /// <example>
     /// <code>
     /// builder.AddProjection&lt;Balances, Balance&gt;();
@@ -165,7 +170,10 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Adds a projection that works only with a specific kind of read model store (sink).</summary>
+    /// <summary>
+    /// Registers a projection that is written for one kind of read model store, such as PostgreSQL. You supply a function that creates the
+    /// object that applies its events to that store.
+    /// </summary>
     /// <remarks>See <see cref="IStorageBuilder.AddProjectionWriter{TProjection}"/>.</remarks>
     public DaybookBuilder AddProjectionWriter<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection>(
         Func<IProjectionSink, TProjection, IProjectionWriter> open)
@@ -272,7 +280,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             .UseSubjectKeysByDefault(new MemorySubjectKeyStore());
 
     /// <summary>
-    /// Sets how aggregate keys are formatted in stream names. Needed only if both Daybook 0.1.0-preview and 0.1.0 have written to the book.
+    /// Chooses how aggregate keys such as decimals and times are converted to text for storage. Needed only if the book has data from both
+    /// Daybook 0.1.0-preview and 0.1.0, which convert them differently.
     /// </summary>
     /// <remarks>
     /// In such a book, one key could refer to two streams, and this setting selects one. The book records the choice; stop all of its
@@ -285,7 +294,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Sets the scheduler that runs the book's work.</summary>
+    /// <summary>Sets the scheduler that runs the book's background tasks in place of the thread pool, usually for tests.</summary>
     public DaybookBuilder UseScheduler(Scheduler scheduler)
     {
         ArgumentNullException.ThrowIfNull(scheduler);

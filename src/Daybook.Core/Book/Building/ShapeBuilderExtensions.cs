@@ -3,7 +3,10 @@ namespace Daybook;
 /// <summary>Extension methods for confirming that you changed or removed a stored type on purpose.</summary>
 public static class ShapeBuilderExtensions
 {
-    /// <summary>Accepts an incompatible change to the shape (the serialized members) of a stored type.</summary>
+    /// <summary>
+    /// Confirms that a breaking change to a stored type, such as renaming an event's property, is intentional. Copy the arguments from the
+    /// error that reported the change.
+    /// </summary>
     /// <remarks>
     /// Stored values are not converted: a missing member gets its default, and an enum number gets its new meaning. Later changes are still
     /// detected.
@@ -20,8 +23,8 @@ public static class ShapeBuilderExtensions
     }
 
     /// <summary>
-    /// Declares that you have removed an aggregate type and will never read its streams again, so that
-    /// <see cref="BookAdmin.TruncateAsync"/> may delete their events.
+    /// Declares that you have removed an aggregate type and no longer need its events. <see cref="BookAdmin.TruncateAsync"/>, which deletes
+    /// old events, may then delete them too.
     /// </summary>
     /// <remarks>It has no effect if a state type is still registered for the category.</remarks>
     /// <param name="builder">The book.</param>

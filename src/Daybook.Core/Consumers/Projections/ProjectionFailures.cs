@@ -2,19 +2,22 @@ namespace Daybook.Projections;
 
 /// <summary>A rule that says how a projection responds to a kind of failure.</summary>
 /// <param name="Cause">A description of the failure.</param>
-/// <param name="Names">The errors that this rule matches. Each is an <see cref="ErrorCode"/>, an exception type, an SQLSTATE or its first
-/// two characters, or the name of an SQLite result.</param>
+/// <param name="Names">
+/// The errors that this rule applies to, such as <c>TimeoutException</c> or <c>SQLITE_BUSY</c>. Each is an <see cref="ErrorCode"/> name, an
+/// exception type, a PostgreSQL error code (or its first two characters), or an SQLite result name.
+/// </param>
 /// <param name="Kind">How a projection responds to this failure.</param>
 public sealed record ProjectionFailure(string Cause, IReadOnlyList<string> Names, FailureKind Kind);
 
-/// <summary>Decides whether a failed projection retries, parks (waits for an operator) or stops.</summary>
+/// <summary>The rules that decide what a projection does after an error: retry, pause until an operator resumes it, or stop.</summary>
 /// <remarks>
 /// An error that a reaction would retry by default is retried too. Any other failure that is not in <see cref="Table"/> is retried a number
 /// of times, and then parks the projection.
 /// </remarks>
 public static class ProjectionFailures
 {
-    /// <summary>The rules that classify failures, as listed in docs/reference/projections.md.</summary>
+    /// <summary>The built-in rules that say which errors make a projection retry, pause until an operator resumes it, or stop.</summary>
+    /// <remarks>They are also listed in docs/reference/projections.md.</remarks>
     public static IReadOnlyList<ProjectionFailure> Table { get; } =
     [
         new("a service is unavailable or overloaded; a failover lost a claim", ["Unavailable", "Overloaded", "VersionMismatch"],
@@ -43,7 +46,8 @@ public static class ProjectionFailures
     private static readonly Dictionary<string, FailureKind> s_kinds =
         Table.SelectMany(row => row.Names.Select(name => (name, row.Kind))).ToDictionary(p => p.name, p => p.Kind, StringComparer.Ordinal);
 
-    /// <summary>Classifies an exception. For an aggregate exception, the first non-transient inner exception decides.</summary>
+    /// <summary>Returns what a projection does after this exception: retry, pause until an operator resumes it, or stop.</summary>
+    /// <remarks>For an <c>AggregateException</c>, the first non-transient inner exception decides.</remarks>
     public static FailureKind Of(Exception error) => error switch
     {
         null => throw new ArgumentNullException(nameof(error)),
@@ -54,7 +58,9 @@ public static class ProjectionFailures
     };
 
     /// <summary>
-    /// Classifies an error by its name in <see cref="Table"/>. An unlisted name gives <see cref="FailureKind.RetryThenPark"/>.
+    /// Returns whether a projection retries, pauses or stops after the named error, such as <c>TimeoutException</c>. For an unknown name,
+    /// it retries a limited number of times and then pauses.
     /// </summary>
+    /// <remarks><see cref="Table"/> lists the known names. Any other gives <see cref="FailureKind.RetryThenPark"/>.</remarks>
     public static FailureKind Of(string name) => s_kinds.GetValueOrDefault(name, FailureKind.RetryThenPark);
 }

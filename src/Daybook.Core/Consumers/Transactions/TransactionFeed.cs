@@ -4,8 +4,8 @@ using Daybook.Projections;
 namespace Daybook;
 
 /// <summary>
-/// An asynchronous sequence of a book's committed transactions. Each enumeration starts again from the position that the feed was created
-/// with.
+/// A book's committed transactions, to read with <c>await foreach</c>. Each new loop starts again from the position that you originally
+/// requested.
 /// </summary>
 public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
 {
@@ -19,8 +19,8 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
         CancellationToken token) => (_store, _request) = (store, (from, filter, isEndless, token));
 
     /// <summary>
-    /// What is currently blocking the feed: an unreadable partition, or a transaction whose outcome is not known yet. Null if there is
-    /// none.
+    /// Why the next transaction cannot be returned yet: a partition is unreadable, or a commit is still undecided. Null if reading is not
+    /// blocked.
     /// </summary>
     /// <remarks>
     /// It reports the running enumeration's longest wait. Waits of a few milliseconds are normal. This property is thread-safe.
@@ -75,8 +75,8 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
     ];
 }
 
-/// <summary>What a <see cref="TransactionFeed"/> waits for.</summary>
-/// <param name="Partition">The partition that the feed is waiting for.</param>
+/// <summary>Describes why reading a book's transactions is blocked, on which partition, and since when.</summary>
+/// <param name="Partition">The partition that is delaying the read of the book's next transaction.</param>
 /// <param name="Since">When the wait began.</param>
 /// <param name="Reason">A human-readable reason for the wait, for status pages and logs.</param>
 public sealed record TransactionWait(PartitionId Partition, DateTimeOffset Since, string Reason);

@@ -11,7 +11,9 @@ public sealed class MemoryCoordinator : ICoordinator, IProcessList
     private readonly Dictionary<string, MemoryLeaseQueue> _leases = new(StringComparer.Ordinal);
     private long _lastVersion;
 
-    /// <summary>The scheduler that resumes callers waiting for a lease. Default: the thread pool.</summary>
+    /// <summary>
+    /// The scheduler on which a caller continues after waiting to acquire a lease (an ownership lock). Default: the thread pool.
+    /// </summary>
     public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
 
     /// <summary>These leases end with their process.</summary>

@@ -11,9 +11,10 @@ public sealed record CheckBudget
     public static readonly CheckBudget Default = new();
 
     /// <summary>
-    /// The maximum number of search steps, each of which tries one operation. Memory grows with it: at worst about 100 bytes a step.
-    /// Default: 20 million.
+    /// How many steps the linearizability checker may take to find a valid order for a test's calls before it gives up. Default: 20
+    /// million.
     /// </summary>
+    /// <remarks>Each step tries one call, and uses at worst about 100 bytes of memory.</remarks>
     public long MaxSteps { get; init; } = 20_000_000;
 
     /// <summary>How long the check may take. Default: one minute.</summary>

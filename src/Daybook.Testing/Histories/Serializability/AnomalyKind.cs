@@ -22,16 +22,21 @@ public enum AnomalyKind
     G1b,
 
     /// <summary>
-    /// A transaction's reads contradict its own operations: it misses its earlier appends, sees its later ones, or sees a list change.
+    /// A transaction's reads contradict its own earlier reads or its own writes. For example, it appended a value to a list and then read
+    /// the list without that value.
     /// </summary>
+    /// <remarks>It may also have seen its later appends, or seen a list change between two reads.</remarks>
     Internal,
 
-    /// <summary>Two reads of a list disagree: neither is a prefix of the other.</summary>
+    /// <summary>
+    /// Two reads of a test's append-only list contradict each other, such as <c>[1, 2]</c> and <c>[2, 1]</c>. One should always be a prefix
+    /// of the other.
+    /// </summary>
     IncompatibleOrder,
 
     /// <summary>
-    /// A transaction was applied partly or out of order: a list contains one of its values, but a value that it appended earlier is missing
-    /// or comes later.
+    /// A transaction's writes were applied partly or out of order. For example, it appended 1 and then 2 to a list, but a reader saw
+    /// <c>[2]</c> or <c>[2, 1]</c>.
     /// </summary>
     TornTransaction,
 
@@ -55,8 +60,8 @@ public enum AnomalyKind
     GSingle,
 
     /// <summary>
-    /// Several transactions missed each other's writes, so none of them can have run last. For example, A and B each appended to a list
-    /// that the other read as empty (write skew).
+    /// Write skew: transactions missed each other's writes, which could not happen if they ran one at a time. For example, A and B each
+    /// appended to a list that the other read as empty.
     /// </summary>
     /// <remarks>The dependency cycle has two or more read-write dependencies.</remarks>
     G2,

@@ -14,9 +14,9 @@ public sealed class LeaderElection(ZooKeeperLeases leases, string name, ReadOnly
     /// <summary>Joins the election, and waits until this process is the leader. Dispose the returned lease to step down.</summary>
     /// <remarks>
     /// Act as leader while <see cref="ZooKeeperLease.IsValid"/> is true, stop when <see cref="ZooKeeperLease.Lost"/> is cancelled, and
-    /// include the epoch in every write (invariants F1, F2). Call this method again to rejoin the election.
+    /// include the epoch in every write. Call this method again to rejoin the election.
     /// </remarks>
-    /// <param name="above">An epoch that the new epoch must exceed (invariant F3).</param>
+    /// <param name="above">An epoch that the new epoch must exceed.</param>
     /// <param name="cancellationToken">Withdraws from the election.</param>
     /// <exception cref="ZooKeeperException">See <see cref="ZooKeeperLeases.AcquireAsync"/>.</exception>
     public Task<ZooKeeperLease> CampaignAsync(Epoch above = default, CancellationToken cancellationToken = default) =>

@@ -6,7 +6,7 @@ namespace Daybook.ZooKeeper.Recipes;
 /// <remarks>
 /// <para>It consists of ephemeral nodes at the head of a queue, and an epoch that only the holder can raise.</para>
 /// <para>Two leases with the same name are never valid at once, each by its own clock, provided that sessions end only by expiry or are
-/// closed by their own client (invariant C12). A process can be paused between checking <see cref="IsValid"/> and acting, so include
+/// closed by their own client. A process can be paused between checking <see cref="IsValid"/> and acting, so include
 /// <see cref="Epoch"/> in every write as a fencing token. For writes to ZooKeeper itself, use <see cref="Guard"/>.</para>
 /// </remarks>
 public sealed class ZooKeeperLease : ILease
@@ -39,17 +39,17 @@ public sealed class ZooKeeperLease : ILease
     public CancellationToken Lost { get; }
 
     /// <summary>
-    /// Operations to put at the start of a <c>MultiAsync</c> batch, so that its writes succeed only while this lease (lock) is still held.
+    /// Checks that make a ZooKeeper transaction fail if this lock is no longer held. Pass them to <c>MultiAsync</c>, ahead of your writes.
     /// </summary>
-    /// <remarks>They require that the lease's <c>lock-</c> node exists and that its epoch record is unchanged (invariant F2).</remarks>
+    /// <remarks>They require that the lease's <c>lock-</c> node exists and that its epoch record is unchanged.</remarks>
     public IReadOnlyList<ZooKeeperOperation> Guard { get; }
 
     /// <summary>
     /// Whether this process is certain that it still holds the lease. It is false while the client is disconnected from ZooKeeper.
     /// </summary>
     /// <remarks>
-    /// The session must be connected and certainly alive, measured from when the last answered request was sent (invariant F4). The node,
-    /// owner and epoch must have been verified on the current connection (invariant F5). The value can become true again after a reconnect,
+    /// The session must be connected and certainly alive, measured from when the last answered request was sent. The node,
+    /// owner and epoch must have been verified on the current connection. The value can become true again after a reconnect,
     /// until <see cref="Lost"/> is cancelled.
     /// </remarks>
     // The state is read before the count of connections: a new connection is counted before the state shows it.
@@ -60,7 +60,7 @@ public sealed class ZooKeeperLease : ILease
 
     /// <summary>Releases the lease, waiting at most 2 seconds for the server.</summary>
     /// <remarks>
-    /// It is invalid immediately; its nodes are deleted if the server can be reached, and end with the session otherwise (invariant F6).
+    /// It is invalid immediately; its nodes are deleted if the server can be reached, and end with the session otherwise.
     /// </remarks>
     public async ValueTask DisposeAsync()
     {

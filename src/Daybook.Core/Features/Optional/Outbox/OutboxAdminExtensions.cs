@@ -7,9 +7,10 @@ namespace Daybook;
 public static class OutboxAdminExtensions
 {
     /// <summary>
-    /// Unregisters an outbox, so that redactions and tenant deletions no longer wait for it. First remove it from every process, and drop
-    /// or empty its table. Its dead letters are kept.
+    /// Tells the book that you no longer use an outbox table, so that redacting events or deleting a tenant does not wait for that table.
+    /// First remove the outbox from every process, and drop or empty the table.
     /// </summary>
+    /// <remarks>Its dead letters (failed commands) are kept.</remarks>
     /// <param name="admin">The book's administration.</param>
     /// <param name="name">The class name of its <c>DbContext</c>, or <c>postgres</c>.</param>
     /// <param name="cancellationToken">Stops waiting for the store.</param>
@@ -32,7 +33,10 @@ public static class OutboxAdminExtensions
         return true;
     }
 
-    /// <summary>Lets this book send outbox commands that were queued for an earlier book, which this one replaces.</summary>
+    /// <summary>
+    /// Lets this book run the commands in your outbox table that were queued for another book. Use it after replacing that book with this
+    /// one.
+    /// </summary>
     /// <remarks>A restored, promoted or repartitioned book does not normally need this.</remarks>
     /// <param name="admin">The book's administration.</param>
     /// <param name="formerBook">The id that the job <c>outbox-relay</c> reports. Stop that book first.</param>

@@ -14,7 +14,10 @@ public sealed class QueuedCommand
     /// </summary>
     public CommandId Id { get; }
 
-    /// <summary>Waits for the outcome, whichever process sends the command. Call it after the transaction has ended.</summary>
+    /// <summary>
+    /// Waits until this outbox command has been handled, by any process, and returns its result. Call it after the database transaction
+    /// that queued the command has ended.
+    /// </summary>
     /// <param name="cancellationToken">Stops waiting. The command stays queued.</param>
     /// <returns>The command's outcome; a rejection with the reason <c>rolled-back</c> if the transaction did not commit,
     /// <c>replaced</c> if a different command took its id before the save, or

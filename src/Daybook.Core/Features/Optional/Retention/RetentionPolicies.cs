@@ -31,9 +31,13 @@ public sealed class RetentionPolicies : IPeriodicSettings
     }
 
     /// <summary>
-    /// Keeps expired events until every named subscription has read them, or is retired with
-    /// <see cref="BookAdmin.RetireSubscriptionAsync"/>. By default they are deleted, and the log and the health check report the loss.
+    /// Keeps events past their retention period until every subscriber that saves its progress under a name has read them. By default,
+    /// expired events are deleted even if unread.
     /// </summary>
+    /// <remarks>
+    /// The log and the health check report such a loss. To stop waiting for a subscription, call
+    /// <see cref="BookAdmin.RetireSubscriptionAsync"/>.
+    /// </remarks>
     public RetentionPolicies WaitForSubscriptions()
     {
         _waitsForSubscriptions = true;

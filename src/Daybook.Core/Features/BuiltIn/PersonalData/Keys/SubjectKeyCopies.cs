@@ -5,7 +5,10 @@ namespace Daybook.Subjects;
 /// <summary>Copies the encryption keys for personal data from one store to another, to back them up or to move a book.</summary>
 public static class SubjectKeyCopies
 {
-    /// <summary>Copies all data subjects' keys to another key store. Encrypted keys stay encrypted.</summary>
+    /// <summary>
+    /// Copies the encryption keys for personal data to another key store, for example as a backup. Keys that are themselves stored
+    /// encrypted stay encrypted.
+    /// </summary>
     /// <remarks>
     /// Keys are copied as they are stored. A subject that is forgotten in either store is forgotten in the target. Both stores may be in
     /// use; keys that are created during the call may be left for the next call. The target keeps its keys of a deleted tenant, which may
