@@ -59,10 +59,11 @@ public static partial class DaybookEndpoints
         return group;
     }
 
-    /// <summary>
-    /// Maps a command to a custom route or request body. The endpoint has the same headers, validation and responses as those of
-    /// <see cref="MapDaybook"/>, and uses the application's JSON options (<c>ConfigureHttpJsonOptions</c>).
-    /// </summary>
+    /// <summary>Maps an HTTP endpoint at your own route that creates a command from the request body and sends it.</summary>
+    /// <remarks>
+    /// The endpoint has the same headers, validation and responses as those of <see cref="MapDaybook"/>, and uses the application's JSON
+    /// options (<c>ConfigureHttpJsonOptions</c>).
+    /// </remarks>
     /// <param name="group">
     /// The group that <see cref="MapDaybook"/> returned, which supplies the book, tenant and error handling. With any other group, handle
     /// exceptions yourself (<see cref="ProblemResult"/>).

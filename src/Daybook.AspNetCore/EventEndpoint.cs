@@ -3,11 +3,11 @@ using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>The payload of a server-sent event.</summary>
-/// <param name="Stream">The event's stream.</param>
+/// <summary>A stored event, as the <c>MapEvents</c> endpoint sends it to HTTP clients in a server-sent event.</summary>
+/// <param name="Stream">The name of the stream (one aggregate's events) that the event belongs to, such as <c>account/alice</c>.</param>
 /// <param name="Version">The event's sequence number within its stream.</param>
 /// <param name="Time">When the command that produced the event was handled.</param>
-/// <param name="Data">The stored body, or a Base64 string if the body is not JSON.</param>
+/// <param name="Data">The event's content as JSON, or a Base64 string if the event is not stored as JSON.</param>
 public sealed record StreamedEvent(string Stream, long Version, DateTimeOffset Time, JsonElement Data);
 
 /// <summary>Sends the events of all streams as server-sent events, which begin anew after the last one that the client names.</summary>

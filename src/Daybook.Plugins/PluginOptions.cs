@@ -1,6 +1,8 @@
 namespace Daybook.Plugins;
 
-/// <summary>How plugins are loaded, set by <see cref="PluginExtensions.AddPlugins"/>.</summary>
+/// <summary>
+/// Options for loading plugins, such as shared assemblies and required signatures. Set them in <see cref="PluginExtensions.AddPlugins"/>.
+/// </summary>
 public sealed class PluginOptions
 {
     /// <summary>

@@ -7,8 +7,11 @@ namespace Daybook.Postgres;
 // These overloads have a lower priority, so that a null literal still means what it means without them.
 public static partial class PostgresBuilderExtensions
 {
-    /// <summary>Stores the whole book in the database of the <see cref="NpgsqlDataSource"/> that is registered in the host's container
-    /// without a key, for example by Aspire's <c>AddNpgsqlDataSource</c>. If there is none, the host fails to start.</summary>
+    /// <summary>
+    /// Stores events and read models in PostgreSQL, using the <see cref="NpgsqlDataSource"/> from dependency injection. The host fails to
+    /// start if none is registered.
+    /// </summary>
+    /// <remarks>Register it without a service key, for example with Aspire's <c>AddNpgsqlDataSource</c>.</remarks>
     /// <param name="builder">The book.</param>
     /// <param name="with">Sets further options; null for the defaults.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
@@ -16,7 +19,10 @@ public static partial class PostgresBuilderExtensions
     public static DaybookBuilder UsePostgres(this DaybookBuilder builder, Func<PostgresOptions, PostgresOptions>? with = null) =>
         builder.UsePostgres(Registered, with);
 
-    /// <summary>Stores the whole book in the database of a data source from the host's container, such as a keyed one.</summary>
+    /// <summary>
+    /// Stores events and read models in PostgreSQL, using the data source that your callback resolves from dependency injection.
+    /// </summary>
+    /// <remarks>Use this overload for a keyed service.</remarks>
     /// <param name="builder">The book.</param>
     /// <param name="dataSource">Returns the data source, which the book does not dispose of. It is called once, before the book opens.
     /// </param>
@@ -44,8 +50,11 @@ public static partial class PostgresBuilderExtensions
         });
     }
 
-    /// <summary>Keeps read models in the database of the <see cref="NpgsqlDataSource"/> that is registered in the host's container without
-    /// a key. If there is none, the host fails to start.</summary>
+    /// <summary>
+    /// Stores read models in PostgreSQL, using the <see cref="NpgsqlDataSource"/> from dependency injection. The host fails to start if
+    /// none is registered.
+    /// </summary>
+    /// <remarks>Register it without a service key.</remarks>
     /// <param name="builder">The book.</param>
     /// <param name="with">Sets further options; null for the defaults.</param>
     [OverloadResolutionPriority(-2)]
@@ -53,7 +62,8 @@ public static partial class PostgresBuilderExtensions
         this TBuilder builder, Func<PostgresProjectionOptions, PostgresProjectionOptions>? with = null)
         where TBuilder : IStorageBuilder => builder.UsePostgresProjections(Registered, with);
 
-    /// <summary>Keeps read models in the database of a data source from the host's container, such as a keyed one.</summary>
+    /// <summary>Stores read models in PostgreSQL, using the data source that your callback resolves from dependency injection.</summary>
+    /// <remarks>Use this overload for a keyed service.</remarks>
     /// <param name="builder">The book.</param>
     /// <param name="dataSource">Returns the data source, which the book does not dispose of. It is called once, before the book opens.
     /// </param>

@@ -11,9 +11,12 @@ namespace Daybook.Postgres;
 public static partial class PostgresBuilderExtensions
 {
     /// <summary>
-    /// Stores the whole book in one PostgreSQL database: ledgers, coordination, read models and the keys of personal data. Opening the book
-    /// creates or migrates its schemas. Call <c>UsePostgresProjections</c> or <c>UseSubjectKeys</c> afterwards to store those elsewhere.
+    /// Stores events, read models and the book's other data in one PostgreSQL database. Opening the book creates or migrates its schemas.
     /// </summary>
+    /// <remarks>
+    /// That includes leases and the encryption keys of personal data. Call <c>UsePostgresProjections</c> or <c>UseSubjectKeys</c>
+    /// afterwards to store read models or keys elsewhere.
+    /// </remarks>
     /// <param name="builder">The book.</param>
     /// <param name="connectionString">The Npgsql connection string.</param>
     /// <param name="with">Sets further options; null for the defaults.</param>
@@ -27,7 +30,9 @@ public static partial class PostgresBuilderExtensions
         this DaybookBuilder builder, string connectionString, Func<PostgresOptions, PostgresOptions>? with = null) =>
         builder.UsePostgres(Apply(with, new PostgresOptions { ConnectionString = connectionString }));
 
-    /// <summary>Stores the whole book in the database of a named connection string.</summary>
+    /// <summary>
+    /// Stores events and read models in PostgreSQL, using a named connection string from the application's configuration.
+    /// </summary>
     /// <param name="builder">The book.</param>
     /// <param name="configuration">The application's configuration.</param>
     /// <param name="name">The name in the section <c>ConnectionStrings</c>.</param>
@@ -38,7 +43,9 @@ public static partial class PostgresBuilderExtensions
         this DaybookBuilder builder, IConfiguration configuration, string name, Func<PostgresOptions, PostgresOptions>? with = null) =>
         builder.UsePostgres(Named(configuration, name), with);
 
-    /// <summary>Stores the whole book in the database of the application's data source, which the book does not dispose of.</summary>
+    /// <summary>
+    /// Stores events and read models in PostgreSQL, using the given data source. Daybook does not dispose of the data source.
+    /// </summary>
     /// <param name="builder">The book.</param>
     /// <param name="dataSource">Supplies the connections.</param>
     /// <param name="with">Sets further options; null for the defaults.</param>
@@ -50,7 +57,7 @@ public static partial class PostgresBuilderExtensions
         return builder.UsePostgres(Apply(with, new PostgresOptions { DataSource = dataSource }));
     }
 
-    /// <summary>Stores the whole book in the database that the options name.</summary>
+    /// <summary>Stores events and read models in PostgreSQL, using the connection string or data source in the options.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public static DaybookBuilder UsePostgres(this DaybookBuilder builder, PostgresOptions options)
     {

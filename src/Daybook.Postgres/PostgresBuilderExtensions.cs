@@ -8,7 +8,7 @@ using Npgsql;
 
 namespace Daybook.Postgres;
 
-/// <summary>Chooses PostgreSQL for a whole book, or for its read models.</summary>
+/// <summary>Extension methods that store all of a book's data, or only its read models, in PostgreSQL.</summary>
 public static partial class PostgresBuilderExtensions
 {
     /// <summary>
@@ -28,7 +28,7 @@ public static partial class PostgresBuilderExtensions
         return builder;
     }
 
-    /// <summary>Keeps read models in the database of a named connection string.</summary>
+    /// <summary>Stores read models in PostgreSQL, using a named connection string from the application's configuration.</summary>
     /// <param name="builder">The book.</param>
     /// <param name="configuration">The application's configuration.</param>
     /// <param name="name">The name in the section <c>ConnectionStrings</c>.</param>
@@ -38,7 +38,7 @@ public static partial class PostgresBuilderExtensions
         Func<PostgresProjectionOptions, PostgresProjectionOptions>? with = null)
         where TBuilder : IStorageBuilder => builder.UsePostgresProjections(Named(configuration, name), with);
 
-    /// <summary>Keeps read models in the database of the application's data source, which the book does not dispose of.</summary>
+    /// <summary>Stores read models in PostgreSQL, using the given data source. Daybook does not dispose of the data source.</summary>
     /// <param name="builder">The book.</param>
     /// <param name="dataSource">Supplies the connections.</param>
     /// <param name="with">Sets further options; null for the defaults.</param>

@@ -6,7 +6,7 @@ namespace Daybook.ZooKeeper;
 /// <summary>Provides a live ZooKeeper session, and opens a new one after the previous one ends.</summary>
 /// <remarks>
 /// Ephemeral nodes and watches belong to the <see cref="ZooKeeperClient"/> that created them, so callers must recreate them with each new
-/// client (invariant C4).
+/// client.
 /// </remarks>
 /// <param name="options">The options for every session.</param>
 public sealed class SessionKeeper(ZooKeeperOptions options) : IAsyncDisposable
@@ -16,7 +16,7 @@ public sealed class SessionKeeper(ZooKeeperOptions options) : IAsyncDisposable
     private SessionLog? _log;
     private volatile bool _disposed;
 
-    /// <summary>The options for every session.</summary>
+    /// <summary>The connection options used for each ZooKeeper session that this object opens.</summary>
     public ZooKeeperOptions Options => options;
 
     /// <summary>
@@ -40,7 +40,7 @@ public sealed class SessionKeeper(ZooKeeperOptions options) : IAsyncDisposable
         return opened;
     }
 
-    /// <summary>Closes the session.</summary>
+    /// <summary>Closes the current ZooKeeper session, if there is one. No new session is opened afterwards.</summary>
     public async ValueTask DisposeAsync()
     {
         using var turn = await _opening.EnterAsync().ConfigureAwait(false);

@@ -7,7 +7,7 @@ namespace Daybook.Coordination;
 /// </remarks>
 public interface ILease : IAsyncDisposable
 {
-    /// <summary>The lease's name.</summary>
+    /// <summary>The name of the resource that this lease locks.</summary>
     string Name { get; }
 
     /// <summary>
@@ -16,9 +16,7 @@ public interface ILease : IAsyncDisposable
     Epoch Epoch { get; }
 
     /// <summary>Whether this process is certain that it still holds the lease.</summary>
-    /// <remarks>
-    /// Validity is measured on the holder's monotonic clock, from when the last acknowledged renewal was sent (invariant F4).
-    /// </remarks>
+    /// <remarks>Validity is measured on the holder's monotonic clock, from when the last acknowledged renewal was sent.</remarks>
     bool IsValid { get; }
 
     /// <summary>A token that is cancelled when the lease is permanently lost.</summary>

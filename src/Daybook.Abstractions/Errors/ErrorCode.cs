@@ -3,18 +3,20 @@ namespace Daybook;
 /// <summary>Identifies the kind of a Daybook error. The numeric values never change.</summary>
 public enum ErrorCode
 {
-    /// <summary>An argument, option or body is not acceptable; the message names it. Nothing was written.</summary>
+    /// <summary>An argument, option or message body is invalid; the error message says which. Nothing was written.</summary>
     InvalidArgument = 1,
 
-    /// <summary>No handler, event type or aggregate of that name is registered. Nothing was written.</summary>
+    /// <summary>
+    /// The command has no registered handler, or an event, aggregate or read model type is not registered. Nothing was written.
+    /// </summary>
     UnknownType = 2,
 
-    /// <summary>An event or entry is larger than the limit. Nothing was written.</summary>
+    /// <summary>The data to be written, such as an event, exceeds the size limit. Nothing was written.</summary>
     TooLarge = 3,
 
     /// <summary>
-    /// A handler, a state's <c>Create</c> or <c>Apply</c> method, or a serializer threw or returned an invalid value. The command failed,
-    /// and nothing was written.
+    /// A command handler, an aggregate's <c>Create</c> or <c>Apply</c> method, or a serializer threw or returned an invalid value. The
+    /// command failed, and nothing was written.
     /// </summary>
     HandlerFailed = 4,
 
@@ -27,7 +29,9 @@ public enum ErrorCode
     /// <summary>The book or one of its stores has been closed. Nothing was written; open it again before you retry.</summary>
     Closed = 7,
 
-    /// <summary>The command id belongs to another command, or to the same one with other content. Nothing was written.</summary>
+    /// <summary>
+    /// The command id (idempotency key) was already used for a command of a different type or with different values. Nothing was written.
+    /// </summary>
     CommandIdReused = 8,
 
     /// <summary>An operator has suspended the tenant. Nothing was written; send the command again after the tenant is resumed.</summary>
@@ -42,10 +46,10 @@ public enum ErrorCode
     /// <summary>A ledger is closed and takes no more entries.</summary>
     LedgerClosed = 21,
 
-    /// <summary>No ledger of that id exists.</summary>
+    /// <summary>The requested ledger (append-only log) does not exist or was deleted.</summary>
     NoSuchLedger = 22,
 
-    /// <summary>The ledger ends before that entry.</summary>
+    /// <summary>The requested entry does not exist in the ledger, usually because its number is past the end.</summary>
     NoSuchEntry = 23,
 
     /// <summary>
@@ -60,7 +64,7 @@ public enum ErrorCode
     /// </remarks>
     StoreFailed = 25,
 
-    /// <summary>A folder, file or schema was written by a newer version.</summary>
+    /// <summary>A data folder, file or database schema was written by a newer version of Daybook. Upgrade Daybook to use it.</summary>
     NewerFormat = 26,
 
     /// <summary>The operation needs exclusive use of a book, folder or port that is already in use, usually by another process.</summary>
@@ -69,7 +73,7 @@ public enum ErrorCode
     /// <summary>The requested events are no longer available, because the oldest part of the event log was deleted (truncated).</summary>
     Truncated = 28,
 
-    /// <summary>The requested object does not exist in the storage for older events and backups (the under-store).</summary>
+    /// <summary>A requested file is missing from the storage for older events and backups, such as a folder or an S3 bucket.</summary>
     NoSuchObject = 29,
 
     /// <summary>
@@ -79,17 +83,22 @@ public enum ErrorCode
     VersionMismatch = 40,
 
     /// <summary>
-    /// The caller must stop writing, because a newer owner (usually another process) has taken over its partition, checkpoint or lease.
+    /// The caller must stop writing, because a newer owner has taken over its work. For example, its partition has moved to another
+    /// process.
     /// </summary>
     StaleEpoch = 41,
 
-    /// <summary>A service (the coordinator, the database of read models) could not be reached, did not answer or has no room at the moment.
-    /// Nothing was written, unless the exception is an <see cref="InDoubtException"/>; try again.</summary>
+    /// <summary>
+    /// A service that Daybook needs, such as ZooKeeper or PostgreSQL, is unreachable, unresponsive or out of capacity; try again. Nothing
+    /// was written, unless the exception is an <see cref="InDoubtException"/>.
+    /// </summary>
     Unavailable = 42,
 
-    /// <summary>A projection failed to apply an event, and is parked (stopped) at that event.</summary>
+    /// <summary>A projection failed to apply an event to its read model, and has stopped at that event.</summary>
     PoisonEvent = 60,
 
-    /// <summary>A read model or a position belongs to a different book. The message names both books. Nothing was written.</summary>
+    /// <summary>
+    /// A read model or a saved read position belongs to a different book (event store). The message names both books. Nothing was written.
+    /// </summary>
     OtherBook = 61,
 }

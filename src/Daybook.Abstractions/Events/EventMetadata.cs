@@ -5,7 +5,7 @@ namespace Daybook;
 /// <summary>The metadata that all events of one command share, such as the command's id, time and tenant.</summary>
 public sealed record EventMetadata
 {
-    /// <summary>The command that led to the event.</summary>
+    /// <summary>The id of the command that produced the event.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public required CommandId CommandId { get; init; }
 
@@ -16,7 +16,7 @@ public sealed record EventMetadata
     /// </remarks>
     public required DateTimeOffset Time { get; init; }
 
-    /// <summary>The message or command that caused this command; null when it has no known cause.</summary>
+    /// <summary>The id of the earlier message or command that triggered this event's command, or null if none is known.</summary>
     public string? CausationId { get; init; }
 
     /// <summary>The id shared by all commands and events of one workflow, or null if none was given.</summary>

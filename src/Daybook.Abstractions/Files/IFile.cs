@@ -1,6 +1,8 @@
 namespace Daybook.Files;
 
-/// <summary>An open file. Reads may come from many threads; writes and syncs come from one.</summary>
+/// <summary>
+/// An open file that is read and written at byte offsets. Many threads may read it at once, but only one may write or flush.
+/// </summary>
 public interface IFile : IDisposable
 {
     /// <summary>The length in bytes.</summary>
@@ -14,7 +16,9 @@ public interface IFile : IDisposable
     /// <remarks>The data is not durable until <see cref="Sync"/> is called. After a crash, the file may contain any part of it.</remarks>
     void Write(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers);
 
-    /// <summary>Reserves space up to a length; the new bytes read as zeros.</summary>
+    /// <summary>
+    /// Reserves disk space by growing the file to the given length in bytes. The new bytes read as zeros. It never shrinks the file.
+    /// </summary>
     void Allocate(long length);
 
     /// <summary>Truncates or extends the file to a length in bytes.</summary>

@@ -13,21 +13,25 @@ public interface IPlugin
     void Register(IPluginBuilder book);
 }
 
-/// <summary>Collects a plugin's registrations. They are validated together with the rest of the book before any takes effect.</summary>
+/// <summary>
+/// Registers a plugin's handlers, events, projections and services. Daybook validates them together with the application's before any takes
+/// effect.
+/// </summary>
 public interface IPluginBuilder
 {
     /// <summary>
-    /// The plugin's dependency injection services. They are injected into its command middleware (behaviors), <c>IPrepare</c> classes,
-    /// projections and reactions.
+    /// The plugin's own dependency injection services. Add the services that its classes, such as projections and command middleware, need.
     /// </summary>
     /// <remarks>
-    /// From the host they get <see cref="IDaybook"/>, <c>ILogger&lt;T&gt;</c> and <see cref="TimeProvider"/>, the read models of this
-    /// plugin, and what the host shares with plugins. They are disposed when the plugin is replaced.
+    /// They are injected into behaviors, <c>IPrepare</c> classes, projections and reactions. From the host they get <see cref="IDaybook"/>,
+    /// <c>ILogger&lt;T&gt;</c> and <see cref="TimeProvider"/>, the read models of this plugin, and what the host shares with plugins. They
+    /// are disposed when the plugin is replaced.
     /// </remarks>
     IServiceCollection Services { get; }
 
     /// <summary>
-    /// Registers all event types, handlers and <c>IPrepare</c> classes in the assembly that contains <typeparamref name="T"/>.
+    /// Registers all event types and command handlers in the assembly that contains <typeparamref name="T"/>. It also registers the
+    /// <c>IPrepare</c> classes, which fetch data before a handler runs.
     /// </summary>
     IPluginBuilder AddHandlersFrom<T>();
 
@@ -50,15 +54,20 @@ public interface IPluginBuilder
         where TProjection : class, IDocumentProjection<TDocument>
         where TDocument : class;
 
-    /// <summary>Adds a reaction, which runs a side effect for events. It sees the same events as the plugin's projections.</summary>
+    /// <summary>Adds a reaction: a class that runs a side effect, such as sending an email, after an event is stored.</summary>
+    /// <remarks>It sees the same events as the plugin's projections.</remarks>
     IPluginBuilder AddReaction<TReaction>()
         where TReaction : class, IReaction;
 
-    /// <summary>Registers an aggregate that is not a parameter of any handler, so that it can be read.</summary>
+    /// <summary>
+    /// Registers an aggregate type so that its state can be read. You need this only if no command handler takes the type as a parameter.
+    /// </summary>
     IPluginBuilder AddAggregate<TState>()
         where TState : class;
 
-    /// <summary>Registers an event type that has no <c>Create</c> or <c>Apply</c> method.</summary>
+    /// <summary>
+    /// Registers an event type. You need this only if no aggregate has a <c>Create</c> or <c>Apply</c> method for the event.
+    /// </summary>
     IPluginBuilder AddEvent<TEvent>()
         where TEvent : notnull;
 
@@ -69,7 +78,10 @@ public interface IPluginBuilder
         where TOld : class
         where TNew : class;
 
-    /// <summary>Makes states, projections and reactions skip stored events of a type that was removed from the plugin.</summary>
+    /// <summary>
+    /// Makes aggregates, projections and reactions skip stored events with this type name. Use it after you remove an event class from the
+    /// plugin.
+    /// </summary>
     /// <remarks>Reading a stream still returns these events.</remarks>
     /// <param name="eventType">The stored name: what <see cref="EventTypeAttribute"/> had.
     /// The plugin is refused if a registered type has it.</param>

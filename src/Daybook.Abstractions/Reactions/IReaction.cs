@@ -8,9 +8,9 @@ namespace Daybook.Reactions;
 /// </summary>
 /// <remarks>
 /// Events are delivered at least once, in partition order and one at a time. Rebuilding a read model never runs a reaction. Progress is
-/// recorded after each handled journal record, with the owner's epoch, so a former owner cannot record any (invariant F2). After a crash or
-/// takeover, the last record is redelivered with the same <see cref="ReactionContext.Id"/>. A former owner may still finish its current
-/// call, so use that id to deduplicate. Each partition calls from one thread at a time, unless <see cref="Concurrency"/> is raised.
+/// recorded after each handled journal record, with the owner's epoch, so a former owner cannot record any. After a crash or takeover, the
+/// last record is redelivered with the same <see cref="ReactionContext.Id"/>. A former owner may still finish its current call, so use that
+/// id to deduplicate. Each partition calls from one thread at a time, unless <see cref="Concurrency"/> is raised.
 /// </remarks>
 /// <example>
 /// <code>

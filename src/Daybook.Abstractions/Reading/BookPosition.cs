@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Daybook;
 
 /// <summary>
-/// A position in every partition of a book, from which a read of all streams can resume. It can be stored as text and parsed. It includes
-/// the book's id, so other books reject it.
+/// A bookmark from which you can resume reading all of a book's events. It can be saved as text and parsed later, and is valid only for the
+/// book that it came from.
 /// </summary>
 public sealed class BookPosition : IEquatable<BookPosition>
 {
@@ -48,9 +48,8 @@ public sealed class BookPosition : IEquatable<BookPosition>
     /// <inheritdoc/>
     public override int GetHashCode() => ToString().GetHashCode(StringComparison.Ordinal);
 
-    /// <summary>
-    /// Formats the position as URL-safe text with the book's id and each partition's offset: 33 characters, plus a few per partition.
-    /// </summary>
+    /// <summary>Returns the position as URL-safe text that you can save and later pass to <c>Parse</c>.</summary>
+    /// <remarks>The text holds the book's id and each partition's offset: 33 characters, plus a few per partition.</remarks>
     public override string ToString() => $"{Book:N}-{string.Join('-', _places)}";
 }
 

@@ -1,7 +1,8 @@
 namespace Daybook.Scheduling;
 
 /// <summary>
-/// An asynchronous lock that admits one caller, or a fixed number, in arrival order. It is thread-safe but not reentrant.
+/// An asynchronous lock that callers acquire in arrival order. Like a semaphore, it can allow several holders at once. It is thread-safe
+/// but not reentrant.
 /// </summary>
 /// <example><c>using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);</c></example>
 public sealed class AsyncLock
@@ -10,7 +11,7 @@ public sealed class AsyncLock
     private readonly WaitList _waiting;
     private int _free;
 
-    /// <summary>Creates an unheld lock.</summary>
+    /// <summary>Creates an asynchronous lock that up to <paramref name="places"/> callers can hold at once (default 1).</summary>
     /// <param name="scheduler">The scheduler that runs the waiters' continuations.</param>
     /// <param name="places">The maximum number of concurrent holders.</param>
     public AsyncLock(Scheduler scheduler, int places = 1)
@@ -21,7 +22,7 @@ public sealed class AsyncLock
         _waiting = new WaitList(scheduler, _mutex);
     }
 
-    /// <summary>Waits for the lock.</summary>
+    /// <summary>Waits until the lock is acquired. Dispose the result to release it.</summary>
     /// <returns>An object that releases the lock when disposed.</returns>
     public async ValueTask<IDisposable> EnterAsync(CancellationToken cancellationToken = default)
     {

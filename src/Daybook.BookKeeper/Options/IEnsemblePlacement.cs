@@ -25,7 +25,11 @@ public interface IEnsemblePlacement
 /// <param name="Count">The number of bookies (storage servers) that the ledger is spread across.</param>
 /// <param name="WriteQuorum">The number of bookies (storage servers) that each entry is written to.</param>
 /// <param name="AckQuorum">The number of bookies (storage servers) that must store an entry before the write succeeds.</param>
-/// <param name="Candidates">The writable bookies that have not failed recently, in ordinal order of their ids.</param>
-/// <param name="Ensemble">The bookies that currently store the ledger, in order, when one is being replaced. Otherwise empty.</param>
+/// <param name="Candidates">
+/// The bookies (storage servers) to choose from: those that accept writes and have not failed recently, sorted by id (ordinal).
+/// </param>
+/// <param name="Ensemble">
+/// When a bookie (storage server) is being replaced, the ordered list of bookies that now store the ledger. Empty for a new ledger.
+/// </param>
 public sealed record PlacementRequest(int Count, int WriteQuorum, int AckQuorum, IReadOnlyList<BookieId> Candidates,
     IReadOnlyList<BookieId> Ensemble);

@@ -22,8 +22,8 @@ public sealed record BookKeeperStoreOptions
     public int AckQuorum { get; init; } = 2;
 
     /// <summary>
-    /// Whether a new ledger may use fewer bookies than <see cref="Ensemble"/> when too few are writable. Each write still needs
-    /// <see cref="AckQuorum"/> copies, so the writer tolerates fewer further bookie failures. Default true.
+    /// Whether a new ledger may use fewer storage servers than <see cref="Ensemble"/> when too few accept writes. Each write still needs
+    /// <see cref="AckQuorum"/> copies, so fewer servers can then fail safely. Default true.
     /// </summary>
     public bool AllowSmallerEnsembles { get; init; } = true;
 

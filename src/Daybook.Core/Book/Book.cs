@@ -40,7 +40,9 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>What was registered.</summary>
     internal BookModel Model => _client.Models.Now;
 
-    /// <summary>Reports the progress of the book's projections, and resumes those that a failure has stopped (parked).</summary>
+    /// <summary>
+    /// Reports the progress of the projections that update the book's read models, and resumes those that an error has stopped.
+    /// </summary>
     public IProjections Projections => field ??= new RoutedProjections(this);
 
     /// <summary>
@@ -145,7 +147,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
             new[] { Model.Codec.Encode(@event) }, id, tenant is null ? null : new CommandOptions { Tenant = tenant }, cancellationToken);
     }
 
-    /// <summary>Opens a feed of a partition's committed events, in order.</summary>
+    /// <summary>Opens a reader that returns one partition's committed events in order.</summary>
     /// <remarks>
     /// It works in any process of the book, including a standby, and continues when the owner changes. Its <see cref="IEventFeed.Head"/> is
     /// the latest end position that the feed knows of. The feed needs no disposal.
@@ -171,7 +173,10 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         }
     }
 
-    /// <summary>Returns the read model for a document type.</summary>
+    /// <summary>
+    /// Returns the read model whose items are of type <typeparamref name="TDocument"/>, so that you can query it. Throws
+    /// <c>DaybookException</c> if no registered projection produces that type.
+    /// </summary>
     /// <exception cref="DaybookException">No projection of that document was added (<see cref="ErrorCode.UnknownType"/>), or the store of
     /// the read models is not open yet (<see cref="ErrorCode.Unavailable"/>).</exception>
     public IReadModel<TDocument> ReadModel<TDocument>()

@@ -6,7 +6,9 @@ namespace Daybook;
 /// <remarks>The gateway, the tool and the dashboard convert them in the same way.</remarks>
 public static class AsOfTime
 {
-    /// <summary>The last instant of a day, so that a read includes all of that day.</summary>
+    /// <summary>
+    /// Returns the last instant of a date in a time zone (default UTC). Use it to read an aggregate as it was at the end of that day.
+    /// </summary>
     /// <param name="date">The day.</param>
     /// <param name="timeZone">Where the day ends; null for UTC.</param>
     /// <returns>A time in UTC.</returns>
@@ -14,8 +16,13 @@ public static class AsOfTime
         ? DateTimeOffset.MaxValue
         : InUtc(ZoneClock.LastUpTo(timeZone ?? TimeZoneInfo.Utc, date.ToDateTime(TimeOnly.MaxValue).Ticks));
 
-    /// <summary>Reads a time, such as <c>2026-03-31T17:00:00+02:00</c> or <c>2026-03-31 15:00:00+00</c>, or a date, which means the end
-    /// of that day. The result does not depend on the machine's time zone or culture.</summary>
+    /// <summary>
+    /// Parses a timestamp, such as <c>2026-03-31T17:00:00+02:00</c>, or a date, which means the end of that day. Throws
+    /// <c>DaybookException</c> if the text is invalid.
+    /// </summary>
+    /// <remarks>
+    /// It also accepts the form <c>2026-03-31 15:00:00+00</c>. The result does not depend on the machine's time zone or culture.
+    /// </remarks>
     /// <param name="text">The date or time.</param>
     /// <param name="timeZone">The zone of a date, or of a time without an offset, such as <c>Europe/Berlin</c>; null for UTC.</param>
     /// <returns>A time in UTC.</returns>

@@ -34,7 +34,9 @@ public static class OutboxExtensions
         return builder;
     }
 
-    /// <summary>Adds the outbox table to a model, so that its migrations create it.</summary>
+    /// <summary>
+    /// Adds the outbox table, which holds commands waiting to be sent, to an EF Core model, so that your migrations create it.
+    /// </summary>
     /// <param name="modelBuilder">The model.</param>
     /// <param name="table">The name of the table. No other book may use it.</param>
     /// <param name="schema">Its schema; null for the model's default.</param>

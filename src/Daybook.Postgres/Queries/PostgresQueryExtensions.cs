@@ -3,7 +3,7 @@ using Daybook.Projections;
 
 namespace Daybook.Postgres.Queries;
 
-/// <summary>Queries that only PostgreSQL offers on a read model.</summary>
+/// <summary>Extension methods for querying a read model with PostgreSQL-specific features.</summary>
 public static class PostgresQueryExtensions
 {
     /// <summary>Starts a PostgreSQL-specific query over all of a read model's documents.</summary>

@@ -21,7 +21,9 @@ public abstract partial class LedgerStoreCompliance
         });
     }
 
-    /// <summary>Checks that a range read includes both ends, and an empty range returns nothing.</summary>
+    /// <summary>
+    /// Checks that reading a range of ledger entries includes the first and the last, and that an empty range returns nothing.
+    /// </summary>
     public async Task Range_is_read_with_both_ends()
     {
         var store = await OpenStoreAsync();
@@ -34,7 +36,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.Bytes(Bytes(7), (await reader.ReadAsync(new EntryId(7))).Data);
     }
 
-    /// <summary>Checks that the data of an entry that was read stays valid during later reads and writes.</summary>
+    /// <summary>Checks that later reads and writes do not overwrite the bytes that an earlier ledger read returned.</summary>
     public async Task Entries_stay_valid_while_more_is_read_and_written()
     {
         var store = await OpenStoreAsync();
@@ -48,7 +50,7 @@ public abstract partial class LedgerStoreCompliance
             Expect.Bytes(Bytes(entry.Id.Value), entry.Data);
     }
 
-    /// <summary>Checks that a buffer belongs to the caller again once the append is acknowledged.</summary>
+    /// <summary>Checks that the caller can reuse its buffer after an append completes, without changing the stored entry.</summary>
     public async Task Buffer_may_be_reused_after_the_acknowledgement()
     {
         var store = await OpenStoreAsync();
@@ -63,7 +65,6 @@ public abstract partial class LedgerStoreCompliance
     }
 
     /// <summary>Checks that a waiting reader wakes up when an entry is appended or the ledger is closed.</summary>
-    /// <remarks>Covers invariant L19.</remarks>
     public async Task L19_waiting_ends_with_the_entry_or_with_the_close()
     {
         var store = await OpenStoreAsync();
@@ -82,7 +83,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(!await reader.WaitAsync(new EntryId(2)));
     }
 
-    /// <summary>Checks that a reader that waits for new entries stops waiting when another client recovers the ledger.</summary>
+    /// <summary>Checks that a reader stops waiting for new entries when another client forcibly closes (recovers) the ledger.</summary>
     public async Task Waiting_ends_when_the_ledger_is_recovered()
     {
         var store = await OpenStoreAsync();
@@ -92,7 +93,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(!await Expect.SoonAsync(waiting));
     }
 
-    /// <summary>Checks that waiting on a deleted ledger fails instead of lasting forever.</summary>
+    /// <summary>Checks that a reader waiting for a new entry fails with <c>NoSuchLedger</c> when the ledger is deleted.</summary>
     public async Task Waiting_fails_when_the_ledger_is_deleted()
     {
         var store = await OpenStoreAsync();
@@ -102,7 +103,7 @@ public abstract partial class LedgerStoreCompliance
         await Expect.FailsAsync(ErrorCode.NoSuchLedger, () => Expect.SoonAsync(waiting));
     }
 
-    /// <summary>Checks that a wait can be cancelled.</summary>
+    /// <summary>Checks that a reader can cancel its wait for a new ledger entry.</summary>
     public async Task Waiting_can_be_cancelled()
     {
         var store = await OpenStoreAsync();

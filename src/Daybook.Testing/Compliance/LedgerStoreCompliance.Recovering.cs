@@ -7,7 +7,6 @@ public abstract partial class LedgerStoreCompliance
     /// <summary>
     /// Checks that once another client has taken over (recovered) a ledger, every append by the old writer fails with <c>LedgerFenced</c>.
     /// </summary>
-    /// <remarks>Covers invariants F1, L14.</remarks>
     public async Task F1_writer_of_a_recovered_ledger_is_fenced_for_good()
     {
         var store = await OpenStoreAsync();
@@ -20,11 +19,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(recovered, 5);
     }
 
-    /// <summary>
-    /// Checks that taking over (recovering) a ledger while it is being written keeps every successful append, and that no append past the
-    /// recovered end succeeds.
-    /// </summary>
-    /// <remarks>Covers invariants L1, L4.</remarks>
+    /// <summary>Checks that forcibly closing (recovering) a ledger during writes loses no append that was reported as successful.</summary>
     public async Task L1_recovery_amid_appends_keeps_every_acknowledged_entry_and_acknowledges_none_after()
     {
         var store = await OpenStoreAsync();
@@ -43,8 +38,8 @@ public abstract partial class LedgerStoreCompliance
     }
 
     /// <summary>
-    /// Checks that appending to a deleted or recovered (forcibly closed) ledger returns an already failed task. It applies only to stores
-    /// whose <c>OrdersAcrossLedgers</c> is true.
+    /// Checks that an append to a deleted or forcibly closed ledger fails immediately, rather than asynchronously. It applies only to
+    /// stores that keep writes to different ledgers in order (<c>OrdersAcrossLedgers</c>).
     /// </summary>
     /// <remarks>Transaction votes rely on an accepted append never being rejected later.</remarks>
     public async Task T3_ordered_store_refuses_an_append_to_an_ended_ledger_in_the_call()
@@ -60,7 +55,7 @@ public abstract partial class LedgerStoreCompliance
         Expect.True(deleted.AppendAsync(Bytes(0)).IsFaulted);
     }
 
-    /// <summary>Checks that recovering a closed ledger changes nothing.</summary>
+    /// <summary>Checks that <c>RecoverAsync</c>, which forcibly closes a ledger, changes nothing if the ledger is already closed.</summary>
     public async Task Recovering_a_closed_ledger_changes_nothing()
     {
         var store = await OpenStoreAsync();
@@ -72,8 +67,7 @@ public abstract partial class LedgerStoreCompliance
         await Expect.FailsAsync(ErrorCode.LedgerClosed, () => writer.AppendAsync(Bytes(4)));
     }
 
-    /// <summary>Checks that concurrent recoveries agree on the ledger's last entry.</summary>
-    /// <remarks>Covers invariant L10.</remarks>
+    /// <summary>Checks that clients that forcibly close (recover) the same ledger concurrently all see the same last entry.</summary>
     public async Task L10_recoveries_at_once_agree_on_the_last_entry()
     {
         var store = await OpenStoreAsync();
@@ -87,8 +81,10 @@ public abstract partial class LedgerStoreCompliance
             TaskScheduler.Default);
     }
 
-    /// <summary>Checks that a writer can close a ledger that a recovery has already closed at the same entry.</summary>
-    /// <remarks>Covers invariant L11.</remarks>
+    /// <summary>
+    /// Checks that a writer's <c>CloseAsync</c> succeeds if another client has already forcibly closed the ledger at that writer's last
+    /// entry.
+    /// </summary>
     public async Task L11_closing_after_a_recovery_at_the_same_entry_succeeds()
     {
         var store = await OpenStoreAsync();
@@ -99,7 +95,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await store.OpenAsync(writer.Id), 2);
     }
 
-    /// <summary>Checks that recovering an empty ledger closes it with no entries.</summary>
+    /// <summary>Checks that forcibly closing (recovering) an empty ledger leaves it closed and empty.</summary>
     public async Task Ledger_without_entries_is_recovered_empty()
     {
         var store = await OpenStoreAsync();
@@ -111,7 +107,10 @@ public abstract partial class LedgerStoreCompliance
         Expect.Equal(EntryId.None, (await store.OpenAsync(writer.Id)).LastAddConfirmed);
     }
 
-    /// <summary>Checks that opening or recovering an unknown ledger fails, and deleting it does nothing.</summary>
+    /// <summary>
+    /// Checks that opening or forcibly closing a ledger that does not exist fails with <c>NoSuchLedger</c>, and that deleting it does
+    /// nothing.
+    /// </summary>
     public async Task Unknown_ledger_is_reported()
     {
         var store = await OpenStoreAsync();
@@ -122,7 +121,6 @@ public abstract partial class LedgerStoreCompliance
     }
 
     /// <summary>Checks that a deleted ledger cannot be read or written.</summary>
-    /// <remarks>Covers invariant L22.</remarks>
     public async Task L22_deleted_ledger_is_gone_for_readers_and_its_zombie_writer()
     {
         var store = await OpenStoreAsync();

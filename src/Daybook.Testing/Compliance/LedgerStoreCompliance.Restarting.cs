@@ -3,7 +3,6 @@ namespace Daybook.Testing.Compliance;
 public abstract partial class LedgerStoreCompliance
 {
     /// <summary>Checks that acknowledged entries survive a restart.</summary>
-    /// <remarks>Covers invariant S1.</remarks>
     public async Task S1_acknowledged_entries_outlive_a_restart()
     {
         var store = await OpenStoreAsync();
@@ -24,8 +23,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await restarted.OpenAsync(next.Id), 10);
     }
 
-    /// <summary>Checks that a recovered ledger stays closed after a restart.</summary>
-    /// <remarks>Covers invariant S2.</remarks>
+    /// <summary>Checks that a ledger that was forcibly closed to stop its writer is still closed after the store restarts.</summary>
     public async Task S2_fence_outlives_a_restart()
     {
         var store = await OpenStoreAsync();
@@ -40,7 +38,6 @@ public abstract partial class LedgerStoreCompliance
     }
 
     /// <summary>Checks that a deleted ledger stays deleted after a restart, and its id is not reused.</summary>
-    /// <remarks>Covers invariant L22.</remarks>
     public async Task L22_deletion_outlives_a_restart_and_the_id_is_never_used_again()
     {
         var store = await OpenStoreAsync();

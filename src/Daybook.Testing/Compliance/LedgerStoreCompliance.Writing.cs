@@ -12,8 +12,7 @@ public abstract partial class LedgerStoreCompliance
         await ExpectEntriesAsync(await store.OpenAsync(writer.Id), 20);
     }
 
-    /// <summary>Checks that pipelined appends are acknowledged in order.</summary>
-    /// <remarks>Covers invariant L2.</remarks>
+    /// <summary>Checks that appends to a ledger complete in call order when many are started without waiting.</summary>
     public async Task L2_entries_in_flight_are_acknowledged_in_order()
     {
         var store = await OpenStoreAsync();
@@ -54,7 +53,9 @@ public abstract partial class LedgerStoreCompliance
             Expect.Bytes(Bytes(sizes[i], sizes[i]), (await reader.ReadAsync(new EntryId(i))).Data);
     }
 
-    /// <summary>Checks that an oversized entry is rejected without using an id, and the writer stays usable.</summary>
+    /// <summary>
+    /// Checks that an oversized ledger entry is rejected, and that the next append succeeds with no gap in the entry numbers.
+    /// </summary>
     public async Task Entry_beyond_the_limit_is_refused_and_takes_no_number()
     {
         var store = await OpenStoreAsync();
@@ -81,7 +82,9 @@ public abstract partial class LedgerStoreCompliance
         await writer.CloseAsync();
     }
 
-    /// <summary>Checks that disposing a writer leaves its ledger open, so that it can be recovered.</summary>
+    /// <summary>
+    /// Checks that disposing a writer leaves its ledger open, and that another client can then close it without losing entries.
+    /// </summary>
     public async Task Disposed_writer_leaves_its_ledger_open_to_be_recovered()
     {
         var store = await OpenStoreAsync();

@@ -2,7 +2,9 @@ using Daybook.Ledgers;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>The compliance suite for implementations of <see cref="ILedgerStore"/>.</summary>
+/// <summary>
+/// The tests that every <see cref="ILedgerStore"/> (storage for event logs) must pass. Derive from this class to test your own.
+/// </summary>
 public abstract partial class LedgerStoreCompliance : ComplianceSuite
 {
     /// <summary>

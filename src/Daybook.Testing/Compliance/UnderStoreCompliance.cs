@@ -2,7 +2,10 @@ using Daybook.Tiering;
 
 namespace Daybook.Testing.Compliance;
 
-/// <summary>The contract tests that every object store (<see cref="IUnderStore"/>) must pass.</summary>
+/// <summary>
+/// The tests that every <see cref="IUnderStore"/> (storage for older events and backups) must pass. Derive from this class to test your
+/// own.
+/// </summary>
 public abstract class UnderStoreCompliance : ComplianceSuite
 {
     /// <summary>

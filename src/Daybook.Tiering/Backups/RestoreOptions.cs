@@ -4,7 +4,7 @@ namespace Daybook.Tiering;
 public sealed record RestoreOptions
 {
     /// <summary>
-    /// The name of the backup. Default null: the first backup that covers the requested position or time, or else the latest.
+    /// The backup to restore, by name. Default null: the first that includes <c>Position</c> or <c>Time</c>, if set, or else the latest.
     /// </summary>
     public string? Backup { get; init; }
 
@@ -15,9 +15,8 @@ public sealed record RestoreOptions
     public DateTimeOffset? Time { get; init; }
 
     /// <summary>
-    /// Whether the restored book reads the backup's data in place instead of copying it, which makes the restore almost instant. Open such
-    /// a clone with <see cref="TieringBuilderExtensions.WithTiers"/> pointing to the backup's storage, and keep the backup for as long as
-    /// the clone. Default false.
+    /// Whether to restore almost instantly by reading events from the backup instead of copying them. If true, keep the backup, and pass
+    /// its storage to <see cref="TieringBuilderExtensions.WithTiers"/> when you open the restored book. Default false.
     /// </summary>
     public bool SharesLedgers { get; init; }
 

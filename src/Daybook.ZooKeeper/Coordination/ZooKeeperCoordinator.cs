@@ -13,7 +13,7 @@ namespace Daybook.ZooKeeper.Coordination;
 /// <para>The coordinator recovers from lost connections and expired sessions. If no server is reachable, a call waits until the session
 /// ends (4/3 of the session timeout), and then for <see cref="ZooKeeperOptions.ConnectTimeout"/>. It then fails with
 /// <see cref="ErrorCode.Unavailable"/>, or with <see cref="InDoubtException"/> for a write that may have taken effect. A cancelled write
-/// may also have taken effect. A read sees every write acknowledged to any client before it (invariant C8), but base decisions on
+/// may also have taken effect. A read sees every write acknowledged to any client before it, but base decisions on
 /// conditional writes.</para>
 /// </remarks>
 public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordList, IAsyncDisposable
@@ -39,7 +39,7 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordLi
 
     private TimeSpan SessionTimeout { get; init; }
 
-    /// <summary>Opens a coordinator with a dedicated ZooKeeper session.</summary>
+    /// <summary>Connects to ZooKeeper in a new session, and returns a store for a book's metadata and leases (ownership locks).</summary>
     /// <param name="options">How to reach ZooKeeper. The session timeout bounds how long a lease outlives its holder.</param>
     /// <param name="root">The path of the root node, which is created if missing.</param>
     /// <param name="cancellationToken">Stops waiting.</param>

@@ -24,7 +24,7 @@ public sealed record NodeData(byte[] Data, NodeStat Stat);
 
 /// <summary>A node's children and metadata.</summary>
 /// <param name="Names">The children's names, without the parent's path, in no particular order.</param>
-/// <param name="Stat">The parent's metadata.</param>
+/// <param name="Stat">The metadata, such as versions and timestamps, of the ZooKeeper node whose children were listed.</param>
 public sealed record NodeChildren(IReadOnlyList<string> Names, NodeStat Stat);
 
 /// <summary>The result of creating a node.</summary>
@@ -37,7 +37,7 @@ public sealed record CreatedNode(string Path, NodeStat Stat);
 /// <param name="Stat">The node's metadata.</param>
 public sealed record NodeAcl(IReadOnlyList<ZooKeeperAcl> Entries, NodeStat Stat);
 
-/// <summary>An identity that the server associates with this session.</summary>
+/// <summary>A user name or IP address that the ZooKeeper server has authenticated this client as.</summary>
 /// <param name="Scheme">The authentication scheme, such as <c>ip</c> or <c>digest</c>.</param>
 /// <param name="User">The name that the session is authenticated as, such as a user name or an IP address.</param>
 public sealed record ZooKeeperIdentity(string Scheme, string User);

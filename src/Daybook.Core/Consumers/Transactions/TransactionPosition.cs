@@ -44,7 +44,10 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
         return new TransactionPosition(book, next, held);
     }
 
-    /// <summary>For storage providers: replaces the book id in a saved position, after a rollback has given the book a new id.</summary>
+    /// <summary>
+    /// Returns a saved position's text with the old book id replaced by the new one. Storage providers call it when a book gets a new id
+    /// because its database was restored to an earlier state.
+    /// </summary>
     /// <remarks>
     /// The position must have been rolled back together with the book. Text that is damaged or belongs to another book is returned
     /// unchanged.
@@ -57,8 +60,8 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
             : text!;
 
     /// <summary>
-    /// Returns whether all events of a command come before this position, and so have been read. Pass the <paramref name="position"/> from
-    /// the command's outcome.
+    /// Returns whether a reader that has reached this position has already received all of a command's events. Pass the
+    /// <paramref name="position"/> that sending the command returned.
     /// </summary>
     /// <param name="position">From <see cref="Outcome.Accepted.Position"/>, in the same book.</param>
     public bool Covers(Position position) => (uint)position.Partition.Value < (uint)Partitions
@@ -74,7 +77,8 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
     /// <inheritdoc/>
     public override int GetHashCode() => ToString().GetHashCode(StringComparison.Ordinal);
 
-    /// <summary>Formats the position as URL-safe text: 44 characters, plus a few for each partition and each open transaction.</summary>
+    /// <summary>Returns the position as URL-safe text that you can save and later pass to <c>Parse</c>.</summary>
+    /// <remarks>The text has 44 characters, plus a few for each partition and each open transaction.</remarks>
     public override string ToString()
     {
         var text = new StringBuilder().Append(CultureInfo.InvariantCulture, $"{Format}-{Book:N}");

@@ -2,17 +2,19 @@ using System.Text.Json.Serialization;
 
 namespace Daybook.Reactions;
 
-/// <summary>An event that a reaction has given up on. The book keeps a copy of it until it is replayed or dropped.</summary>
+/// <summary>
+/// An event that was set aside because its reaction (side-effect handler) failed. The book keeps a copy until you retry or discard it.
+/// </summary>
 public sealed record DeadLetter
 {
-    /// <summary>The name of the reaction, as in <see cref="ReactionAttribute"/>.</summary>
+    /// <summary>The name of the reaction (side-effect handler) that failed, from its <see cref="ReactionAttribute"/>.</summary>
     public required string Reaction { get; init; }
 
-    /// <summary>The stream of the event.</summary>
+    /// <summary>The stream (one aggregate's events) that the failed event belongs to, such as <c>account/alice</c>.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public required StreamId Stream { get; init; }
 
-    /// <summary>The version of the event in its stream.</summary>
+    /// <summary>The failed event's sequence number among its aggregate's events, from 1.</summary>
     [JsonConverter(typeof(IdentifierConverter))]
     public required StreamVersion Version { get; init; }
 
@@ -20,14 +22,16 @@ public sealed record DeadLetter
     public required string Type { get; init; }
 
     /// <summary>
-    /// The idempotency key (<see cref="ReactionContext.Id"/>) that every attempt used. An external system may have received it.
+    /// The idempotency key that was passed to every attempt to handle the event. Use it to check whether an external service received the
+    /// call.
     /// </summary>
+    /// <remarks>The reaction receives it as <see cref="ReactionContext.Id"/>.</remarks>
     public required Guid Id { get; init; }
 
-    /// <summary>How many attempts have failed, replays included.</summary>
+    /// <summary>The number of failed attempts to handle the event, including retries requested after it was set aside.</summary>
     public required int Attempts { get; init; }
 
-    /// <summary>When the last attempt failed.</summary>
+    /// <summary>When the last attempt to handle the event failed.</summary>
     public required DateTimeOffset FailedAt { get; init; }
 
     /// <summary>The last attempt's error message, with the event's encrypted values masked; at most 1,000 characters.</summary>

@@ -8,7 +8,7 @@ namespace Daybook;
 /// A number that increases each time a process takes ownership of the partition; null if this process is not the owner.
 /// </param>
 /// <param name="Head">
-/// The end of the partition's event log: the offset after its last durable record. Null if this process is not the owner.
+/// The position in the partition's event log just after the last durable write. Null if this process does not own the partition.
 /// </param>
 /// <param name="StalledFor">
 /// How long the oldest pending write to the event log has waited without progress; zero if none is pending.
@@ -20,8 +20,8 @@ public sealed record PartitionStatus(PartitionId Partition, Epoch? Epoch, Journa
     public string? OwnedBy { get; init; }
 
     /// <summary>
-    /// How long the oldest undecided multi-partition transaction has held locks in this partition, waiting to commit or abort; zero if
-    /// there is none.
+    /// How long the oldest cross-partition transaction has been holding locks in this partition while it waits to commit or abort. Zero if
+    /// none is waiting.
     /// </summary>
     /// <remarks>It grows while the coordinating partition has no owner. Updated about once a second.</remarks>
     public TimeSpan InDoubtFor { get; init; }

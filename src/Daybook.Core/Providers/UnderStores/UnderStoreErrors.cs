@@ -1,24 +1,31 @@
 namespace Daybook.Tiering;
 
 /// <summary>
-/// Creates the standard exceptions for providers of object storage (<c>IUnderStore</c>), so that they all use the same messages.
+/// Creates the standard exceptions for implementations of <c>IUnderStore</c>, the storage for older events and backups, such as an S3
+/// bucket.
 /// </summary>
 public static class UnderStoreErrors
 {
-    /// <summary>Creates the exception for an object that does not exist or was deleted.</summary>
+    /// <summary>
+    /// Creates the exception for a file that is missing from the storage for older events and backups. Its code is <c>NoSuchObject</c>.
+    /// </summary>
     /// <param name="place"><see cref="IUnderStore.Place"/>.</param>
     /// <param name="name">The object.</param>
     public static DaybookException NoSuchObject(string place, string name) => new(
         ErrorCode.NoSuchObject,
         $"Object '{name}' does not exist in {place}. If the right place is mounted or configured, restore the object from a copy.");
 
-    /// <summary>Creates the exception for a name that already holds different content.</summary>
+    /// <summary>
+    /// Creates the exception for an attempt to overwrite a stored file with different content. Its code is <c>VersionMismatch</c>.
+    /// </summary>
     /// <param name="place"><see cref="IUnderStore.Place"/>.</param>
     /// <param name="name">The object.</param>
     public static DaybookException OtherContent(string place, string name) =>
         new(ErrorCode.VersionMismatch, $"Object '{name}' exists in {place} with other content. Objects never change; choose another name.");
 
-    /// <summary>Creates the exception for an object whose bytes differ from those written.</summary>
+    /// <summary>
+    /// Creates the exception for a stored file whose content is no longer what was written. Its code is <c>Corrupted</c>.
+    /// </summary>
     /// <param name="place"><see cref="IUnderStore.Place"/>.</param>
     /// <param name="name">The object.</param>
     public static DaybookException Damaged(string place, string name) => new(
@@ -37,7 +44,10 @@ public static class UnderStoreErrors
         return new(ErrorCode.Unavailable, $"Object '{name}' in {place} could not be reached: {reason ?? cause.Message}", cause);
     }
 
-    /// <summary>Validates an object's name and size before it is written.</summary>
+    /// <summary>
+    /// Checks a file before it is written to object storage. Throws <c>DaybookException</c> if its name is invalid or it is larger than 64
+    /// MiB.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/> for the name,
     /// <see cref="ErrorCode.TooLarge"/> for the content.</exception>
     public static void CheckObject(string name, ReadOnlyMemory<byte> content)

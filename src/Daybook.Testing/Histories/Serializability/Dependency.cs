@@ -4,11 +4,12 @@ namespace Daybook.Testing.Histories.Serializability;
 /// An ordering constraint found in a test history: one transaction must have run before another, for example because the second read what
 /// the first wrote.
 /// </summary>
-/// <param name="From">The earlier transaction.</param>
-/// <param name="To">The later transaction.</param>
+/// <param name="From">The transaction that must have run first, such as the one that wrote a value that the other read.</param>
+/// <param name="To">The transaction that must have run second, such as the one that read a value that the other wrote.</param>
 /// <param name="Kind">The reason why one transaction must come before the other. Exactly one flag is set.</param>
 /// <param name="Key">
-/// The key of the list that both transactions accessed. Null if they are ordered only because one ended before the other started.
+/// The name of the test data item (a list) that both transactions read or wrote. Null if their order follows only from one ending before
+/// the other started.
 /// </param>
 public sealed record Dependency(
     Operation<ListTransaction, ListTransaction> From, Operation<ListTransaction, ListTransaction> To, DependencyKind Kind, string? Key)

@@ -3,16 +3,17 @@ using System.Text.RegularExpressions;
 
 namespace Daybook.Testing.Histories.Text;
 
-/// <summary>Reads and writes test histories in the log format of Jepsen, the distributed systems testing tool.</summary>
+/// <summary>
+/// Saves and loads the operations recorded during a test, in the log format of Jepsen, the distributed systems testing tool.
+/// </summary>
 /// <remarks>
 /// Each line has one event: process, <c>:invoke</c>, <c>:ok</c>, <c>:fail</c> or <c>:info</c>, function and value, separated by tabs. Lines
 /// may have a logger's prefix; lines of <c>:nemesis</c> and blank ones are skipped.
 /// </remarks>
 public static partial class HistoryText
 {
-    /// <summary>
-    /// Writes a test history in Jepsen's log format. Events are in order, and operations with an unknown outcome come last.
-    /// </summary>
+    /// <summary>Writes the operations recorded during a test in the log format of the Jepsen testing tool.</summary>
+    /// <remarks>Calls and results are in time order, and unknown outcomes come last.</remarks>
     public static void Write<TCall, TReturn>(History<TCall, TReturn> history, IHistoryFormat<TCall, TReturn> format, TextWriter output)
     {
         ArgumentNullException.ThrowIfNull(history);
@@ -29,7 +30,7 @@ public static partial class HistoryText
             output.WriteLine($"{operation.Process}\t:{kind}\t:{format.FunctionOf(operation.Call)}\t{value}");
     }
 
-    /// <summary>Parses a test history in Jepsen's log format.</summary>
+    /// <summary>Reads the operations recorded during a test from a log in the format of the Jepsen testing tool.</summary>
     /// <remarks>An operation without a completion, or whose process starts another operation, has an unknown outcome.</remarks>
     /// <exception cref="FormatException">A line is not an event; the message names it.</exception>
     public static History<TCall, TReturn> Read<TCall, TReturn>(TextReader input, IHistoryFormat<TCall, TReturn> format)

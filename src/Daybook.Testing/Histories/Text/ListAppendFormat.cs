@@ -2,10 +2,11 @@ using Daybook.Testing.Histories.Serializability;
 
 namespace Daybook.Testing.Histories.Text;
 
-/// <summary>
-/// Formats and parses list transactions in the notation of the Jepsen and Elle test tools: <c>:txn [[:append "x" 1] [:r "y" [1 2]]]</c>.
-/// </summary>
-/// <remarks>A read without a result is written as <c>nil</c>.</remarks>
+/// <summary>Converts test transactions that read and append to lists to and from the text format of the Jepsen testing tool.</summary>
+/// <remarks>
+/// For example, <c>:txn [[:append "x" 1] [:r "y" [1 2]]]</c>. Jepsen's checker Elle uses the same notation. A read without a result is
+/// written as <c>nil</c>.
+/// </remarks>
 public sealed class ListAppendFormat : IHistoryFormat<ListTransaction, ListTransaction>
 {
     private const string Function = "txn";

@@ -1,7 +1,8 @@
 namespace Daybook.Projections;
 
 /// <summary>
-/// An optional interface for an <see cref="IProjectionSink"/> that lets the book cheaply detect lost commits, as after a database failover.
+/// An optional interface for a read model store (<see cref="IProjectionSink"/>). It lets Daybook check cheaply whether the store has lost
+/// committed updates, as in a database failover.
 /// </summary>
 /// <remarks>
 /// Without it, the book calls <see cref="IProjectionWriter.StartAsync"/> again: every five seconds on each idle partition, and before a
@@ -15,10 +16,12 @@ public interface IRollbackAwareSink
     /// </summary>
     bool CanRollBack => true;
 
-    /// <summary>Reads the projections' stored checkpoints, without taking ownership of their partitions.</summary>
+    /// <summary>
+    /// Reads how far each projection has processed events, as saved in the read model store. Daybook uses this to detect lost updates.
+    /// </summary>
     /// <remarks>
-    /// Called once a second for all projections and partitions of this process, and for single waits. Calls may overlap with each other and
-    /// with batches.
+    /// It does not take ownership of the partitions. Called once a second for all projections and partitions of this process, and for
+    /// single waits. Calls may overlap with each other and with batches.
     /// </remarks>
     /// <param name="keys">The checkpoints to read.</param>
     /// <param name="cancellationToken">Stops reading.</param>
@@ -28,9 +31,10 @@ public interface IRollbackAwareSink
         IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default) => default;
 }
 
-/// <summary>Identifies a checkpoint: the saved progress of one copy of a projection's read model on one partition.</summary>
-/// <param name="Projection">The projection and its version.</param>
-/// <param name="Build">The number of the build (one copy of the projection's read model); see
-/// <see cref="IProjectionWriter.Build"/>.</param>
+/// <summary>The key under which a projection saves how far it has processed one partition's events.</summary>
+/// <param name="Projection">The name and version of the projection whose progress is saved.</param>
+/// <param name="Build">
+/// Which copy of the read model the saved progress belongs to, from 1. A rebuild can create another copy next to the one in use.
+/// </param>
 /// <param name="Partition">The partition.</param>
 public readonly record struct CheckpointKey(ProjectionId Projection, int Build, PartitionId Partition);

@@ -1,6 +1,8 @@
 namespace Daybook.Subjects;
 
-/// <summary>An in-memory store of data subjects' keys, for tests and as a reference implementation.</summary>
+/// <summary>
+/// Keeps the keys that encrypt each person's personal data in memory. Use it in tests, or as an example for your own key store.
+/// </summary>
 public sealed class MemorySubjectKeyStore : ISubjectKeyStore
 {
     private readonly Lock _lock = new();
