@@ -7,7 +7,8 @@ namespace Daybook.Messaging;
 public interface IBroker
 {
     /// <summary>
-    /// Becomes the only publisher of one partition's events to the broker, and reads the last message published for that partition.
+    /// Opens a publisher that sends one Daybook partition's events to the broker, replacing any earlier publisher. It also reads the last
+    /// published message, so that publishing can resume after it.
     /// </summary>
     /// <remarks>
     /// Earlier publishers with the same <see cref="Producer.Name"/> are then rejected: immediately if the broker fences producers, and
@@ -23,7 +24,7 @@ public interface IBroker
     ValueTask<IPublisher> ClaimAsync(Producer producer, CancellationToken cancellationToken = default);
 }
 
-/// <summary>Publishes one partition's events to a message broker.</summary>
+/// <summary>Publishes the events of one Daybook partition to a message broker, such as Kafka.</summary>
 /// <remarks>
 /// The process that owns the partition uses it. After any error the publisher is unusable, and some of the messages may have been stored.
 /// Dispose it and claim the log again to find out which.
@@ -31,7 +32,8 @@ public interface IBroker
 public interface IPublisher : IAsyncDisposable
 {
     /// <summary>
-    /// The last message that the broker had for this partition when the publisher was created, or null if there was none.
+    /// The last message that the broker had received from this Daybook partition when the publisher was created, or null if there was none.
+    /// Publishing resumes after it.
     /// </summary>
     LastMessage? Last { get; }
 

@@ -2,8 +2,8 @@ using Daybook.Projections;
 
 namespace Daybook.Messaging;
 
-/// <summary>The content to publish for an event.</summary>
-/// <param name="Key">The key, for brokers whose messages have one.</param>
+/// <summary>The key, body and custom headers to publish to a message broker for one event.</summary>
+/// <param name="Key">The message key, for brokers that support one, such as Kafka and Pulsar.</param>
 /// <param name="Body">The message body.</param>
 public sealed record Message(string Key, ReadOnlyMemory<byte> Body)
 {
@@ -16,9 +16,10 @@ public sealed record Message(string Key, ReadOnlyMemory<byte> Body)
     public static Message Of(ProjectedEvent projected) => new(projected.Recorded.Stream.Value, projected.Recorded.Data);
 }
 
-/// <summary>A message on its way to a broker.</summary>
+/// <summary>A message that is ready to publish to a broker, with its id, all its headers and the event that it was created from.</summary>
 /// <param name="Id">
-/// The message id, for deduplication. It stays the same on a retry, and differs for each event and each <c>AddOutlet</c> registration.
+/// The message id, which consumers can use to detect duplicates. It stays the same on a retry, and differs for each event and each
+/// destination that you register.
 /// </param>
 /// <param name="Content">The message's key and body.</param>
 /// <param name="Headers">All headers to publish: Daybook's own, then the custom ones. Values have no control characters.</param>

@@ -3,7 +3,7 @@ using Amazon.S3;
 
 namespace Daybook.Tiering.S3;
 
-/// <summary>Adds factory methods to <see cref="Under"/> for storing older events and backups in Amazon S3.</summary>
+/// <summary>Provides the <c>Under.S3(...)</c> methods, which let Daybook store older events and backups in an Amazon S3 bucket.</summary>
 public static class S3Extensions
 {
     extension(Under)

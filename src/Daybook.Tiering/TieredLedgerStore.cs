@@ -31,7 +31,9 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
     private readonly DiskSweeper? _sweeper;
     private readonly JobSupervisor _jobs;
 
-    /// <summary>Wraps a ledger store with tiered storage.</summary>
+    /// <summary>
+    /// Wraps an event log store so that the older parts of the log move to cheaper storage, such as S3, and remain readable.
+    /// </summary>
     /// <param name="ledgers">The primary store, where ledgers are written.</param>
     /// <param name="coordinator">The book's coordinator, which records the offloaded ledgers.</param>
     /// <param name="options">The under-store and cache settings.</param>
@@ -74,7 +76,7 @@ public sealed class TieredLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, I
     /// <inheritdoc/>
     public long? FreeBytes => _ledgers.FreeBytes;
 
-    /// <summary>The current size of the memory cache, in bytes.</summary>
+    /// <summary>The number of bytes of memory that currently cache older events read back from cheaper storage, such as S3.</summary>
     public long MemoryBytes => _pages.MemoryBytes;
 
     long IHasCache.MostMemoryBytes => _pages.MostBytes;

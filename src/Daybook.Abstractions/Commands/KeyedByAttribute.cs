@@ -1,8 +1,8 @@
 namespace Daybook;
 
 /// <summary>
-/// Names the command property that holds the key of a handler's state parameter. By default, it is the property with the parameter's name,
-/// ignoring case.
+/// Put this on a handler's aggregate parameter to name the command property that holds the aggregate's key. Without it, names are matched,
+/// ignoring case: the parameter <c>Account from</c> uses the command's <c>From</c>.
 /// </summary>
 /// <remarks>Name several properties for an aggregate with a composite tag (<see cref="TagAttribute"/>).</remarks>
 /// <param name="properties">The names of properties of the command.</param>

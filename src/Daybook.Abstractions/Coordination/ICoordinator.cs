@@ -1,40 +1,50 @@
 namespace Daybook.Coordination;
 
 /// <summary>
-/// The store through which a book's processes coordinate. It holds leases (locks that expire), and small shared records that are updated
-/// with optimistic concurrency.
+/// A small key-value store that all of a book's processes share, such as ZooKeeper. It also provides leases (locks that expire).
 /// </summary>
 /// <remarks>
 /// The local provider uses a folder, and the ZooKeeper provider uses znodes. All providers pass the same compliance suite. Keys are
 /// slash-separated segments of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>, for example <c>journals/7</c>. When a write fails with
-/// <see cref="InDoubtException"/> it may have happened: re-read, and compare the content before deciding (invariants C2, L11).
+/// <see cref="InDoubtException"/> it may have happened: re-read, and compare the content before deciding.
 /// </remarks>
 public interface ICoordinator
 {
-    /// <summary>Reads a record.</summary>
+    /// <summary>
+    /// Reads a key's value and version from the key-value store that a book's processes share. Returns null if the key does not exist.
+    /// </summary>
     /// <returns>Null when there is none.</returns>
     ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default);
 
-    /// <summary>Creates a record, durably.</summary>
+    /// <summary>
+    /// Durably adds a key and its value to the key-value store that a book's processes share. Throws if the key already exists.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/> when it exists.</exception>
     ValueTask<CoordinationRecord> CreateAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default);
 
-    /// <summary>Replaces a record, durably, if its version is still the one that was read.</summary>
+    /// <summary>
+    /// Durably replaces a key's value in the key-value store that a book's processes share. Throws if the key is missing or does not have
+    /// the expected version.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/> when it has changed or is gone.</exception>
     ValueTask<CoordinationRecord> UpdateAsync(
         string key, ReadOnlyMemory<byte> value, long expectedVersion, CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes a record if it still has the expected version. Does nothing if the record does not exist.</summary>
+    /// <summary>
+    /// Deletes a key from the key-value store that a book's processes share. Throws if the key does not have the expected version, and does
+    /// nothing if it is missing.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/> when it has changed.</exception>
     ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Lists the keys that are direct children of a prefix, such as <c>journals/7</c> for <c>journals</c>, in ordinal order.
+    /// Lists the stored keys directly below a path, in ordinal order. For example, the prefix <c>a</c> finds <c>a/b</c> but not
+    /// <c>a/b/c</c>.
     /// </summary>
     ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default);
 
     /// <summary>Waits until the named lease is free, and acquires it.</summary>
-    /// <remarks>The lease's epoch (fencing token) is higher than any earlier holder's, even across restarts (invariant F3).</remarks>
+    /// <remarks>The lease's epoch (fencing token) is higher than any earlier holder's, even across restarts.</remarks>
     /// <param name="name">The lease's name, in the same format as a key.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default);
@@ -44,8 +54,10 @@ public interface ICoordinator
     ValueTask<string?> HolderOfAsync(string name, CancellationToken cancellationToken = default) => new((string?)null);
 }
 
-/// <summary>A versioned record in the coordination store.</summary>
-/// <param name="Key">The record's key.</param>
-/// <param name="Value">The record's content; at most 64 KiB.</param>
+/// <summary>
+/// A key with its value and version, from the key-value store that a book's processes share (<see cref="ICoordinator"/>).
+/// </summary>
+/// <param name="Key">The key under which the value is stored: a slash-separated path.</param>
+/// <param name="Value">The bytes stored under the key; at most 64 KiB.</param>
 /// <param name="Version">An opaque value that changes with every write. Compare it only for equality.</param>
 public sealed record CoordinationRecord(string Key, ReadOnlyMemory<byte> Value, long Version);

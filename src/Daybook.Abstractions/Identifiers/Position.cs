@@ -7,8 +7,8 @@ namespace Daybook;
 /// The offset identifies the log record that made the event visible to readers. In a partition that is a participant of a transaction, the
 /// offset is that of the record that resolved the transaction.
 /// </remarks>
-/// <param name="Partition">The partition.</param>
-/// <param name="Offset">The record's number in the partition's event log.</param>
+/// <param name="Partition">The partition of the book that stores the event.</param>
+/// <param name="Offset">The event's place in its partition's event log. Events that were committed together can share an offset.</param>
 public readonly record struct Position(PartitionId Partition, JournalOffset Offset)
 {
     /// <inheritdoc/>

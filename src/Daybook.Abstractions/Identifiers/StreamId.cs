@@ -39,16 +39,16 @@ public readonly record struct StreamId : IComparable<StreamId>
     /// <inheritdoc/>
     public override string ToString() => Value;
 
-    /// <summary>Whether the left name is less than the right one, by ordinal comparison.</summary>
+    /// <summary>Whether the left stream name sorts before the right one, by ordinal comparison.</summary>
     public static bool operator <(StreamId left, StreamId right) => left.CompareTo(right) < 0;
 
-    /// <summary>Whether the left name is greater than the right one, by ordinal comparison.</summary>
+    /// <summary>Whether the left stream name sorts after the right one, by ordinal comparison.</summary>
     public static bool operator >(StreamId left, StreamId right) => left.CompareTo(right) > 0;
 
-    /// <summary>Whether the left name is less than or equal to the right one, by ordinal comparison.</summary>
+    /// <summary>Whether the left stream name sorts before or equals the right one, by ordinal comparison.</summary>
     public static bool operator <=(StreamId left, StreamId right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Whether the left name is greater than or equal to the right one, by ordinal comparison.</summary>
+    /// <summary>Whether the left stream name sorts after or equals the right one, by ordinal comparison.</summary>
     public static bool operator >=(StreamId left, StreamId right) => left.CompareTo(right) >= 0;
 
     /// <summary>Whether a stored key starts with <see cref="TenantMark"/>.</summary>

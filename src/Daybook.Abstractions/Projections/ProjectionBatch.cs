@@ -1,16 +1,19 @@
 namespace Daybook.Projections;
 
-/// <summary>A batch of events for a projection to apply, taken from consecutive records of one partition's event log.</summary>
-/// <remarks>A sink rejects a batch whose epoch is lower than one that it has seen (invariant F2).</remarks>
-/// <param name="Partition">The partition.</param>
+/// <summary>A batch of consecutive events from one partition, for a projection to apply to its read model.</summary>
+/// <remarks>A read model store rejects a batch whose epoch is lower than one that it has seen.</remarks>
+/// <param name="Partition">The partition of the book that the events come from.</param>
 /// <param name="Epoch">
 /// The fencing token of the process that sends the batch: a number that increases whenever the partition gets a new owner.
 /// </param>
-/// <param name="First">The offset at which the batch starts, which is where the projection's stored progress ends.</param>
+/// <param name="First">The offset in the partition's event log at which this batch starts.</param>
 /// <param name="Next">
-/// The offset at which the next batch starts. Store it as the checkpoint, together with the read model's changes.
+/// The offset in the partition's event log at which the next batch starts. Save it atomically with the read model's changes, so that the
+/// projection can resume there.
 /// </param>
-/// <param name="Events">The committed events in order; may be empty, since not every record holds events.</param>
+/// <param name="Events">
+/// The events to apply, in order. The list can be empty, for example if this part of the event log holds only Daybook's internal data.
+/// </param>
 public sealed record ProjectionBatch(
     PartitionId Partition,
     Epoch Epoch,
@@ -18,7 +21,9 @@ public sealed record ProjectionBatch(
     JournalOffset Next,
     IReadOnlyList<ProjectedEvent> Events)
 {
-    /// <summary>The events in this batch's range that an operator skipped. Default: none.</summary>
+    /// <summary>
+    /// The events that were left out of this batch because an administrator told the projection to skip them. Default: none.
+    /// </summary>
     /// <remarks>They are not in <see cref="Events"/>, and are recorded with the checkpoint.</remarks>
     public IReadOnlyList<RecordedEvent> Skipped { get; init; } = [];
 

@@ -3,7 +3,10 @@ namespace Daybook.Projections;
 /// <summary>The order in which a projection gets the events of different streams. Each stream's events are always in order.</summary>
 public enum ProjectionOrder
 {
-    /// <summary>Daybook chooses the order in which the projection receives events, by inspecting its code.</summary>
+    /// <summary>
+    /// Daybook inspects the projection's code, and delivers each command's events together unless the code might read event positions. In
+    /// that case, it keeps each partition's stored order.
+    /// </summary>
     /// <remarks>
     /// It chooses <see cref="ByRecord"/> if the code reads event positions or cannot be inspected, and <see cref="ByCommand"/> otherwise.
     /// </remarks>

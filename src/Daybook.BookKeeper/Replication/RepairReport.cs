@@ -5,9 +5,10 @@ namespace Daybook.BookKeeper;
 /// repaired.
 /// </summary>
 /// <param name="Ledgers">The number of ledgers in which missing copies of entries were restored.</param>
-/// <param name="Entries">How many copies of entries were written.</param>
+/// <param name="Entries">The number of missing copies of ledger entries that the repair restored.</param>
 /// <param name="LeftOpen">
-/// The ledgers that could not be fully repaired because they are still open. See <see cref="ReplicationOptions.RecoverOpenLedgers"/>.
+/// The ledgers that could not be fully repaired because they are still open for writing. To force them closed, set
+/// <see cref="ReplicationOptions.RecoverOpenLedgers"/>.
 /// </param>
 /// <param name="Failures">The repairs that failed, for example because a bookie did not respond.</param>
 public sealed record RepairReport(int Ledgers, long Entries, IReadOnlyList<LedgerId> LeftOpen, IReadOnlyList<ReplicationFailure> Failures)

@@ -1,16 +1,21 @@
 namespace Daybook.BookKeeper;
 
-/// <summary>The result of copying the entries that a permanently lost bookie (storage server) held to other bookies.</summary>
+/// <summary>
+/// The result of replacing a permanently failed bookie (storage server) by copying its ledger entries from surviving replicas to other
+/// bookies.
+/// </summary>
 /// <param name="Lost">The id of the permanently lost bookie (storage server) whose entries were to be restored.</param>
-/// <param name="Ledgers">The number of ledgers that used the lost bookie.</param>
-/// <param name="Fragments">The number of ledger fragments (ranges of entries) in which the lost bookie was replaced.</param>
-/// <param name="Entries">The number of entries copied.</param>
+/// <param name="Ledgers">The number of ledgers that stored entries on the failed bookie (storage server) that is being replaced.</param>
+/// <param name="Fragments">
+/// The number of fragments (ranges of a ledger's entries) that were reassigned from a failed bookie to a working one.
+/// </param>
+/// <param name="Entries">The number of ledger entries that were copied to make up for a failed bookie (storage server).</param>
 /// <param name="LeftToWriters">
-/// The open ledgers that still use the lost bookie, which their writers are expected to replace. See
-/// <see cref="ReplicationOptions.RecoverOpenLedgers"/>.
+/// The ledgers that still use a failed bookie because they are open for writing. A running writer switches to another bookie by itself. If
+/// the writer is gone, set <see cref="ReplicationOptions.RecoverOpenLedgers"/>.
 /// </param>
 /// <param name="Failures">
-/// The ledgers, or parts of ledgers, that could not be copied and still refer to the lost bookie. Another run retries them.
+/// The ledgers, or parts of ledgers, that could not be copied while replacing a failed bookie. Call <c>ReplicateAsync</c> again to retry.
 /// </param>
 public sealed record ReplicationReport(
     BookieId Lost,
@@ -20,7 +25,7 @@ public sealed record ReplicationReport(
     IReadOnlyList<LedgerId> LeftToWriters,
     IReadOnlyList<ReplicationFailure> Failures)
 {
-    /// <summary>Whether the lost bookie has been replaced in every ledger.</summary>
+    /// <summary>Whether the replacement of a failed bookie (storage server) is finished, so that no ledger depends on it anymore.</summary>
     public bool IsComplete => LeftToWriters is { Count: 0 } && Failures is { Count: 0 };
 }
 

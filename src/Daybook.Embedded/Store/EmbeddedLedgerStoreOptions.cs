@@ -33,7 +33,7 @@ public sealed record EmbeddedLedgerStoreOptions
 
     internal ILogger? Logger { get; init; }
 
-    /// <summary>Checks the options.</summary>
+    /// <summary>Throws if an option is outside its allowed range.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>, naming the option.</exception>
     public void Validate()
     {

@@ -37,7 +37,7 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
 
     private long? Limit { get; init; }
 
-    /// <summary>Keeps the documents whose property satisfies a comparison. Conditions are joined by "and".</summary>
+    /// <summary>Filters the documents by comparing a property with a value. Multiple <c>Where</c> calls are combined with AND.</summary>
     /// <param name="property">A property of the document, or one of such a property: <c>o => o.Address.City</c>.</param>
     /// <param name="comparison">The comparison.</param>
     /// <param name="value">The value to compare with; it is serialized like the property, so a decimal keeps every digit.</param>

@@ -25,19 +25,24 @@ public interface ITableProjection<TRow>
     /// </summary>
     IEnumerable<RowChange<TRow>> ChangesOf(ProjectedEvent projected);
 
-    /// <summary>Statements that run after the table is created: indexes, constraints, grants.</summary>
+    /// <summary>
+    /// Returns extra SQL statements to run after Daybook creates the projection's table, such as <c>CREATE INDEX</c> or <c>GRANT</c>.
+    /// Default: none.
+    /// </summary>
     /// <param name="table">The table, qualified and quoted.</param>
     IEnumerable<string> AlsoCreate(string table) => [];
 }
 
-/// <summary>A change that an event makes to a row.</summary>
+/// <summary>An insert, update or delete of one row in a projection's PostgreSQL table.</summary>
 /// <typeparam name="TRow">The row type.</typeparam>
-/// <param name="Kind">The kind of change.</param>
-/// <param name="Row">The row; for a deletion only its key counts.</param>
+/// <param name="Kind">Whether the row is replaced, incremented or deleted. The first two insert it if it is missing.</param>
+/// <param name="Row">The row's column values. A delete uses only the primary key properties.</param>
 public readonly record struct RowChange<TRow>(RowChangeKind Kind, TRow Row)
     where TRow : class;
 
-/// <summary>The kinds of row changes.</summary>
+/// <summary>
+/// How a projection changes a row of its PostgreSQL table: by inserting or replacing it, incrementing its numbers, or deleting it.
+/// </summary>
 public enum RowChangeKind
 {
     /// <summary>Inserts or replaces the row.</summary>

@@ -3,10 +3,12 @@ using System.Reflection;
 namespace Daybook.Testing.Compliance;
 
 /// <summary>
-/// The base class for suites that check a provider against a contract. Each public parameterless method that returns a task is one check,
-/// called a statement. Derive a test class from a suite, define how to open the provider, and run each statement on a new instance with
-/// <see cref="RunAsync"/>.
+/// The base class for ready-made test suites that verify a custom implementation of a Daybook interface, such as a read model store.
 /// </summary>
+/// <remarks>
+/// Each public parameterless method that returns a task is one check, called a statement. Derive a test class from a suite, define how to
+/// open the provider, and run each statement on a new instance with <see cref="RunAsync"/>.
+/// </remarks>
 public abstract class ComplianceSuite
 {
     /// <summary>Returns the names of a suite's checks, for use as the data of a parameterized test.</summary>
@@ -18,7 +20,10 @@ public abstract class ComplianceSuite
             .Select(method => method.Name)
             .Order(StringComparer.Ordinal)];
 
-    /// <summary>Runs the check with the given name.</summary>
+    /// <summary>
+    /// Runs the suite's test method with the given name. Throws <see cref="ComplianceException"/> if the implementation under test fails
+    /// it.
+    /// </summary>
     /// <exception cref="ComplianceException">The provider failed the check.</exception>
     protected Task RunAsync(string statement)
     {

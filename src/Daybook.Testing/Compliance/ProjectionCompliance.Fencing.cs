@@ -7,7 +7,6 @@ public abstract partial class ProjectionCompliance
     /// <summary>
     /// Checks that after a new process takes over a partition, a batch of events from the previous owner is rejected and changes nothing.
     /// </summary>
-    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_a_batch_of_an_overtaken_epoch_is_refused_and_has_no_effect()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -26,7 +25,6 @@ public abstract partial class ProjectionCompliance
     /// Checks that after a new process takes over a partition, the previous owner cannot start writing to it again with its old ownership
     /// number (epoch).
     /// </summary>
-    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_a_start_with_an_overtaken_epoch_is_refused()
     {
         var (_, writer, _) = await OpenAsync(0);
@@ -39,7 +37,6 @@ public abstract partial class ProjectionCompliance
     /// Checks that a batch of events is rejected unless its writer has first registered as the partition's owner by calling
     /// <c>StartAsync</c>.
     /// </summary>
-    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_a_batch_without_a_claim_is_refused()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -51,7 +48,6 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>Checks that when a new process takes over one partition, the owners of other partitions can still write.</summary>
-    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_a_claim_of_one_partition_leaves_the_others_alone()
     {
         var (_, writer, model) = await OpenAsync(0, 1);
@@ -61,10 +57,9 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// Checks that a projection's documents, its saved position (checkpoint) and the partition's ownership number (epoch) all survive a
-    /// restart and match each other.
+    /// Checks that after a restart, the read model store still has its documents, resumes at the right event, and rejects a partition's
+    /// previous owner.
     /// </summary>
-    /// <remarks>Covers invariant F8.</remarks>
     public async Task F8_rows_checkpoint_and_epoch_are_found_together_after_a_restart()
     {
         var (sink, writer, _) = await OpenAsync(0);
@@ -82,7 +77,6 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>Checks that a batch of events that is delivered twice is applied only once.</summary>
-    /// <remarks>Covers invariant F8.</remarks>
     public async Task F8_a_batch_delivered_again_has_no_second_effect()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -110,7 +104,6 @@ public abstract partial class ProjectionCompliance
     /// Checks that each event is applied exactly once, even with random batch sizes, repeated deliveries and changes of the partition's
     /// owner.
     /// </summary>
-    /// <remarks>Covers invariant F8.</remarks>
     public async Task F8_random_pieces_redelivery_and_takeovers_give_the_fold_of_a_prefix()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -157,8 +150,8 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>
-    /// Checks that a new projection version has separate documents and checkpoints, and that the old version stays until the new one has
-    /// caught up on all partitions.
+    /// Checks that a new version of a projection builds a separate read model from the first event, and that the old read model stays
+    /// available while the new one catches up.
     /// </summary>
     public async Task A_new_version_fills_beside_the_old_one()
     {

@@ -6,7 +6,6 @@ namespace Daybook.Testing.Compliance;
 public abstract partial class ProjectionCompliance
 {
     /// <summary>Checks that a batch with an event that cannot be applied has no effect, and the error names the event.</summary>
-    /// <remarks>Covers invariant J8.</remarks>
     public async Task J8_poison_leaves_nothing_behind_and_is_named()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -24,7 +23,6 @@ public abstract partial class ProjectionCompliance
     }
 
     /// <summary>Checks that a failing event in one partition does not affect concurrent batches from other partitions.</summary>
-    /// <remarks>Covers invariant J8.</remarks>
     public async Task J8_poison_of_one_partition_does_not_touch_the_others()
     {
         var (_, writer, model) = await OpenAsync(0, 1, 2, 3);
@@ -45,7 +43,6 @@ public abstract partial class ProjectionCompliance
     /// Checks that applying an event fails if the projection returns an invalid document key: one that is null, empty or too long, or
     /// contains U+0000 or an unpaired surrogate.
     /// </summary>
-    /// <remarks>Covers invariant J8.</remarks>
     public async Task J8_bad_keys_are_poison()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -59,7 +56,9 @@ public abstract partial class ProjectionCompliance
         await ExpectNoneAsync(model);
     }
 
-    /// <summary>Checks that valid keys of any length and script read back unchanged.</summary>
+    /// <summary>
+    /// Checks that document keys read back unchanged, including keys of the maximum length and keys with special or non-Latin characters.
+    /// </summary>
     public async Task Keys_of_any_length_and_script_are_kept()
     {
         var (_, writer, model) = await OpenAsync(0);
@@ -71,7 +70,9 @@ public abstract partial class ProjectionCompliance
         Expect.Equal(keys.Length, (await KeysAsync(model.QueryAsync())).Count);
     }
 
-    /// <summary>Checks that an event that lists a key twice is applied to that document once.</summary>
+    /// <summary>
+    /// Checks that if a projection returns the same document key twice for one event, the event is applied to that document only once.
+    /// </summary>
     public async Task A_key_named_twice_for_one_event_counts_once()
     {
         var (_, writer, model) = await OpenAsync(0);

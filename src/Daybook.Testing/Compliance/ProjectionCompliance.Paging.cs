@@ -51,7 +51,10 @@ public abstract partial class ProjectionCompliance
         await SortsAsync(o => o.Place!.City);
     }
 
-    /// <summary>Checks that equal sort values with different representations are ordered by document key, in both directions.</summary>
+    /// <summary>
+    /// Checks that documents with equal sort values, such as 1.0 and 1.00, are ordered by document key, in both ascending and descending
+    /// queries.
+    /// </summary>
     public async Task Query_sorts_ties_by_key()
     {
         var (model, _) = await OffersAsync(

@@ -10,7 +10,6 @@ public abstract partial class ProjectionCompliance
     /// Checks that after a new process takes over a partition, the previous owner can neither save a reaction's progress nor take the
     /// partition back.
     /// </summary>
-    /// <remarks>Covers invariant F2.</remarks>
     public async Task F2_an_overtaken_owner_records_no_progress_of_a_reaction()
     {
         if (await OpenSinkAsync() is not ICheckpointSink sink)

@@ -25,7 +25,9 @@ public sealed class SimulatedScheduler : Scheduler
     private readonly SimulatedThread _thread = new();
     private readonly TraceHash _trace = new();
 
-    /// <summary>Makes a scheduler for one run.</summary>
+    /// <summary>
+    /// Creates a single-threaded scheduler for one test run. It runs work in a random order, which the same seed always reproduces.
+    /// </summary>
     /// <param name="seed">Decides the order of the work.</param>
     public SimulatedScheduler(int seed)
     {
@@ -53,10 +55,15 @@ public sealed class SimulatedScheduler : Scheduler
         }
     } = TimeSpan.FromMicroseconds(1);
 
-    /// <summary>A fingerprint of which work has run, and when. The same seed gives the same value in every process.</summary>
+    /// <summary>
+    /// A hash of which work items have run, and when. Compare it between two runs with the same seed to check that a test is deterministic,
+    /// even across processes.
+    /// </summary>
     public ulong Trace => _trace.Value;
 
-    /// <summary>Runs a program to completion. Remaining background work is discarded.</summary>
+    /// <summary>
+    /// Runs an async function on the simulation's single thread, and blocks until it completes. Unfinished background work is discarded.
+    /// </summary>
     /// <exception cref="SimulationException">The program left the simulation's thread, or is deadlocked.</exception>
     public void Run(Func<Task> program)
     {
@@ -88,7 +95,9 @@ public sealed class SimulatedScheduler : Scheduler
     /// <inheritdoc/>
     public override Random NewRandom() => new(_random.Next());
 
-    /// <summary>Adds a value, such as a request's outcome, to the <see cref="Trace"/> fingerprint.</summary>
+    /// <summary>
+    /// Mixes a value, such as a request's result, into <see cref="Trace"/>, the hash that shows whether two simulated runs were identical.
+    /// </summary>
     public void Note(long value) => _trace.Add(value);
 
     /// <summary>Makes the kind of a work item part of <see cref="Trace"/>, for one that runs inside another.</summary>

@@ -3,7 +3,9 @@ using Daybook.ZooKeeper.Wire;
 
 namespace Daybook.ZooKeeper;
 
-/// <summary>An operation in a multi request, which sends several operations together.</summary>
+/// <summary>
+/// One read or write in a batch that is sent to ZooKeeper as a single request, with <c>MultiAsync</c> or <c>MultiReadAsync</c>.
+/// </summary>
 /// <param name="Path">The node's path.</param>
 public abstract record ZooKeeperOperation(string Path)
 {

@@ -13,12 +13,12 @@ public interface IBookModel
 }
 
 /// <summary>
-/// Tells the source generator to add code to this class that registers the project's handlers, states, events and <c>IPrepare</c> classes.
+/// Tells the source generator to add code to this class that registers the project's handlers, aggregates and events without reflection.
 /// </summary>
 /// <remarks>
-/// They are found at build time, so the book needs no reflection for them at startup. The class must be a partial
-/// <see cref="System.Text.Json.Serialization.JsonSerializerContext"/> that lists each command, event, state and document with
-/// <see cref="System.Text.Json.Serialization.JsonSerializableAttribute"/>.
+/// It also registers the <c>IPrepare</c> classes, which fetch data for handlers. All are found at build time, so the book needs no
+/// reflection for them at startup. The class must be a partial <see cref="System.Text.Json.Serialization.JsonSerializerContext"/> that
+/// lists each command, event, state and document with <see cref="System.Text.Json.Serialization.JsonSerializableAttribute"/>.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class BookModelAttribute : Attribute;

@@ -9,12 +9,12 @@ namespace Daybook;
 /// handles this type; see <see cref="ReceivesEngineEventsAttribute"/>.
 /// </remarks>
 /// <param name="Stream">The stream that contains the redacted event.</param>
-/// <param name="Version">The version of the event.</param>
+/// <param name="Version">The redacted event's version, which is its sequence number in its stream.</param>
 /// <param name="Fields">
 /// The overwritten fields. Each key is a field's path in the stored event (a JSON Pointer), and each value is the field's new JSON.
 /// </param>
-/// <param name="Reason">Why the fields were replaced.</param>
-/// <param name="User">Who was responsible; null if nobody was named.</param>
+/// <param name="Reason">The reason that was given for redacting (overwriting) the event's fields.</param>
+/// <param name="User">The user responsible for the redaction, or null if the request named none.</param>
 /// <param name="At">When the redaction was started.</param>
 [EventType(EngineEvents.Redacted, ChangesState = false)]
 public sealed record EventRedacted(

@@ -3,7 +3,10 @@ using System.Text.Json;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>Lets a storage provider's read model run queries itself, such as in SQL.</summary>
+/// <summary>
+/// A read model that can be filtered, sorted and counted. A storage provider implements it to run those queries in its database, such as in
+/// SQL.
+/// </summary>
 /// <remarks>
 /// By default, a query scans the documents in this process; a sink that can do better implements the methods. Each call sees a consistent
 /// snapshot, and fails in the same ways as other reads of the read model.
@@ -16,13 +19,16 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
     JsonSerializerOptions Json { get; }
 
     /// <summary>
-    /// Whether this read model evaluates OR conditions (<see cref="QueryPlan.Choices"/>) itself. Otherwise the caller checks them on each
+    /// Whether this read model can evaluate a query's OR conditions. If false (the default), Daybook checks them in memory on each
     /// document.
     /// </summary>
     [Experimental("DAYBOOK900")]
     bool SupportsChoices => false;
 
-    /// <summary>Returns the first matching documents that come after a position, in the plan's order.</summary>
+    /// <summary>
+    /// Returns one page of query results: up to <paramref name="limit"/> matching documents in sort order, following the cursor
+    /// <paramref name="after"/>.
+    /// </summary>
     /// <param name="plan">The query.</param>
     /// <param name="after">The position, excluded; null to start at the beginning. No document needs to be there.</param>
     /// <param name="limit">The maximum number of documents; at least 1.</param>

@@ -3,15 +3,19 @@ using System.Linq.Expressions;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>A validated query over documents, as a storage provider receives it.</summary>
+/// <summary>The filters and sort order of a read model query, which Daybook validates and passes to a storage provider to run.</summary>
 /// <remarks>Values are text: the content of a JSON string, or other JSON as written.</remarks>
-/// <param name="KeyPrefix">Limits pages and counts to the documents whose keys start with this prefix (ordinal comparison); null for all
-/// documents.</param>
-/// <param name="Filters">The conditions, which must all hold.</param>
+/// <param name="KeyPrefix">
+/// Restricts the query to documents whose keys start with this prefix (ordinal comparison); null for all documents.
+/// </param>
+/// <param name="Filters">The comparisons, such as <c>Price &gt; 10</c>, that a document must all satisfy to match the query.</param>
 /// <param name="Order">The properties to sort by. Ties are implicitly sorted by document key, ascending by code point.</param>
 public sealed record QueryPlan(string? KeyPrefix, IReadOnlyList<QueryFilter> Filters, IReadOnlyList<QuerySort> Order)
 {
-    /// <summary>The query's OR conditions, each of which must be true.</summary>
+    /// <summary>
+    /// The query's groups of OR conditions. For example, <c>(a || b) &amp;&amp; (c || d)</c> has two groups, and a document must satisfy
+    /// both.
+    /// </summary>
     /// <remarks>It is empty unless <see cref="IQueryableReadModel{TDocument}.SupportsChoices"/> is true.</remarks>
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<QueryChoice> Choices { get; init; } = [];
@@ -23,7 +27,9 @@ public sealed record QueryPlan(string? KeyPrefix, IReadOnlyList<QueryFilter> Fil
 [Experimental("DAYBOOK900")]
 public sealed record QueryChoice(IReadOnlyList<IReadOnlyList<QueryFilter>> Alternatives);
 
-/// <summary>A property in the JSON of a document. If it is missing, its value is null.</summary>
+/// <summary>
+/// Identifies the JSON property of a read model document that a query filters or sorts by. A missing property counts as null.
+/// </summary>
 /// <param name="Path">The JSON property names from the document's root to this property.</param>
 /// <param name="Kind">How the property's values are compared: as text, numbers or times.</param>
 public sealed record QueryProperty(IReadOnlyList<string> Path, QueryValueKind Kind)
@@ -31,23 +37,28 @@ public sealed record QueryProperty(IReadOnlyList<string> Path, QueryValueKind Ki
     internal bool IsSame(QueryProperty other) => Kind == other.Kind && Path.SequenceEqual(other.Path);
 }
 
-/// <summary>Compares a property with a value. As in C#, null equals only null, and is neither less nor greater than anything.</summary>
+/// <summary>
+/// A query condition that compares a document property with a value, such as <c>Price &gt; 10</c>. As in C#, null equals only null, and is
+/// neither less nor greater than anything.
+/// </summary>
 /// <param name="Property">The document property to compare.</param>
 /// <param name="Operator">The comparison to apply: <c>==</c>, <c>!=</c>, <c>&lt;</c>, <c>&lt;=</c>, <c>&gt;</c> or <c>&gt;=</c>.</param>
 /// <param name="Value">The value to compare the property with.</param>
 public sealed record QueryFilter(QueryProperty Property, ExpressionType Operator, string? Value);
 
-/// <summary>A sort key. Null sorts as the greatest value.</summary>
+/// <summary>A property that a read model query sorts by, and the direction. Null sorts as the greatest value.</summary>
 /// <param name="Property">The property to sort by.</param>
 /// <param name="IsDescending">Whether the greatest value comes first.</param>
 public sealed record QuerySort(QueryProperty Property, bool IsDescending);
 
-/// <summary>The position of a document in the order of a query.</summary>
-/// <param name="Key">The document's key.</param>
-/// <param name="Values">The document's stored value for each sort key.</param>
+/// <summary>
+/// A cursor for paging through query results: a document's key and the values that it is sorted by. The next page starts after it.
+/// </summary>
+/// <param name="Key">The key of the document at this position in the query results. It breaks ties between equal sort values.</param>
+/// <param name="Values">The document's value for each property that the query sorts by, as text. Paging resumes after these values.</param>
 public sealed record QueryPosition(string Key, IReadOnlyList<string?> Values);
 
-/// <summary>How the values of a property are compared.</summary>
+/// <summary>Whether a read model query compares a property's values as text, numbers or times.</summary>
 public enum QueryValueKind
 {
     /// <summary>Values are compared as text, by Unicode code point.</summary>
@@ -56,9 +67,11 @@ public enum QueryValueKind
     /// <summary>Values are compared as exact decimal numbers of any length. NaN is the greatest.</summary>
     Number,
 
-    /// <summary>Values are compared as ISO 8601 times with their offsets applied, exact to 100 nanoseconds.</summary>
+    /// <summary>Values are ISO 8601 times, compared in UTC, so 12:00+02:00 equals 10:00Z. The precision is 100 nanoseconds.</summary>
     Instant,
 
-    /// <summary>Values are compared as ISO 8601 times with their offsets ignored, exact to 100 nanoseconds.</summary>
+    /// <summary>
+    /// Values are ISO 8601 times, compared without their UTC offsets, so 12:00+02:00 equals 12:00Z. The precision is 100 nanoseconds.
+    /// </summary>
     ClockTime,
 }

@@ -10,7 +10,10 @@ public enum TenantState
     /// <summary>The tenant accepts commands.</summary>
     Active,
 
-    /// <summary>The tenant's commands and timers are being stopped, or reactions are still handling its events.</summary>
+    /// <summary>
+    /// The tenant is becoming read-only. Daybook is stopping its commands and timers, or waiting for reactions to finish handling its
+    /// events.
+    /// </summary>
     Suspending,
 
     /// <summary>The tenant is read-only, and its timers are paused.</summary>
@@ -36,15 +39,15 @@ public sealed record TenantStatus
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>
-    /// The current step of the tenant's suspension or deletion: <c>commands</c>, <c>reactions</c>, <c>journals</c>, <c>keys</c> or
-    /// <c>read models</c>; null if there is none.
+    /// What the tenant's suspension or deletion is working on, or null if nothing: <c>commands</c>, <c>reactions</c>, <c>journals</c>
+    /// (stored events), <c>keys</c> (encryption keys) or <c>read models</c>.
     /// </summary>
     public string? Step { get; init; }
 
-    /// <summary>The progress of the current <see cref="Step"/>, from 0 to 100.</summary>
+    /// <summary>The progress of the current step of suspending or deleting the tenant, from 0 to 100.</summary>
     public int Percent { get; init; }
 
-    /// <summary>The error that is blocking the current <see cref="Step"/>, or null. The book keeps retrying.</summary>
+    /// <summary>The error that is blocking the tenant's suspension or deletion, or null if there is none. Daybook keeps retrying.</summary>
     public string? Error { get; init; }
 }
 

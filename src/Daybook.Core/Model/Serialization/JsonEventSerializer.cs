@@ -19,7 +19,9 @@ public sealed class JsonEventSerializer : IEventSerializer
     private readonly ConcurrentDictionary<Type, JsonTypeInfo> _types = new();
     private readonly JsonSerializerOptions _options;
 
-    /// <summary>Creates the serializer.</summary>
+    /// <summary>
+    /// Creates a JSON event serializer that tries the given source-generated contexts first, and then reflection where it is available.
+    /// </summary>
     /// <param name="resolvers">Source-generated contexts, tried in order before reflection.</param>
     public JsonEventSerializer(params IReadOnlyList<IJsonTypeInfoResolver> resolvers)
     {

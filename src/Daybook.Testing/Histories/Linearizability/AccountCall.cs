@@ -12,8 +12,10 @@ public readonly record struct AccountCall(string Account, decimal Amount)
     public override string ToString() => Amount == 0 ? $"balance of {Account}" : $"{Account} {Amount:+0.##;-0.##}";
 }
 
-/// <summary>The result of a call to an account.</summary>
-/// <param name="Accepted">False if a withdrawal exceeded the balance.</param>
+/// <summary>
+/// The response of a sample bank account in a consistency test: whether it accepted the request, and its balance afterwards.
+/// </summary>
+/// <param name="Accepted">Whether the sample bank account accepted the request. It is false if a withdrawal exceeded the balance.</param>
 /// <param name="Balance">The balance after the call. It is unchanged if the call was rejected.</param>
 public readonly record struct AccountReturn(bool Accepted, decimal Balance)
 {

@@ -1,7 +1,8 @@
 namespace Daybook.Testing.Histories.Linearizability;
 
 /// <summary>
-/// Checks whether a history is linearizable: whether each call could have taken effect atomically between its invocation and completion.
+/// Checks whether the concurrent calls recorded in a test behaved as if they ran one at a time, each at some moment between its request and
+/// its response (linearizability).
 /// </summary>
 public static class LinearizabilityChecker
 {

@@ -1,6 +1,6 @@
 namespace Daybook.ZooKeeper.Recipes;
 
-/// <summary>The leader of an election.</summary>
+/// <summary>The process that won a ZooKeeper leader election, described by its term number and the data that it published.</summary>
 /// <param name="Epoch">
 /// A number that is higher than any earlier leader's, so that writes from former leaders can be rejected (a fencing token).
 /// </param>

@@ -13,9 +13,9 @@ namespace Daybook.ZooKeeper.Recipes;
 public sealed class GroupMembership(SessionKeeper sessions, string path)
 {
     /// <summary>
-    /// Joins the group, and rejoins in each new session until the returned node is disposed. Update the node's data to publish a new
-    /// payload.
+    /// Adds this process to the group until the returned object is disposed. It rejoins automatically if the ZooKeeper session expires.
     /// </summary>
+    /// <remarks>Update the returned node's data to publish a new payload.</remarks>
     /// <param name="member">
     /// The name; one segment of letters, digits, <c>-</c>, <c>_</c> and <c>.</c>. If it is taken, the call waits until it is free.
     /// </param>
@@ -42,9 +42,10 @@ public sealed class GroupMembership(SessionKeeper sessions, string path)
     }
 
     /// <summary>
-    /// Streams the full member list: first the current one, then a new one whenever a member, payload or session changes. A slow reader
-    /// skips intermediate lists but always gets the latest. The list is reloaded after a lost connection or session.
+    /// Streams the group's full member list: first the current one, then a new one whenever a member joins, leaves or changes its data. A
+    /// slow reader skips to the latest list.
     /// </summary>
+    /// <remarks>A change of a member's session also produces a list. The list is reloaded after a lost connection or session.</remarks>
     /// <param name="cancellationToken">Stops the enumeration.</param>
     /// <exception cref="ZooKeeperException">The session lacks permission to read this.</exception>
     public async IAsyncEnumerable<IReadOnlyList<GroupMember>> FollowAsync(

@@ -4,7 +4,7 @@ namespace Daybook.ZooKeeper.Recipes;
 
 /// <summary>An in-memory cache of a ZooKeeper node and its descendants, kept up to date by a recursive watch.</summary>
 /// <remarks>
-/// <para>It is reloaded after a lost connection or session, because the watch misses changes during that time (invariant C3).</para>
+/// <para>It is reloaded after a lost connection or session, because the watch misses changes during that time.</para>
 /// <para>The cache lags the server by one or two round trips, and by more while disconnected (see <see cref="IsCurrent"/>). Base decisions
 /// on conditional writes, not on the cache.</para>
 /// </remarks>

@@ -10,8 +10,8 @@ namespace Daybook.Projections;
 public interface ISupervisedSink
 {
     /// <summary>
-    /// Starts a background job that tells the host which stored copies of each read model to keep up to date. Dispose the result to stop
-    /// it.
+    /// Starts the background job that manages read model rebuilds. It decides which copies of a read model receive events, such as the live
+    /// copy and its replacement. Dispose the result to stop the job.
     /// </summary>
     /// <remarks>
     /// It runs them with <see cref="ProjectionHost.RunAsync"/>. It is called before any partition is attached, and the result is disposed
@@ -26,7 +26,8 @@ public interface ISupervisedSink
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Reserves the given projections as a group, so that two books that share a database cannot each write some of them.
+    /// Tells the read model store that these projections must all belong to the same book. If two books use the same tables by mistake,
+    /// only one of them can then write. By default, it does nothing.
     /// </summary>
     /// <remarks>
     /// Two books then cannot each take some of them. This matters when both books start concurrently. From this call on, a book without any

@@ -5,7 +5,8 @@ using Daybook.Projections.Queries;
 
 namespace Daybook.Projections.Memory;
 
-/// <summary>The in-memory writer and read model of one projection. It is the reference implementation for other sinks.</summary>
+/// <summary>Applies events to one projection's read model, which it keeps in memory and lets you query.</summary>
+/// <remarks>It is the reference implementation for other read model stores.</remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, IOrderedWriter, IQueryableReadModel<TDocument>
     where TDocument : class
@@ -19,7 +20,7 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
         ImmutableSortedDictionary.Create<string, TDocument>(CodePointOrder.Instance);
     private string _position = "";
 
-    /// <summary>Makes an empty read model.</summary>
+    /// <summary>Creates a writer that keeps the given projection's read model in memory, starting with no documents.</summary>
     /// <exception cref="DaybookException">The class has no valid <see cref="ProjectionAttribute"/>,
     /// or JSON loses a member of its documents.</exception>
     /// <param name="projection">The projection.</param>

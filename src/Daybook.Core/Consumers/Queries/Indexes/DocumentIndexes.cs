@@ -24,12 +24,16 @@ public sealed class DocumentIndexes<TDocument>
     /// <summary>The properties that are left out of their indexes, because they may depend on more than the document.</summary>
     internal IEnumerable<string> Unproved => _indexes.SelectMany(index => index.Unproved);
 
-    /// <summary>Adds an index that starts with a property.</summary>
+    /// <summary>
+    /// Declares a read model index whose first column is the given property, ascending. Chain <c>ThenBy</c> to add more columns.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
     public DocumentIndex<TDocument> By<TValue>(Expression<Func<TDocument, TValue>> property) =>
         Add(new DocumentIndex<TDocument>(_json).ThenBy(property));
 
-    /// <summary>Adds an index that starts with a property in descending order, as for "newest first".</summary>
+    /// <summary>
+    /// Declares a read model index whose first column is the given property, descending, such as a date for newest-first queries.
+    /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
     public DocumentIndex<TDocument> ByDescending<TValue>(Expression<Func<TDocument, TValue>> property) =>
         Add(new DocumentIndex<TDocument>(_json).ThenByDescending(property));
@@ -60,7 +64,7 @@ public sealed class DocumentIndexes<TDocument>
     }
 }
 
-/// <summary>An index that is being declared.</summary>
+/// <summary>A builder for one index on a read model. Call <c>ThenBy</c> or <c>ThenByDescending</c> to add columns.</summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public sealed class DocumentIndex<TDocument>
     where TDocument : class
@@ -75,11 +79,11 @@ public sealed class DocumentIndex<TDocument>
 
     internal List<string> Unproved { get; } = [];
 
-    /// <summary>Adds a property to the index. An index has at most 16.</summary>
+    /// <summary>Adds a property as the index's next column, in ascending order. Throws if the index already has 16 columns.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
     public DocumentIndex<TDocument> ThenBy<TValue>(Expression<Func<TDocument, TValue>> property) => Then(property, false);
 
-    /// <summary>Adds a property in descending order.</summary>
+    /// <summary>Adds a property as the index's next column, in descending order. Throws if the index already has 16 columns.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
     public DocumentIndex<TDocument> ThenByDescending<TValue>(Expression<Func<TDocument, TValue>> property) => Then(property, true);
 

@@ -3,7 +3,9 @@ using System.Linq.Expressions;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>Describes how an index can filter or sort for a query plan.</summary>
+/// <summary>
+/// Describes how much of a query's filtering and sorting one read model index can do. Storage providers use it to choose an index.
+/// </summary>
 [Experimental("DAYBOOK900")]
 public sealed class IndexUse
 {
@@ -22,19 +24,21 @@ public sealed class IndexUse
         Bounds = rest.Length == 0 ? [] : [.. plan.Filters.Where(filter => IsBound(filter) && filter.Property.IsSame(rest[0].Property))];
     }
 
-    /// <summary>The query plan.</summary>
+    /// <summary>The query (its filters and sort order) that the index was evaluated for.</summary>
     public QueryPlan Plan { get; }
 
-    /// <summary>The index that the plan can use.</summary>
+    /// <summary>The read model index that can speed up the query.</summary>
     public QueryIndex Index { get; }
 
     /// <summary>The number of leading index columns that the query compares with <c>==</c>.</summary>
     public int Equal { get; }
 
-    /// <summary>Whether the index is read backward.</summary>
+    /// <summary>Whether the index must be read backward because the query sorts in the opposite direction.</summary>
     public bool IsReversed { get; }
 
-    /// <summary>Whether the index returns entries in the query's sort order, apart from ties.</summary>
+    /// <summary>
+    /// Whether reading the index returns documents in the query's order, at least for the first property that needs sorting.
+    /// </summary>
     /// <remarks>If so, a page needs only some of the matching entries.</remarks>
     public bool Sorts => IsExact || Ordered > 0;
 

@@ -45,11 +45,17 @@ public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
         }
     }
 
-    /// <summary>Returns the tenant part of a document key or key prefix, without the trailing slash; null if it has none.</summary>
+    /// <summary>
+    /// Returns the start of a stored document key that identifies its tenant, up to but excluding the first slash. Returns null if the key
+    /// belongs to no tenant.
+    /// </summary>
     public static string? TenantOf(string? key) =>
         TenantScope.IsMarked(key) && key!.IndexOf('/', StringComparison.Ordinal) is var end and > 0 ? key[..end] : null;
 
-    /// <summary>Encodes a document's index entry as bytes that sort in index order.</summary>
+    /// <summary>
+    /// Encodes the values of a document's indexed properties as one byte array. Comparing such arrays byte by byte sorts the documents in
+    /// the index's order.
+    /// </summary>
     /// <remarks>
     /// Returns null if a value does not match its column's kind. The first byte is never 0. Sinks store these bytes, so a change to the
     /// encoding must also change <see cref="ToString"/>.

@@ -3,7 +3,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Outboxes;
 
-/// <summary>Registers outbox tables with a book. For outbox providers.</summary>
+/// <summary>
+/// Registers outbox tables: tables in your database that hold commands to send after your transaction commits. Use it to add outbox support
+/// for another database or library.
+/// </summary>
 [Experimental("DAYBOOK900")]
 public sealed class OutboxTables
 {
@@ -22,10 +25,10 @@ public sealed class OutboxTables
         Add(builder, name, () => table);
     }
 
-    /// <summary>
-    /// Registers an outbox table that is created through dependency injection. The optional <paramref name="addServices"/> callback
-    /// registers extra services, and receives the book's service key.
-    /// </summary>
+    /// <summary>Registers an outbox table (a table of commands waiting to be sent) through a factory that can resolve services.</summary>
+    /// <remarks>
+    /// The optional <paramref name="addServices"/> callback registers extra services, and receives the book's service key.
+    /// </remarks>
     public static void Register(
         DaybookBuilder builder, string name, Func<IServiceProvider, IOutboxTable> table, Action<IServiceCollection, string?>? addServices)
     {

@@ -1,8 +1,8 @@
 namespace Daybook;
 
-/// <summary>The fields of stored events that a redaction replaces.</summary>
+/// <summary>A request to permanently overwrite fields of stored events, for example to remove a secret that was saved by mistake.</summary>
 /// <param name="Stream">
-/// The stream that contains the events to redact. If tags put an event in several streams, name any one of them.
+/// The stream that contains the events to redact. If an event is stored in several streams, name any one of them.
 /// </param>
 /// <param name="Versions">The stream versions of the events to redact.</param>
 /// <param name="Fields">The fields to overwrite, with their new values. Each must occur in at least one of the events.</param>
@@ -12,7 +12,13 @@ public sealed record RedactionRequest(StreamId Stream, IReadOnlyList<long> Versi
     /// <summary>The user to record as responsible for the redaction. Optional.</summary>
     public string? User { get; init; }
 
-    /// <summary>Whether to also replace the matches that the dry run lists in <see cref="RedactionReport.Doubtful"/>. Decide before you
-    /// redact: afterwards, the old values are gone and cannot be searched for. Default false.</summary>
+    /// <summary>
+    /// Whether to also overwrite values that match a redacted value but may be unrelated, such as the same text in a scheduled command.
+    /// Default false.
+    /// </summary>
+    /// <remarks>
+    /// A dry run lists them in <see cref="RedactionReport.Doubtful"/>. Decide before you redact: afterwards, the old values are gone and
+    /// cannot be searched for.
+    /// </remarks>
     public bool IncludeDoubtful { get; init; }
 }

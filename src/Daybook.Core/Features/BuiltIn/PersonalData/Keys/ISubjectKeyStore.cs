@@ -1,8 +1,8 @@
 namespace Daybook.Subjects;
 
 /// <summary>
-/// Stores the keys that encrypt personal data, one for each data subject. Erasing a key erases the data, so keep this store separate from
-/// the journals and their backups.
+/// Stores the keys that encrypt personal data, one for each person (data subject). Erasing a key makes that person's data unreadable, so
+/// keep this store separate from the events and their backups.
 /// </summary>
 /// <remarks>
 /// Implementations must be thread-safe. A call that fails with <see cref="ErrorCode.Unavailable"/> is retried, even if it may have taken
@@ -30,7 +30,10 @@ public interface ISubjectKeyStore
     /// <returns>The subject's entry. If it was already forgotten, the entry keeps the original time.</returns>
     ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default);
 
-    /// <summary>Durably deletes the encryption keys and names of data subjects. Called when their tenant is deleted.</summary>
+    /// <summary>
+    /// Durably deletes the given people's encryption keys and identifiers when their tenant is deleted. The default implementation erases
+    /// only the keys.
+    /// </summary>
     /// <remarks>
     /// A forgotten subject keeps its place in <see cref="ForgottenAsync"/>, as <c>daybook.keys/removed-</c> and its number. The default
     /// erases the keys one by one, and so keeps the names.
@@ -45,8 +48,10 @@ public interface ISubjectKeyStore
     }
 
     /// <summary>
-    /// Lists one page of the store's keys, including the entries of erased keys, in a stable order by subject name. Used to copy a store.
+    /// Returns one page of the stored encryption keys, ordered by the identifier of the person that each belongs to. Erased keys are
+    /// included as empty entries.
     /// </summary>
+    /// <remarks>The order is stable. It is used to copy a store.</remarks>
     /// <param name="after">The last name of the previous page; empty for the first page.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>The next page; empty at the end.</returns>
@@ -57,7 +62,7 @@ public interface ISubjectKeyStore
     /// <param name="cancellationToken">Stops reading.</param>
     ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default);
 
-    /// <summary>Counts the forgotten data subjects, which <see cref="ForgottenAsync"/> lists.</summary>
+    /// <summary>Counts the people (data subjects) whose encryption keys were erased.</summary>
     /// <remarks>
     /// Each process calls this on a shared store at startup. The default implementation lists all of them, so override it if there can be
     /// many.
