@@ -14,7 +14,7 @@ public interface IReplicatedLedgers
 }
 
 /// <summary>A range of ledger entries whose copies are on the same machines.</summary>
-/// <remarks>The fragment has too few copies until those machines are back, or others have copied it.</remarks>
+/// <remarks>The fragment has too few copies until the missing machines are back, or others have copied it.</remarks>
 /// <param name="First">The id of the first entry in this range of the ledger. The range ends where the next one begins.</param>
 /// <param name="Ensemble">The addresses of the machines that store this range of ledger entries.</param>
 /// <param name="Gone">The machines that store this range of ledger entries but are currently down.</param>

@@ -21,7 +21,7 @@ public sealed record TieringOptions
     /// <summary>How long the background waits before it looks for ledgers again.</summary>
     internal TimeSpan OffloadEvery { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The memory cache size for archived events, in bytes; at least 1 MiB. Default 64 MiB.</summary>
+    /// <summary>The cache for archived events, in bytes; at least 1 MiB. Default 64 MiB. A small memory budget lowers it.</summary>
     public long MemoryBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>
