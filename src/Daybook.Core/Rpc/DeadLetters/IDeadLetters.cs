@@ -50,7 +50,7 @@ public interface IDeadLetters
 
 /// <summary>The result of retrying a dead letter: an event that a reaction had failed to handle.</summary>
 /// <param name="Error">
-/// The error message if the reaction failed to handle the event again; null if it succeeded. The event's encrypted personal data is masked
+/// The error message if the reaction failed to handle the event again; null if it succeeded. The event's encrypted values are masked
 /// in the message.
 /// </param>
 public sealed record ReplayResult(string? Error)
