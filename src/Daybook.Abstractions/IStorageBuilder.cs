@@ -26,7 +26,7 @@ public partial interface IStorageBuilder
     ILoggerFactory? Logging => null;
 
     /// <summary>
-    /// Returns a function that resolves a service from the host's dependency injection container later, when the book opens.
+    /// Lets a storage provider use a service from dependency injection. Keep the returned function, and call it when the store opens.
     /// </summary>
     /// <remarks>The container is not built yet while the book is being configured.</remarks>
     /// <param name="find">Gets the service from the container.</param>

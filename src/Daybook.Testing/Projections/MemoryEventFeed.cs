@@ -33,8 +33,8 @@ public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 
     public Epoch Epoch { get; } = new(epoch);
 
     /// <summary>
-    /// Simulates a failover: events before this log offset count as written by the process that previously owned the partition. Default 0,
-    /// the start of the log.
+    /// The log offset at which a simulated failover happened. A new reaction that ignores past events starts here. Default 0, the start of
+    /// the log.
     /// </summary>
     /// <remarks>See <see cref="IEventFeed.TakenOverAt"/>.</remarks>
     public JournalOffset TakenOverAt { get; init; }

@@ -5,7 +5,7 @@ namespace Daybook.Projections;
 public sealed record ProjectionOptions
 {
     /// <summary>
-    /// Roughly how many event log writes, each with its events, a projection applies per transaction; at least 1. Default 8,192.
+    /// A projection's approximate batch size, in log records (one or a few per command); at least 1. Default 8,192.
     /// </summary>
     public int BatchRecords { get; init; } = 8192;
 

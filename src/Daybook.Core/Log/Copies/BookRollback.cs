@@ -70,8 +70,8 @@ public static class BookRollback
     }
 
     /// <summary>
-    /// Returns the position at which each partition's event log now ends. Use it to find readers that had processed events lost in a
-    /// storage rollback.
+    /// Returns the position at which each partition's event log now ends. After a database has lost commits, a saved position beyond
+    /// these ends refers to lost events.
     /// </summary>
     /// <remarks>A checkpoint beyond that offset means that its reader has processed records that were later lost.</remarks>
     [Experimental("DAYBOOK900")]

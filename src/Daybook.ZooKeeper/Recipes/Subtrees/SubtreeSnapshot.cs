@@ -9,9 +9,9 @@ namespace Daybook.ZooKeeper.Recipes;
 public sealed record SubtreeChange(string Path, NodeData? Before, NodeData? After);
 
 /// <summary>
-/// An immutable copy of a node and its descendants. Nodes are read separately, so changes to different nodes may appear out of order.
-/// Snapshots match the server once changes stop.
+/// An immutable copy of a ZooKeeper node and its descendants.
 /// </summary>
+/// <remarks>Nodes are read separately, so a copy that is made during changes may combine nodes from different moments.</remarks>
 public sealed class SubtreeSnapshot
 {
     internal SubtreeSnapshot(ImmutableSortedDictionary<string, NodeData> nodes) => Nodes = nodes;
