@@ -131,8 +131,9 @@ internal sealed class RunningShop : IAsyncDisposable
         return false;
     }
 
-    private async Task<string[]> LedgersAsync() =>
-        [.. (await ReadAsync("ledgers", "list", "--book", Place)).Select(ledger => $"{ledger.GetProperty("ledger")}")];
+    /// <summary>The last ledger of each partition. One that a takeover has closed never replaces a bookie.</summary>
+    private async Task<string[]> LedgersAsync() => [.. (await ReadAsync("ledgers", "list", "--book", Place))
+        .GroupBy(ledger => $"{ledger.GetProperty("partition")}", (_, ledgers) => $"{ledgers.Last().GetProperty("ledger")}")];
 
     private async Task<string?> ParkedAtAsync()
     {

@@ -122,10 +122,24 @@ public sealed class RestoreTests
 
     private static Task RestoreAsync(Scene scene, TemporaryFolder dump, string how) => how switch
     {
-        "in place" => scene.Primary.RunClientAsync("pg_restore", "-d", "shop", "--clean", "--single-transaction", dump["shop"]),
+        "in place" => Wait.UntilAsync(() => TryRestoreInPlaceAsync(scene, dump), "the dump was restored"),
         "renamed" => RenameAsync(scene, dump),
         _ => Scene.QueryAsync(scene.Primary, EachTable("delete from daybook_store.{0}; insert into daybook_store.{0} table saved.{0};")),
     };
+
+    /// <summary>The restore locks every table, so it can lose a deadlock with the running owner. It then changes nothing.</summary>
+    private static async Task<bool> TryRestoreInPlaceAsync(Scene scene, TemporaryFolder dump)
+    {
+        try
+        {
+            await scene.Primary.RunClientAsync("pg_restore", "-d", "shop", "--clean", "--single-transaction", dump["shop"]);
+            return true;
+        }
+        catch (InvalidOperationException e) when (e.Message.Contains("deadlock detected", StringComparison.Ordinal))
+        {
+            return false;
+        }
+    }
 
     private static async Task RenameAsync(Scene scene, TemporaryFolder dump)
     {
