@@ -37,8 +37,12 @@ internal static class LibraryErrors
             if (s_rules.TryGetValue(name, out var rule))
                 return rule(error);
         }
-        return null;
+        return IsNpgsqlOutOfSync(error) ? true : null;
     }
+
+    /// <summary>Npgsql closes the connection and throws a plain exception if it reuses a query whose preparation was interrupted.</summary>
+    public static bool IsNpgsqlOutOfSync(Exception error) =>
+        error.GetType() == typeof(Exception) && Says(error, "Received unexpected backend message") is true;
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Exception.TargetSite is kept with the others, but never read.")]
     private static Dictionary<string, Func<Exception, bool?>> Rules() => new(StringComparer.Ordinal)

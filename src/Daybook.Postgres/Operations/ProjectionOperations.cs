@@ -129,7 +129,7 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         {
             await operation(new OperationContext(database, output, time ?? TimeProvider.System)).ConfigureAwait(false);
         }
-        catch (Exception failed) when (failed is NpgsqlException or TimeoutException)
+        catch (Exception failed) when (failed is NpgsqlException or TimeoutException || LibraryErrors.IsNpgsqlOutOfSync(failed))
         {
             throw database.Meaning(failed);
         }

@@ -131,7 +131,8 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     /// <summary>Translates an exception of a call; after a lost connection, no older pooled connection is used again.</summary>
     internal Exception Meaning(Exception error)
     {
-        if (error is not (NpgsqlException or ObjectDisposedException or TimeoutException or IOException or SocketException))
+        if (error is not (NpgsqlException or ObjectDisposedException or TimeoutException or IOException or SocketException)
+            && !LibraryErrors.IsNpgsqlOutOfSync(error))
             return error;
         if (error is not (PostgresException or PoolBusyException) && !_closed)
             Pool.Clear();
