@@ -6,8 +6,8 @@ namespace Daybook.Testing.Tests.Clusters;
 /// <summary>The address of the key store leads to another one while the book is open.</summary>
 public sealed class SwappedKeyStoreTests
 {
-    [Fact]
-    public void Deletion_of_a_tenant_waits_for_the_right_store()
+    [Theory, InlineData(true), InlineData(false)]
+    public void Deletion_of_a_tenant_waits_for_the_right_store(bool hasOtherKeys)
     {
         var right = new MemorySubjectKeyStore();
         var keys = new SwappedKeys { Store = right };
@@ -20,7 +20,8 @@ public sealed class SwappedKeyStoreTests
         SimulatedCluster.Run(0, new DaybookBuilder(), async cluster =>
         {
             var book = await cluster.RestAsync().ConfigureAwait(false);
-            await book.SendAsync(new Enroll("bob", "Bob"), cluster.NewId()).ConfigureAwait(false); // his key identifies the store
+            if (hasOtherKeys)
+                await book.SendAsync(new Enroll("bob", "Bob"), cluster.NewId()).ConfigureAwait(false);
             await book.ForTenant("school").SendAsync(new Enroll("ann", "Ann"), cluster.NewId()).ConfigureAwait(false);
             Assert.Contains(await right.ListAsync("").ConfigureAwait(false), IsOfAnn);
 

@@ -9,6 +9,10 @@ internal static class TenantKeys
         book.Models.Now.Codec.Personal.Keys is { } keys
         && await TenantSubjects.ListAsync(keys.Store, scope, cancellationToken).ConfigureAwait(false) is { Count: > 0 };
 
+    /// <summary>Call it before the tenant's events are removed: its keys may be the only ones that identify the right store.</summary>
+    public static ValueTask CheckStoreAsync(CheckedBook book, CancellationToken cancellationToken) =>
+        book.Models.Now.Codec.Personal.Keys?.CheckStoreAsync(cancellationToken) ?? default;
+
     /// <summary>Call it once the tenant's events are gone: a check of the key store would otherwise report the keys as lost.</summary>
     public static async Task DeleteAsync(CheckedBook book, TenantScope scope, DateTimeOffset at, CancellationToken cancellationToken)
     {

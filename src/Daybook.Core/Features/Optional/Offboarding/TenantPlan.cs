@@ -25,6 +25,7 @@ internal sealed class TenantPlan(OffboardingBook book, JournalRemoval journals, 
                 await SettleAsync(stop).ConfigureAwait(false);
                 return null;
             case Journals:
+                await TenantKeys.CheckStoreAsync(book.Book, stop).ConfigureAwait(false);
                 await journals.RunAsync(record, report, stop).ConfigureAwait(false);
                 return Keys;
             case Keys:
