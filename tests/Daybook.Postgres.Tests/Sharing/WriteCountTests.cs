@@ -51,6 +51,29 @@ public sealed class WriteCountTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Equal(new JarLevel(0, 2 * transfers), await book.TotalAsync());
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Transfer_whose_reply_waits_takes_one_commit_of_the_journal_and_one_of_the_read_model()
+    {
+        const int Transfers = 20;
+        const string Both = $"select ({Commits}) + count(distinct xmin::text) from daybook_store.entries";
+        var book = await OpenAsync(builder => builder.AddProjection<OrdinaryJarLevels, JarLevel>(), linger: Timeout.InfiniteTimeSpan);
+        var (waiting, sent) = (new CommandOptions { WaitFor = [JarLevels.Name] }, 0);
+
+        await Wait.UntilAsync( // a transaction that is slow on a busy machine is repeated
+            async () =>
+            {
+                var before = await NumberAsync(Both);
+                for (var i = 0; i < Transfers; i++, sent++)
+                    await book.SendAsync(new Pour($"j{i}", $"j{i + 1}", 1), new CommandId(Guid.NewGuid()), waiting);
+                var commits = await NumberAsync(Both) - before;
+                output.WriteLine($"{commits} commits");
+                return commits == 2 * Transfers;
+            },
+            "each transfer of a round took two commits");
+
+        Assert.Equal(new JarLevel(0, 2 * sent), await book.TotalAsync());
+    }
+
     [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Under_load_a_transaction_has_many_transfers()
     {
@@ -109,13 +132,14 @@ public sealed class WriteCountTests(ITestOutputHelper output) : IAsyncLifetime
     private static Task LevelAsync(Book book) => Wait.UntilAsync(
         () => book.Projections.Status.All(s => s is { State: ProjectionState.Running, Lag: 0 }), "the projections were level");
 
-    private async Task<Book> OpenAsync(Func<DaybookBuilder, DaybookBuilder> add)
+    private async Task<Book> OpenAsync(Func<DaybookBuilder, DaybookBuilder> add, TimeSpan? linger = null)
     {
         var settings = new Dictionary<string, string> { ["shared_preload_libraries"] = "pg_stat_statements", ["autovacuum"] = "off" };
         var server = _parts.Own(await PostgresServer.StartAsync(new() { Settings = settings }));
         _admin = _parts.Own(await Sql.ConnectAsync(server.ConnectionString));
         await _admin.QueryAsync("create extension pg_stat_statements");
-        var builder = new DaybookBuilder().UsePostgres(OpenedParts.OptionsFor(server.ConnectionString)).AddHandlers(typeof(JarHandlers))
+        var store = OpenedParts.OptionsFor(server.ConnectionString);
+        var builder = new DaybookBuilder().UsePostgres(store with { Linger = linger ?? store.Linger }).AddHandlers(typeof(JarHandlers))
             .Configure(options => options.Partitions = 8);
         var book = _parts.Own(await add(builder).OpenAsync());
         await Wait.UntilAsync(() => book.Projections.Status.Count == 8 * book.Projections.Registered.Count, "the projections ran");
