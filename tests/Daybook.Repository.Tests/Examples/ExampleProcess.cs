@@ -13,6 +13,9 @@ internal sealed class ExampleProcess(string manual, ExampleAssemblies assemblies
     /// <summary>These classes are compiled with each program, so that they use its version of Daybook.</summary>
     private static readonly string[] s_support = [nameof(ExampleEnding), nameof(ExampleResults)];
 
+    /// <summary>When a page's program counts as hung. Some simulate 1,000 seeds, which takes minutes on a busy machine.</summary>
+    internal static TimeSpan Limit => 10 * Wait.Limit;
+
     internal static async Task<IEnumerable<string>> FailuresAsync(IEnumerable<string> blocks, TimeSpan limit) =>
         (await new ExampleProcess(Repository.Root, ExampleAssemblies.Today).RunAsync(ExampleProgram.Of(blocks), limit)).Failures;
 

@@ -16,7 +16,7 @@ public sealed class ExampleTests
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Pages)), Soak]
     public async Task Code_of_the_page_runs(string page) =>
-        Repository.ExpectNone(await ExampleProcess.FailuresAsync(ExamplePages.BlocksToRun(page), 3 * Wait.Limit),
+        Repository.ExpectNone(await ExampleProcess.FailuresAsync(ExamplePages.BlocksToRun(page), ExampleProcess.Limit),
             $"Correct the code blocks of {page}. {nameof(ExamplePages)} lists what the reader supplies, and what cannot run.");
 
     [Theory, Soak]

@@ -2,7 +2,6 @@ using System.Reflection;
 using System.Security.Cryptography;
 using System.Text;
 using Daybook.Repository.Tests.Examples;
-using Daybook.Servers;
 using Daybook.Servers.Packages;
 
 namespace Daybook.Repository.Tests.Releases;
@@ -36,7 +35,7 @@ internal sealed class ReleasedManual
     internal async Task<ExampleProcess.Run> RunAsync(string page, ExampleAssemblies assemblies)
     {
         var program = ResultWatcher.Watched(ExampleProgram.Of(_blocksToRun(page)));
-        var run = await new ExampleProcess(Folder, assemblies).RunAsync(program, 3 * Wait.Limit);
+        var run = await new ExampleProcess(Folder, assemblies).RunAsync(program, ExampleProcess.Limit);
         if (run.Results.Count <= LinesKept)
             return run;
         var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', run.Results.Skip(LinesKept)))));
