@@ -86,7 +86,7 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
             "select 1 from pg_tables where schemaname = $1::name and tablename = 'positions'", cancellationToken, schema.Name)
             .ConfigureAwait(false) is not null;
 
-    private NpgsqlBatchCommand Of(string sql, params ReadOnlySpan<string> texts)
+    private NpgsqlBatchCommand Of(string sql, string? position = null)
     {
         var command = new NpgsqlBatchCommand(sql)
         {
@@ -97,8 +97,8 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
                 new NpgsqlParameter<int> { TypedValue = build.Number },
             },
         };
-        foreach (var text in texts)
-            command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = text });
+        if (position is not null)
+            command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = position });
         return command;
     }
 }

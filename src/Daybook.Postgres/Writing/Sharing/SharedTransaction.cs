@@ -21,7 +21,6 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
 
     private readonly List<SharedPart> _folding = parts.FindAll(part => part.Events > 0);
     private SharedPart? _current;
-    private bool _lacksResult;
 
     /// <summary>How long one step of a build may take. It is short if other builds with events would wait.</summary>
     private int PatienceMilliseconds => _folding.Count > 1 ? 100 : 500;
@@ -68,11 +67,7 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         await using var transaction = await connection.BeginTransactionAsync(IsolationLevel.RepeatableRead, cancellationToken)
             .ConfigureAwait(false);
         if (!await TryFoldAsync(transaction, check, cancellationToken).ConfigureAwait(false))
-        {
-            if (_lacksResult)
-                connection.UnprepareAll();
             return false;
-        }
         await using var commit = new NpgsqlBatch(connection);
         var batches = parts.SelectMany(part => part.Batches).ToList();
         commit.BatchCommands.Add(CheckpointCommands.AdvanceAll(database.Schema, batches.SelectMany(
@@ -90,7 +85,8 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
     /// <summary>Loads the rows, and folds them while the server checks its history.</summary>
     private async Task<bool> TryFoldAsync(NpgsqlTransaction transaction, string check, CancellationToken cancellationToken)
     {
-        await using var begin = new NpgsqlBatch(transaction.Connection) { BatchCommands = { transaction.Connection!.Mark(), Configure() } };
+        var connection = transaction.Connection!;
+        await using var begin = new NpgsqlBatch(connection) { BatchCommands = { connection.Mark(), Configure() } };
         var loading = _folding.FindAll(part => part.Load is not null);
         loading.ForEach(part => begin.BatchCommands.Add(part.Load!));
         begin.BatchCommands[^1].AppendErrorBarrier = true; // makes the server send the rows before it continues
@@ -100,21 +96,25 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         await reader.NextResultAsync(cancellationToken).ConfigureAwait(false); // past the mark
         foreach (var part in loading)
         {
-            if (!await TryNextAsync(reader, cancellationToken).ConfigureAwait(false))
+            if (!await TryNextAsync(connection, reader, cancellationToken).ConfigureAwait(false))
                 return false;
             await (_current = part).LoadedAsync(reader, cancellationToken).ConfigureAwait(false);
             _current = null;
         }
         var isFolded = await TryEachAsync(part => part.FoldAsync(transaction)).ConfigureAwait(false);
-        return (check.Length == 0 || await TryNextAsync(reader, cancellationToken).ConfigureAwait(false)) && isFolded;
+        return (check.Length == 0 || await TryNextAsync(connection, reader, cancellationToken).ConfigureAwait(false)) && isFolded;
     }
 
     /// <summary>If a query is cancelled while Npgsql prepares it, Npgsql later skips its result whenever that is empty. Each build from
     /// there on has then got the rows of the next one.</summary>
-    private async ValueTask<bool> TryNextAsync(NpgsqlDataReader reader, CancellationToken cancellationToken)
+    private static async ValueTask<bool> TryNextAsync(
+        NpgsqlConnection connection, NpgsqlDataReader reader, CancellationToken cancellationToken)
     {
-        _lacksResult = !await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
-        return !_lacksResult;
+        if (await reader.NextResultAsync(cancellationToken).ConfigureAwait(false))
+            return true;
+        await reader.CloseAsync().ConfigureAwait(false);
+        connection.UnprepareAll();
+        return false;
     }
 
     private NpgsqlBatchCommand Configure()
