@@ -34,12 +34,8 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         ArgumentNullException.ThrowIfNull(key);
         if (StorableText.Problem(key) is not null)
             return null; // no document has such a key
-        using var guard = new GuardedToken(cancellationToken);
-        await using var connection = await ConnectAsync(guard).ConfigureAwait(false);
-        await using var command = new NpgsqlCommand(_get, connection) { Parameters = { new NpgsqlParameter<string> { TypedValue = key } } };
-        await using var reader = await ExecuteAsync(command, guard).ConfigureAwait(false);
-        return reader is not null && await NextAsync(reader, guard).ConfigureAwait(false)
-            ? target.Parse(reader.GetFieldValue<byte[]>(0), key) : null;
+        return await ReadAsync(command => Fill(command, key), row => target.Parse(row.GetFieldValue<byte[]>(0), key), cancellationToken)
+            .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<IReadOnlyDictionary<string, TDocument>> GetManyAsync(IReadOnlyCollection<string> keys,
@@ -120,9 +116,17 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         await using var connection = await ConnectAsync(guard).ConfigureAwait(false);
         await using var command = connection.CreateCommand();
         fill(command);
-        await using var reader = await ExecuteAsync(command, guard).ConfigureAwait(false);
-        while (reader is not null && await NextAsync(reader, guard).ConfigureAwait(false))
-            yield return read(reader);
+        if (await ExecuteAsync(command, guard).ConfigureAwait(false) is not { } reader)
+            yield break;
+        try
+        {
+            while (await NextAsync(reader, guard).ConfigureAwait(false))
+                yield return read(reader);
+        }
+        finally
+        {
+            await CloseAsync(reader).ConfigureAwait(false);
+        }
     }
 
     private KeyValuePair<string, TDocument> PairOf(NpgsqlDataReader reader)
@@ -139,14 +143,17 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     }
 
     /// <summary>Runs a command that counts.</summary>
-    internal async ValueTask<long> CountAsync(Action<NpgsqlCommand> fill, CancellationToken cancellationToken)
+    internal ValueTask<long> CountAsync(Action<NpgsqlCommand> fill, CancellationToken cancellationToken) =>
+        ReadAsync(fill, static row => row.GetInt64(0), cancellationToken).FirstOrDefaultAsync(cancellationToken);
+
+    /// <summary>Skips the rows that the caller did not read, and ignores an error among them.</summary>
+    private static async ValueTask CloseAsync(NpgsqlDataReader reader) =>
+        await reader.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private void Fill(NpgsqlCommand command, string key)
     {
-        using var guard = new GuardedToken(cancellationToken);
-        await using var connection = await ConnectAsync(guard).ConfigureAwait(false);
-        await using var command = connection.CreateCommand();
-        fill(command);
-        await using var reader = await ExecuteAsync(command, guard).ConfigureAwait(false);
-        return reader is not null && await NextAsync(reader, guard).ConfigureAwait(false) ? reader.GetInt64(0) : 0;
+        command.CommandText = _get;
+        command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = key });
     }
 
     private void Fill(NpgsqlCommand command, string[] keys)
