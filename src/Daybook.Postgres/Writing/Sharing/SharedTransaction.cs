@@ -43,7 +43,7 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         {
             return false;
         }
-        catch (NpgsqlException error) when (RefusalIn(error) is { } refused)
+        catch (PostgresException refused)
         {
             (_current ?? _folding.Find(part => part.Has(refused.BatchCommand)))?.Build.Exclude();
             return false;
@@ -55,10 +55,6 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         }
     }
 
-    /// <summary>After a failed load, the history check fails too, and Npgsql reports both errors together.</summary>
-    private static PostgresException? RefusalIn(NpgsqlException error) =>
-        error as PostgresException ?? (error.InnerException as AggregateException)?.InnerExceptions[0] as PostgresException;
-
     private async Task<bool> TryWriteAsync(CancellationToken cancellationToken)
     {
         await using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
@@ -66,9 +62,16 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         // sent with the next command
         await using var transaction = await connection.BeginTransactionAsync(IsolationLevel.RepeatableRead, cancellationToken)
             .ConfigureAwait(false);
-        if (!await TryFoldAsync(transaction, check, cancellationToken).ConfigureAwait(false))
+        if (!await TryLoadAsync(connection, cancellationToken).ConfigureAwait(false))
+        {
+            connection.UnprepareAll();
+            return false;
+        }
+        if (!await TryEachAsync(part => part.FoldAsync(transaction)).ConfigureAwait(false))
             return false;
         await using var commit = new NpgsqlBatch(connection);
+        if (check.Length > 0)
+            commit.BatchCommands.Add(new(check));
         var batches = parts.SelectMany(part => part.Batches).ToList();
         commit.BatchCommands.Add(CheckpointCommands.AdvanceAll(database.Schema, batches.SelectMany(
             each => each.Atomic?.Checkpoints ?? [each.Batch], (each, moved) => (each.Build.Target.Build, moved))));
@@ -82,39 +85,24 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
         return true;
     }
 
-    /// <summary>Loads the rows, and folds them while the server checks its history.</summary>
-    private async Task<bool> TryFoldAsync(NpgsqlTransaction transaction, string check, CancellationToken cancellationToken)
+    /// <summary>If a query is cancelled while Npgsql prepares it, Npgsql later skips its result whenever that is empty. Each build from
+    /// there on has then got the rows of the next one.</summary>
+    /// <returns>False if a result was missing.</returns>
+    private async Task<bool> TryLoadAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        var connection = transaction.Connection!;
         await using var begin = new NpgsqlBatch(connection) { BatchCommands = { connection.Mark(), Configure() } };
         var loading = _folding.FindAll(part => part.Load is not null);
         loading.ForEach(part => begin.BatchCommands.Add(part.Load!));
-        begin.BatchCommands[^1].AppendErrorBarrier = true; // makes the server send the rows before it continues
-        if (check.Length > 0)
-            begin.BatchCommands.Add(new(check));
         await using var reader = await begin.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         await reader.NextResultAsync(cancellationToken).ConfigureAwait(false); // past the mark
         foreach (var part in loading)
         {
-            if (!await TryNextAsync(connection, reader, cancellationToken).ConfigureAwait(false))
+            if (!await reader.NextResultAsync(cancellationToken).ConfigureAwait(false))
                 return false;
             await (_current = part).LoadedAsync(reader, cancellationToken).ConfigureAwait(false);
             _current = null;
         }
-        var isFolded = await TryEachAsync(part => part.FoldAsync(transaction)).ConfigureAwait(false);
-        return (check.Length == 0 || await TryNextAsync(connection, reader, cancellationToken).ConfigureAwait(false)) && isFolded;
-    }
-
-    /// <summary>If a query is cancelled while Npgsql prepares it, Npgsql later skips its result whenever that is empty. Each build from
-    /// there on has then got the rows of the next one.</summary>
-    private static async ValueTask<bool> TryNextAsync(
-        NpgsqlConnection connection, NpgsqlDataReader reader, CancellationToken cancellationToken)
-    {
-        if (await reader.NextResultAsync(cancellationToken).ConfigureAwait(false))
-            return true;
-        await reader.CloseAsync().ConfigureAwait(false);
-        connection.UnprepareAll();
-        return false;
+        return true;
     }
 
     private NpgsqlBatchCommand Configure()
