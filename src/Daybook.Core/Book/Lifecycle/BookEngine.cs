@@ -59,7 +59,7 @@ internal sealed class BookEngine
                 new SubscriptionHistory(plan.Logger, time)))
         {
             DeadLetters = DeadLetters, Parked = DeadLetters.Parked, Pause = new RequestPause(scheduler),
-            LastRemovalAsync = Feeds.LastRemovalAsync, Features = Services.Features,
+            LastRemovalAsync = Feeds.LastRemovalAsync, Features = Services.Features, RunningClock = scheduler.RunningClock(time),
         };
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);

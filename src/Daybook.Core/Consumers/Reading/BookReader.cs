@@ -31,7 +31,7 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
     {
         var all = SelectionOf(null);
         var (book, opened) = (await Feeds.BookAsync(cancellationToken).ConfigureAwait(false),
-            await OpenAsync(all, null, cancellationToken).ConfigureAwait(false));
+            await OpenAsync(all, null, needsEnds: true, cancellationToken).ConfigureAwait(false));
         return new BookPosition(book, Array.ConvertAll(opened, feed => new ReadPlace(feed.End)));
     }
 
@@ -74,7 +74,8 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
     {
         cancellationToken.ThrowIfCancellationRequested();
         var selection = SelectionOf(filter);
-        var (position, opened) = await BeginAsync(from, selection, cancellationToken).ConfigureAwait(false);
+        var needsEnds = session is { IsEndless: false, First: null };
+        var (position, opened) = await BeginAsync(from, selection, needsEnds, cancellationToken).ConfigureAwait(false);
         var (ends, fromCut) = session.First ??= (opened.ToDictionary(feed => feed.Partition, feed => feed.End),
             [.. opened.Where(feed => feed.Start.Value > 0 && position.Places[feed.Partition.Value].Next == feed.Start)
                 .Select(feed => feed.Partition)]);
@@ -112,10 +113,11 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException">It is no position of this book, or cannot be read from.</exception>
     public async ValueTask<BookPosition> StartOfAsync(BookPosition? from, EventSelection selection, CancellationToken cancellationToken) =>
-        (await BeginAsync(from, from is null ? SelectionOf(null) : selection, cancellationToken).ConfigureAwait(false)).Position;
+        (await BeginAsync(from, from is null ? SelectionOf(null) : selection, needsEnds: false, cancellationToken).ConfigureAwait(false))
+            .Position;
 
     private async ValueTask<(BookPosition Position, MeasuredFeed[] Opened)> BeginAsync(BookPosition? from, EventSelection selection,
-        CancellationToken cancellationToken)
+        bool needsEnds, CancellationToken cancellationToken)
     {
         var book = await Feeds.BookAsync(cancellationToken).ConfigureAwait(false);
         if (from is not null && from.Book != book && await Feeds.FormerAsync(cancellationToken).ConfigureAwait(false) is { } former
@@ -123,7 +125,7 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
             from = former.Find(selection.GroupIn(former.FormerMap()) is { } only ? FormerPositions.OnlyIn(from, only) : from, book);
         if (from is not null)
             PositionCheck.Book(from.Book, from.Places.Length, book, Feeds.Partitions);
-        var opened = await OpenAsync(selection, from, cancellationToken).ConfigureAwait(false);
+        var opened = await OpenAsync(selection, from, needsEnds, cancellationToken).ConfigureAwait(false);
         var position = from ?? Start(book, opened);
         foreach (var feed in opened)
         {
@@ -133,10 +135,16 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
         return (position, opened);
     }
 
-    private Task<MeasuredFeed[]> OpenAsync(EventSelection selection, BookPosition? from, CancellationToken cancellationToken) =>
-        Task.WhenAll(selection.Partitions.Select(partition => journals.Retries.RunAsync(
-            _ => Feeds.MeasureAsync(partition, from?.Places[partition.Value].Next ?? default, selection.Ranges, cancellationToken),
-            isEndless: false, cancellationToken).AsTask()));
+    /// <summary>With <c>needsEnds</c>, each feed ends after all commands that were acknowledged before the call.</summary>
+    private Task<MeasuredFeed[]> OpenAsync(EventSelection selection, BookPosition? from, bool needsEnds, CancellationToken token) =>
+        Task.WhenAll(selection.Partitions.Select(async partition =>
+        {
+            var seen = from?.Places[partition.Value].Next ?? default;
+            var end = needsEnds ? await journals.Barrier.PassAsync(partition, token).ConfigureAwait(false) : default;
+            return await journals.Retries.RunAsync(
+                _ => Feeds.MeasureAsync(partition, end > seen ? end : seen, selection.Ranges, token), isEndless: false, token)
+                .ConfigureAwait(false);
+        }));
 
     private BookPosition Start(Guid book, MeasuredFeed[] opened)
     {

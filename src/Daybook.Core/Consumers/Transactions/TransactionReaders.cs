@@ -15,6 +15,8 @@ internal sealed record TransactionReaders(
 {
     public required RemovalCheck Removals { get; init; }
 
+    public required ReadBarrier Barrier { get; init; }
+
     public MergeRules Rules { get; init; } = MergeRules.ByCommand;
 
     /// <summary>Checks a position, and opens a reader there.</summary>

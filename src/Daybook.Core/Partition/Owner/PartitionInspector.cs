@@ -27,6 +27,9 @@ internal sealed class PartitionInspector(PartitionContext context, Coordinator c
         return new InDoubtReport([.. prepared], [.. State.Decided.Keys]);
     }
 
+    /// <summary>The prepared transactions, except those whose coordinator is known to have no owner.</summary>
+    public TransactionId[] Resolvable() => [.. State.Prepared.Keys.Where(id => participant.HasOwner(id.Coordinator))];
+
     /// <summary>Shows a queue as waiting for the stream that most of its commands name.</summary>
     private static LockWait WaitBehind(TransactionBatch batch)
     {

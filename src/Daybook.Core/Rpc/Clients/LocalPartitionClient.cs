@@ -35,6 +35,9 @@ internal sealed class LocalPartitionClient(
 
     public required RequestPause Pause { get; init; }
 
+    /// <inheritdoc cref="Scheduling.Scheduler.RunningClock"/>
+    public required TimeProvider RunningClock { private get; init; }
+
     /// <summary>Answers a <see cref="LastRemovalRpc"/>.</summary>
     public required Func<CancellationToken, ValueTask<long?>> LastRemovalAsync { get; init; }
 
@@ -206,6 +209,8 @@ internal sealed class LocalPartitionClient(
         router.Closing.EndsAsync(
             async (request, token) =>
             {
+                if (from == default)
+                    await new ReadBarrier(this, RunningClock).PassAsync(partition, token).ConfigureAwait(false);
                 await Pause.PassAsync(token).ConfigureAwait(false);
                 var owner = router.OwnerOf(partition);
                 request.Enter(admission);

@@ -176,6 +176,7 @@ internal sealed class PartitionServer(
         RpcKind.Extent => ExtentRpc.Read(ref decoder),
         RpcKind.Steps => StepsRpc.Read(ref decoder),
         RpcKind.Bound => BoundRpc.Read(ref decoder),
+        RpcKind.Barrier => BarrierRpc.Read(ref decoder),
         RpcKind.LastRemoval => new LastRemovalRpc(new PartitionId(decoder.ReadCount())),
         RpcKind.Streams => StreamsRpc.Read(ref decoder),
         RpcKind.Subscription => SubscriptionRpc.Read(ref decoder),

@@ -32,6 +32,7 @@ internal enum RpcKind : byte
     OrderedBuild = 32,
     Turn = 33,
     LastRemoval = 34,
+    Barrier = 35,
     AsOf = 41,
     DatedRecords = 42,
     Query = 47,
