@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Rpc;
 using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Servers;
@@ -42,6 +43,19 @@ internal static class Books
             {
                 await Task.Yield();
             }
+        }
+    }
+
+    /// <summary>Waits until the records that transactions write after their replies are durable.</summary>
+    public static async Task EndTransactionsAsync(this Book book)
+    {
+        var partitions = book.Client.Partitions;
+        foreach (var partition in partitions.Map.All)
+        {
+            await Wait.UntilAsync(
+                async () => await partitions.QueryAsync(new InDoubtQuery(partition, asksAgain: false), default) is ([], []),
+                "the transactions have ended");
+            await partitions.ResolvedAsync(partition, default, default);
         }
     }
 

@@ -116,6 +116,7 @@ public sealed class RedactionTests
             var power = new PowerCut();
             await cards.OpenAsync(power.Over(cards.Ledgers), power.Over(cards.Coordinator));
             await cards.SpreadAsync();
+            await cards.Book.EndTransactionsAsync(); // their last records must not count as steps
             power.At = step;
             await cards.Book.Client.Redactions.StartAsync(Request, () => Task.CompletedTask, default);
             await Wait.UntilAsync(async () => power.HasHappened || await IsDoneAsync(), "the redaction has ended, or the power is cut");
