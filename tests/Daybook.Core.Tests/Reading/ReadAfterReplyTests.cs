@@ -1,9 +1,14 @@
+using Daybook.Core.Operations;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Remote;
 using Daybook.Memory;
+using Daybook.Testing.Faults;
 using Daybook.Testing.Simulation;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Core.Tests.Reading;
 
@@ -16,6 +21,7 @@ public sealed class ReadAfterReplyTests : IPartitionNetwork
     private readonly SimulatedScheduler _scheduler = new(seed: 1);
     private readonly HeldMessages<DecisionMessage> _commits = new();
     private Book _owner = null!, _peer = null!;
+    private FaultyLedgerStore _ledgers = null!;
 
     public static IEnumerable<object[]> Reads =>
         from read in (string[])["all", "category", "partition", "head", "streams", "transactions"]
@@ -55,6 +61,49 @@ public sealed class ReadAfterReplyTests : IPartitionNetwork
         hasNetwork: false);
 
     [Fact]
+    public void Range_that_a_node_serves_to_the_tool_includes_the_commit() => Run(async () =>
+    {
+        await using var services = new ServiceCollection().AddSingleton<IDaybook>(_owner).AddSingleton(_owner.Time)
+            .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance).BuildServiceProvider();
+        using var node = new RunningBook(services, key: null, plugins: () => []);
+
+        var range = RecordPage.OfPartition.RunAsync(node, QueryArguments.Of([("partition", "1")]), default);
+        await Task.Delay(TimeSpan.FromSeconds(2), _scheduler.Time);
+        _commits.Release();
+
+        Assert.Equal((await _owner.Streams.ReadAsync(s_payee).LastAsync()).Position.Offset.Value + 1, (await range).End);
+    });
+
+    [Fact]
+    public void Read_waits_until_the_commit_is_durable() => Run(async () =>
+    {
+        _ledgers.Hold();
+        _commits.Release();
+        await Task.Delay(TimeSpan.FromSeconds(1), _scheduler.Time);
+        var count = CountAsync("partition", _owner.Streams);
+        await Task.Delay(TimeSpan.FromSeconds(1), _scheduler.Time);
+        _ledgers.Release();
+
+        Assert.Equal(2, await count);
+    });
+
+    [Fact]
+    public void Reads_wait_for_neither_other_categories_nor_unacknowledged_writes() => Run(async () =>
+    {
+        var start = _scheduler.Time.GetTimestamp();
+
+        Assert.Empty(await _owner.Streams.StreamsAsync("other").ToListAsync());
+        _ledgers.Hold();
+        var stalled = _owner.Send(new Change(s_from, 1));
+        await _ledgers.WhenHeldAsync(1);
+        Assert.Equal(3, await _owner.Streams.ReadAllAsync(filter: new() { Partition = new(0) }).CountAsync());
+
+        Assert.InRange(_scheduler.Time.GetElapsedTime(start).TotalSeconds, 0, 1);
+        _ledgers.Release();
+        await stalled;
+    });
+
+    [Fact]
     public void Waiting_read_can_be_cancelled() => Run(async () =>
     {
         using var cancel = new CancellationTokenSource(TimeSpan.FromSeconds(1), _scheduler.Time);
@@ -92,7 +141,8 @@ public sealed class ReadAfterReplyTests : IPartitionNetwork
 
     private void Run(Func<Task> test, bool hasNetwork = true) => _scheduler.Run(async () =>
     {
-        var (ledgers, coordinator) = (new MemoryLedgerStore { Scheduler = _scheduler }, new MemoryCoordinator { Scheduler = _scheduler });
+        _ledgers = new FaultyLedgerStore(new MemoryLedgerStore { Scheduler = _scheduler }, _scheduler);
+        var coordinator = new MemoryCoordinator { Scheduler = _scheduler };
         await using var owner = _owner = await OpenAsync();
         await using var peer = hasNetwork ? _peer = await OpenAsync() : null;
         if (hasNetwork)
@@ -106,7 +156,7 @@ public sealed class ReadAfterReplyTests : IPartitionNetwork
 
         ValueTask<Book> OpenAsync()
         {
-            var builder = Books.Builder(ledgers, coordinator, o => o.Partitions = 2).UseScheduler(_scheduler)
+            var builder = Books.Builder(_ledgers, coordinator, o => o.Partitions = 2).UseScheduler(_scheduler)
                 .Configure(o => o.CommandIdScope = CommandIdScope.Partition); // a search for the id needs an abort, which would be held
             builder.Setup.UseSeams(_ => new() { Network = hasNetwork ? this : null, Transport = _ => _commits });
             return builder.OpenAsync(time: _scheduler.Time);

@@ -77,13 +77,13 @@ public sealed class LevelFiveBytesTests
         [
             new IdSurveyRpc(to, [new(s_id, 5, other)]), new RecordedCommandRpc(to, s_id, 5), new BoundRpc(to, new(2, 9)),
             new OrderedBuildRpc(to, new(new("a", 2), 4, AtomicOrder.Status, new(other, new(7)))),
-            new TurnRpc(to, new("a", other, new(2, 9))), new BarrierRpc(to),
+            new TurnRpc(to, new("a", other, new(2, 9))), new BarrierRpc(to, "a"),
         ];
 
         Assert.Equal(
             [
                 $"29 0301{Id}0501", $"30 03{Id}05", "31 03020900000000000000", "32 0301610204060108", "33 03016101020900000000000000",
-                "35 03",
+                "35 030161",
             ],
             requests.Select(request => $"{(int)request.Kind} {HexOf(request.Write)}"));
     }

@@ -69,10 +69,11 @@ internal sealed class BookFeeds(
             if (filter is not null && owned(asked) is { IsStopped: false } owner && owner.Epoch == feed.Epoch && owner.Head >= wanted)
                 return Filtered(feed, feed.Start, owner.Head, filter);
             using var buffer = await Readers.TakeBufferAsync(token).ConfigureAwait(false);
-            var (range, start) = (await feed.RangeAsync(token).ConfigureAwait(false), time.GetTimestamp());
-            for (; EndOf(asked, range) < wanted && time.GetElapsedTime(start) < s_patience; range = await feed.RangeAsync(token)
+            var clock = scheduler.RunningClock(time);
+            var (range, start) = (await feed.RangeAsync(token).ConfigureAwait(false), clock.GetTimestamp());
+            for (; EndOf(asked, range) < wanted && clock.GetElapsedTime(start) < s_patience; range = await feed.RangeAsync(token)
                 .ConfigureAwait(false))
-                await scheduler.DelayAsync(s_pause, time, token).ConfigureAwait(false);
+                await scheduler.DelayAsync(s_pause, clock, token).ConfigureAwait(false);
             return filter is null
                 ? new MeasuredFeed(asked, range.Start, EndOf(asked, range),
                     (from, limit, reading) => feed.ReadAsync(from, limit, Readers, filter: null, reading))

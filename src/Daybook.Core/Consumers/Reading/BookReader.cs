@@ -140,7 +140,7 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
         Task.WhenAll(selection.Partitions.Select(async partition =>
         {
             var seen = from?.Places[partition.Value].Next ?? default;
-            var end = needsEnds ? await journals.Barrier.PassAsync(partition, token).ConfigureAwait(false) : default;
+            var end = needsEnds ? await journals.Barrier.PassAsync(partition, prefix: "", token).ConfigureAwait(false) : default;
             return await journals.Retries.RunAsync(
                 _ => Feeds.MeasureAsync(partition, end > seen ? end : seen, selection.Ranges, token), isEndless: false, token)
                 .ConfigureAwait(false);

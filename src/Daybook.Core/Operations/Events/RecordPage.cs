@@ -51,11 +51,12 @@ internal sealed record RecordPage(
     private static async Task<RecordPage> ReadPartitionAsync(
         RunningBook book, QueryArguments arguments, CancellationToken cancellationToken)
     {
-        var partitions = (await book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Partitions;
-        var partition = new PartitionId(arguments.Required<int>("partition"));
+        var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+        var (partitions, partition) = (client.Partitions, new PartitionId(arguments.Required<int>("partition")));
         RequestCheck.Partition(partition, partitions.Map.Count);
         if (arguments.Optional<long>("from") is not { } from)
         {
+            await client.Transactions.Barrier.PassAsync(partition, prefix: "", cancellationToken).ConfigureAwait(false);
             var range = await partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false);
             return new RecordPage([], Start: range.Start.Value, End: range.End.Value);
         }

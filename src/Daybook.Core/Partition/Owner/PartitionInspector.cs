@@ -10,6 +10,9 @@ internal sealed class PartitionInspector(PartitionContext context, Coordinator c
     /// <summary>The journal, folded. It includes records that are not durable yet, and must not be changed.</summary>
     public PartitionState State => context.State;
 
+    /// <inheritdoc cref="ParticipantBranches.CommitsEnd"/>
+    public JournalOffset CommitsEnd => participant.CommitsEnd;
+
     /// <summary>The streams with the most waiters.</summary>
     public IReadOnlyList<LockWait> LockWaits() => context.Locks.Waits
         .Select(wait => new LockWait(new StreamId(wait.Head.Name), wait.Holder.ToString(), wait.Waiting))
@@ -27,8 +30,14 @@ internal sealed class PartitionInspector(PartitionContext context, Coordinator c
         return new InDoubtReport([.. prepared], [.. State.Decided.Keys]);
     }
 
-    /// <summary>The prepared transactions, except those whose coordinator is known to have no owner.</summary>
-    public TransactionId[] Resolvable() => [.. State.Prepared.Keys.Where(id => participant.HasOwner(id.Coordinator))];
+    /// <summary>The prepared transactions on streams with a prefix, except those whose coordinator is known to have no owner.</summary>
+    public TransactionId[] Resolvable(string prefix) =>
+    [
+        .. from prepared in State.Prepared.Values
+           where participant.HasOwner(prepared.Id.Coordinator)
+           where prepared.Writes.Any(write => write.Stream.Value.StartsWith(prefix, StringComparison.Ordinal))
+           select prepared.Id,
+    ];
 
     /// <summary>Shows a queue as waiting for the stream that most of its commands name.</summary>
     private static LockWait WaitBehind(TransactionBatch batch)

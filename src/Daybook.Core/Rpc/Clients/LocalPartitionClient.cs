@@ -210,7 +210,7 @@ internal sealed class LocalPartitionClient(
             async (request, token) =>
             {
                 if (from == default)
-                    await new ReadBarrier(this, RunningClock).PassAsync(partition, token).ConfigureAwait(false);
+                    await new ReadBarrier(this, RunningClock).PassAsync(partition, prefix, token).ConfigureAwait(false);
                 await Pause.PassAsync(token).ConfigureAwait(false);
                 var owner = router.OwnerOf(partition);
                 request.Enter(admission);

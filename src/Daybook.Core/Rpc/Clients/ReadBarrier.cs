@@ -11,14 +11,15 @@ internal sealed class ReadBarrier(IPartitionClient partitions, TimeProvider time
     /// <summary>Reads must stay available while a transaction is in doubt or an owner is unreachable.</summary>
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(5);
 
-    /// <returns>An offset after all records of those commands, or 0 if the owner has not told one in time.</returns>
-    public async ValueTask<JournalOffset> PassAsync(PartitionId partition, CancellationToken cancellationToken)
+    /// <summary>Waits for those commands' events in the streams that have a prefix, which may be empty.</summary>
+    /// <returns>An offset after those events, or 0 if the owner has not responded in time.</returns>
+    public async ValueTask<JournalOffset> PassAsync(PartitionId partition, string prefix, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(s_longestWait, time);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
         {
-            return await partitions.QueryAsync(new BarrierRpc(partition), ending.Token).ConfigureAwait(false);
+            return await partitions.QueryAsync(new BarrierRpc(partition, prefix), ending.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is DaybookException or OperationCanceledException) // an owner before 0.5.0 refuses the request
         {

@@ -20,6 +20,9 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     /// none, and from the end of that transaction until the next check (T11).</summary>
     public long InDoubtSince { get; private set; }
 
+    /// <inheritdoc cref="ParticipantBranches.CommitsEnd"/>
+    public JournalOffset CommitsEnd => _branches.CommitsEnd;
+
     public bool HasOwner(PartitionId coordinator) => !_withoutOwner.Contains(coordinator);
 
     /// <summary>Takes the streams of what was prepared and asks how it ended.</summary>

@@ -11,6 +11,9 @@ internal sealed class ParticipantBranches(PartitionContext context, BranchLocks 
 
     public bool IsEmpty => _branches.Count == 0;
 
+    /// <summary>The offset after the last commit that this owner has recorded as a participant. It may not be durable yet.</summary>
+    public JournalOffset CommitsEnd { get; private set; }
+
     /// <summary>A copy, so that the caller may release them.</summary>
     public ParticipantBranch[] All => [.. _branches.Where(each => each.Key == each.Value.Id).Select(each => each.Value)];
 
@@ -64,6 +67,7 @@ internal sealed class ParticipantBranches(PartitionContext context, BranchLocks 
             decider.ApplyPrepared(writes, recorder.Committed(prepared, writes), prepared.Time,
                 isDurable: !context.SharesOrder(last.Coordinator));
         }
+        CommitsEnd = context.Batches.Open.Entry.Next;
         if (branch.IsPrepared)
             return;
         foreach (var head in branch.Heads) // not earlier: all events after a snapshot must be stored after it
