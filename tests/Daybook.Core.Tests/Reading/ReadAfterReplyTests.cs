@@ -1,6 +1,5 @@
 using Daybook.Core.Operations;
 using Daybook.Core.Partition;
-using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Remote;
 using Daybook.Memory;
