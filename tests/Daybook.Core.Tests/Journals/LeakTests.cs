@@ -26,14 +26,18 @@ public sealed class LeakTests
         await LeakAsync(origin with { Epoch = new Epoch(1_000) }); // a later owner is writing it
         await LeakAsync(origin with { Purpose = LedgerPurpose.Plugin, Partition = -1 });
         await ForgetSweepAsync();
+        var examined = new TaskCompletionSource();
+        _ledgers.BeforeDelete = ledger => leaked.Contains(ledger) ? examined.Task : Task.CompletedTask; // the sweep may start at once
 
         await using var book = await OpenAsync();
         var before = await AllAsync();
         var (isSound, detail) = (await BookDoctor.FindLeaksAsync(new StoredBook(_ledgers, _coordinator), default))!.Value;
+        var swept = SweptAsync(book);
+        examined.SetResult();
+        await swept;
+
         Assert.False(isSound);
         Assert.All(leaked, ledger => Assert.Contains($"ledger {ledger} (", detail, StringComparison.Ordinal));
-        await SweptAsync(book);
-
         Assert.Equal(before.Except(leaked), await AllAsync());
         Assert.True((await BookDoctor.FindLeaksAsync(new StoredBook(_ledgers, _coordinator), default))!.Value.IsSound);
         Assert.Equal(5, await book.AmountOf("a"));
@@ -120,6 +124,14 @@ public sealed class LeakTests
     private sealed class CountingLedgers() : ForwardingLedgers(new MemoryLedgerStore())
     {
         public int Listings { get; private set; }
+
+        public Func<LedgerId, Task> BeforeDelete { get; set; } = _ => Task.CompletedTask;
+
+        public override async ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken)
+        {
+            await BeforeDelete(ledger);
+            await base.DeleteAsync(ledger, cancellationToken);
+        }
 
         public override IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken)
         {
