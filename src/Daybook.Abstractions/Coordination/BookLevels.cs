@@ -18,8 +18,11 @@ internal static class BookLevels
     /// <summary>Adds the stored forms that <c>docs/internals/journal-format.md</c> lists for this level.</summary>
     public static Version V05 { get; } = new(0, 5, 0);
 
+    /// <summary>Adds the stored forms that <c>docs/internals/journal-format.md</c> lists for this level.</summary>
+    public static Version V06 { get; } = new(0, 6, 0);
+
     /// <summary>The level of a new book, and the highest that this release can open.</summary>
-    public static Version Newest => V05;
+    public static Version Newest => V06;
 
     /// <summary>The oldest release that leaves the side effects of a copy off.</summary>
     public static Version SideEffectsOff => V03;

@@ -58,7 +58,7 @@ public sealed class JsonbPatchTests(SharedPostgres postgres)
         await using var book = await new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(sink))
             .AddProjection<Board, Scores>().OpenAsync();
 
-        await Daybook.Servers.Wait.UntilAsync(() => sink.Database.Level() == new Version(0, 5, 0), "the sink knows the level");
+        await Daybook.Servers.Wait.UntilAsync(() => sink.Database.Level() == new Version(0, 6, 0), "the sink knows the level");
     }
 
     private static Scores Unordered(string[] lines) => new(new() { ["zoe"] = 1, ["al"] = 2 }, lines);

@@ -10,8 +10,14 @@ internal sealed class Levels(Life life)
     private Deployment Deployment => life.Deployment;
 
     /// <summary>The level that a life begins at. Only even seeds have one that allows groups.</summary>
-    public static Version AtBirth(int seed) =>
-        seed % 2 != 0 ? BookLevels.V02 : seed % 10 == 8 ? BookLevels.V03 : seed % 10 == 6 ? BookLevels.V04 : BookLevels.Newest;
+    public static Version AtBirth(int seed) => (seed % 10) switch
+    {
+        0 or 2 => BookLevels.Newest,
+        4 => BookLevels.V05,
+        6 => BookLevels.V04,
+        8 => BookLevels.V03,
+        _ => BookLevels.V02,
+    };
 
     /// <summary>Call it before the first process starts.</summary>
     public async Task PrepareAsync()
