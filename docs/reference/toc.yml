@@ -65,6 +65,8 @@
 - name: The Bank's HTTP API
   href: bank-api.md
 - name: Rules
+- name: The edition
+  href: edition.md
 - name: Model
   href: model.md
 - name: Stored types

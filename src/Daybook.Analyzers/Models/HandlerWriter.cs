@@ -58,7 +58,7 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
         var (call, result) = ToDecision(method, $"{Symbols.CodeOf(method.ContainingType)}.{method.Name}(command{arguments})");
         findings.Write($"""
             model.AddHandler<{Symbols.CodeOf(command)}>("{DeclarationOf(method)}",
-                static handler => handler{string.Concat(slots)}{result},
+                static handler => handler{string.Concat(slots)}{result}.DeclaredIn(typeof({Symbols.CodeOf(method.ContainingType)})),
                 static (command, given, context) => {call});
             """);
     }

@@ -96,7 +96,7 @@ public sealed class ModelRegistration
             return;
         var registration = new HandlerRegistration<TCommand>(_model, _json);
         parameters(registration);
-        _model.AddHandler(registration.Bind(decide), handler);
+        _model.AddHandler(registration.Bind(decide), handler, registration.Declarer);
     }
 
     /// <summary>Converts a decision with a result to the form that <see cref="AddHandler"/> takes.</summary>

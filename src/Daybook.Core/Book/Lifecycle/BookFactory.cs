@@ -16,6 +16,8 @@ internal static partial class BookFactory
     {
         foreach (var warning in plan.Models.Now.Warnings.Texts)
             LogModelWarning(plan.Logger, warning);
+        foreach (var guess in plan.Models.Now.Warnings.Guesses)
+            guess.Log(plan.Logger);
         foreach (var category in plan.Map.Rule.Categories.Except(plan.Models.Now.Aggregates.Select(aggregate => aggregate.Category)))
             LogModelWarning(plan.Logger, $"The placement rule names the category '{category}', which no aggregate has.");
         var engine = new BookEngine(plan, token => OpenStorageAsync(plan, token));

@@ -49,6 +49,9 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>Whether each command is decided a second time, to find a handler that is not pure (<see cref="PurityCheck"/>).</summary>
     public bool ChecksPurity { get; set; }
 
+    /// <summary>The edition of the handler's class. Set when the handler is added to a model.</summary>
+    public Edition Edition { get; set; }
+
     /// <summary>How its commands are stored and sent; set when the model is built.</summary>
     public CommandForm Form { get; set; } = null!;
 

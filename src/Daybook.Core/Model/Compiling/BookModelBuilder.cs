@@ -123,8 +123,9 @@ internal sealed class BookModelBuilder
     /// <summary>Adds a handler.</summary>
     /// <param name="binding">How its commands are decided.</param>
     /// <param name="handler">What it was written as.</param>
+    /// <param name="declarer">Its class; null in a model that an earlier release generated.</param>
     /// <exception cref="DaybookException">Another handler takes the same commands.</exception>
-    public void AddHandler(CommandBinding binding, object handler)
+    public void AddHandler(CommandBinding binding, object handler, Type? declarer)
     {
         if (_commands.TryGetValue(binding.CommandType, out var rival) && rival.ReturnsEvents != binding.ReturnsEvents)
         {
@@ -142,8 +143,9 @@ internal sealed class BookModelBuilder
                     ? "a query has no [Prepared] parameter. Put the value into the query."
                     : "it only looks aggregates up. Take the first one as a state parameter."));
         _handlers.Add(binding.CommandType, handler);
-        (binding.IsQuery ? _queries : _commands)
-            .Add(binding.CommandType, Guard is null ? binding : binding.GuardedBy(Guard(binding.CommandType)));
+        var added = Guard is null ? binding : binding.GuardedBy(Guard(binding.CommandType));
+        added.Edition = Edition.Of(declarer);
+        (binding.IsQuery ? _queries : _commands).Add(binding.CommandType, added);
     }
 
     /// <summary>The aggregate of a state type; null for one that was not added.</summary>
@@ -263,6 +265,7 @@ internal sealed class BookModelBuilder
         {
             Behaviors = [.. _behaviors],
             Queries = _queries, Warnings = Warnings,
+            Edition = Edition.OfBook([.. _commands.Select(each => ($"{_handlers[each.Key]}", each.Value.Edition))], Warnings.Add),
         };
     }
 

@@ -40,7 +40,7 @@ internal static class ModelInspector
 
     /// <summary>Adds a handler that was written in another form than a method.</summary>
     public static void AddHandler(this BookModelBuilder model, HandlerCode code) =>
-        model.AddHandler(new HandlerCompiler(model.AddAggregate, model.Warnings.Add).Compile(code), code);
+        model.AddHandler(new HandlerCompiler(model.AddAggregate, model.Warnings.Add).Compile(code), code, code.Source.DeclaringType);
 
     /// <summary>Adds an aggregate with the events that its state folds; one that was added before changes nothing.</summary>
     public static AggregateModel AddAggregate(this BookModelBuilder model, Type state)

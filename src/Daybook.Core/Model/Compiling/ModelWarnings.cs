@@ -4,10 +4,19 @@ namespace Daybook.Core.Model;
 internal sealed class ModelWarnings
 {
     private readonly List<string> _texts = [];
+    private readonly List<Guess> _guesses = [];
     private readonly Dictionary<Type, string> _leftOut = [];
 
     /// <summary>The warnings, each a sentence or two with the remedy.</summary>
     public IReadOnlyList<string> Texts => _texts;
+
+    public IReadOnlyList<Guess> Guesses => _guesses;
+
+    public void AddGuess(Guess guess)
+    {
+        if (!_guesses.Contains(guess))
+            _guesses.Add(guess);
+    }
 
     public void Add(string text)
     {

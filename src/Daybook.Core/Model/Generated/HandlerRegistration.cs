@@ -20,6 +20,16 @@ public sealed class HandlerRegistration<TCommand>
 
     internal HandlerRegistration(BookModelBuilder model, JsonEventSerializer json) => (_model, _json) = (model, json);
 
+    internal Type? Declarer { get; private set; }
+
+    /// <summary>Names the handler's class, whose <see cref="DaybookEditionAttribute">edition</see> the handler follows.</summary>
+    public HandlerRegistration<TCommand> DeclaredIn(Type type)
+    {
+        ArgumentNullException.ThrowIfNull(type);
+        Declarer = type;
+        return this;
+    }
+
     /// <summary>Adds a parameter that receives an aggregate's state, or a dictionary of states.</summary>
     /// <param name="key">Reads the aggregate's key from the command.</param>
     /// <param name="isRequired">Whether the command is rejected if the aggregate does not exist.</param>
