@@ -8,7 +8,7 @@ namespace Bank.ReadModels;
 public sealed record Total(long Accounts, long Movements);
 
 /// <summary>Counts by partition, so that no two partitions write the same row.</summary>
-[Projection("totals", Version = 1)]
+[Projection("totals", Version = 1, Order = ProjectionOrder.ByPartition)]
 public sealed class Totals : IDocumentProjection<Total>
 {
     /// <inheritdoc/>

@@ -86,4 +86,11 @@ public interface IProjections
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is a reaction, or belongs to the engine.</exception>
     ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
+
+    /// <summary>Stops reporting that a read model got its events out of order. It does not correct the read model.</summary>
+    /// <remarks>The book records this for the current build only. It clears <see cref="ProjectionStatus.IsOutOfOrder"/>.</remarks>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the build has its order, the projection uses the
+    /// edition, or the book is below level 0.6.0.</exception>
+    ValueTask AcceptOrderAsync(string projection, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 }

@@ -22,7 +22,7 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// <summary>
     /// The order in which the projection receives events from different streams. Default <see cref="ProjectionOrder.Automatic"/>.
     /// </summary>
-    /// <remarks>A change applies from the next build on. An <see cref="Atomic"/> projection always gets whole commands.</remarks>
+    /// <remarks>Changing it needs a new version. An <see cref="Atomic"/> projection always gets whole commands.</remarks>
     public ProjectionOrder Order { get; init; }
 
     /// <summary>

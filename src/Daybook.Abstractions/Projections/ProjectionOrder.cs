@@ -4,11 +4,10 @@ namespace Daybook.Projections;
 public enum ProjectionOrder
 {
     /// <summary>
-    /// Daybook inspects the projection's code, and delivers each command's events together unless the code might read event positions. In
-    /// that case, it keeps each partition's stored order.
+    /// The default: <see cref="ByCommand"/> in a project that sets <c>DaybookEdition</c>. Otherwise Daybook guesses from the code.
     /// </summary>
     /// <remarks>
-    /// It chooses <see cref="ByRecord"/> if the code reads event positions or cannot be inspected, and <see cref="ByCommand"/> otherwise.
+    /// It guesses <see cref="ByRecord"/> if the code reads event positions or cannot be inspected, and logs a warning.
     /// </remarks>
     Automatic,
 

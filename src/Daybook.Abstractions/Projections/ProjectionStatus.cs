@@ -105,6 +105,20 @@ public sealed record ProjectionStatus
     /// </remarks>
     public bool HasLeftOrder { get; init; }
 
+    /// <summary>A sentence that explains why the build has its <see cref="Order"/>. Null for reactions, and until it is known.</summary>
+    public string? OrderReason { get; init; }
+
+    /// <summary>
+    /// Whether the current build has left the order, or lacks the order that its projection declares. Only partition 0 reports it.
+    /// </summary>
+    /// <remarks>It fails the <c>progress</c> check until you rebuild, or call <see cref="IProjections.AcceptOrderAsync"/>.</remarks>
+    public bool IsOutOfOrder { get; init; }
+
+    /// <summary>The <see cref="Error"/>, or else the cause and remedy for <see cref="IsOutOfOrder"/>.</summary>
+    internal string? Problem => Error is not null || !IsOutOfOrder ? Error
+        : $"The build runs {Order}, so its rows may be wrong. {OrderReason} Rebuild it, or raise its Version. If its rows do not " +
+            $"depend on the order, run 'daybook projections accept {Projection.Name} --order' or call IProjections.AcceptOrderAsync.";
+
     /// <summary>Whether it waits for an operator to turn the book's side effects on. It is then behind, but not stuck.</summary>
     internal bool IsOff { get; init; }
 

@@ -37,6 +37,13 @@ internal sealed class NodeProjections(BookOperations node, TextWriter output) : 
         await output.WriteLineAsync($"This version of {projection} continues without the deleted events.").ConfigureAwait(false);
     }
 
+    /// <summary>Accepts that the current build of a projection lacks its order.</summary>
+    public async Task AcceptOrderAsync(string projection, CancellationToken cancellationToken)
+    {
+        await node.AcceptOrderAsync(projection, cancellationToken).ConfigureAwait(false);
+        await output.WriteLineAsync($"This build of {projection} continues in its present order.").ConfigureAwait(false);
+    }
+
     public ValueTask DisposeAsync() => node.DisposeAsync();
 
     private async Task ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken)

@@ -15,6 +15,7 @@ internal sealed class ProjectionCommands
         HelpName = "N", Description = "The projection version. Default: the current one.",
     };
     private readonly Option<int?> _build = new("--build") { HelpName = "N", Description = "The build number, as 'status' shows it." };
+    private readonly Option<bool> _order = new("--order") { Description = "Accept instead that the current build is out of order." };
     private readonly Option<bool> _behind = new("--behind")
     {
         Description = "Switch even if the build has not caught up. Readers then see older data.",
@@ -133,10 +134,12 @@ internal sealed class ProjectionCommands
         (node, words, token) => node.RetryAsync(words.GetRequiredValue(_name), null, token));
 
     private Command Accept() => Running(
-        new Command("accept", "Accept that the read model lacks truncated or expired events.") { _name },
+        new Command("accept", "Accept that the read model lacks truncated or expired events.") { _name, _order },
         (_, _, _) => throw new DaybookException(ErrorCode.InvalidArgument,
             "This is stored in the book, not in the read model database. Specify a node with --book http://HOST:PORT."),
-        (node, words, token) => node.AcceptAsync(words.GetRequiredValue(_name), token));
+        (node, words, token) => words.GetValue(_order)
+            ? node.AcceptOrderAsync(words.GetRequiredValue(_name), token)
+            : node.AcceptAsync(words.GetRequiredValue(_name), token));
 
     /// <param name="command">The command.</param>
     /// <param name="run">Carries it out in the database.</param>

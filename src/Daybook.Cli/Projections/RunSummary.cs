@@ -14,7 +14,8 @@ internal static class RunSummary
             ("name", build => build[0].Run.Name), ("version", build => build[0].Run.Version), ("build", build => build[0].Run.Build),
             ("current", build => build[0].Run.IsCurrent ? "yes" : "no"), ("partitions", build => build.Length),
             ("lag", build => build.Sum(each => Math.Max(0, each.Run.Head - each.Run.Next))),
-            ("skipped", build => build.Sum(each => each.Run.Skipped)), ("state", StateOf));
+            ("skipped", build => build.Sum(each => each.Run.Skipped)), ("state", StateOf),
+            ("order", build => build[0].Run.Order), ("reason", build => build[0].Run.OrderReason));
         var problems = builds.SelectMany(build => build.Where(each => each.IsInTrouble)
             .GroupBy(each => (each.State, each.Run.Error, HasEvent: each.FailsAt is not null)));
         return table.Concat(problems.SelectMany(same => Describe([.. same])));

@@ -25,7 +25,7 @@ internal sealed record WatchedRun(ProjectionRun Run, bool IsSilent = false)
 
     public bool IsParked => State == nameof(ProjectionState.Parked);
 
-    public bool IsStuck => IsParked || State is nameof(ProjectionState.Retrying) or nameof(ProjectionState.Stopped);
+    public bool IsStuck => IsParked || Run.IsOutOfOrder || State is nameof(ProjectionState.Retrying) or nameof(ProjectionState.Stopped);
 
     /// <summary>Also true for a run that makes progress but reports a problem, such as an incomplete read model.</summary>
     public bool IsInTrouble => IsStuck || (!IsSilent && Run.Error is not null);
@@ -42,6 +42,7 @@ internal sealed record WatchedRun(ProjectionRun Run, bool IsSilent = false)
             row.Checkpoint, row.Head, row.Skipped, row.IsRetrying ? null : position, row.Error)
         {
             RetryingAt = row.IsRetrying ? position : null,
+            Order = known.Order?.ToString(),
         };
         return new WatchedRun(run, row.IsSilent);
     }

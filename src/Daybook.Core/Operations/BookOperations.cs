@@ -125,6 +125,10 @@ internal abstract partial class BookOperations : IAsyncDisposable
     public Task AcceptIncompleteAsync(string projection, CancellationToken cancellationToken) =>
         ActAsync("accept", new() { ["projection"] = projection }, cancellationToken);
 
+    /// <inheritdoc cref="HostedOperations.AcceptOrderAsync"/>
+    public Task AcceptOrderAsync(string projection, CancellationToken cancellationToken) =>
+        ActAsync("accept-order", new() { ["projection"] = projection }, cancellationToken);
+
     /// <inheritdoc cref="HostedOperations.RebuildAsync"/>
     public Task RebuildAsync(string projection, CancellationToken cancellationToken) =>
         ActAsync("rebuild", new() { ["projection"] = projection }, cancellationToken);

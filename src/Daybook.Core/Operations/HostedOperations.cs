@@ -65,6 +65,14 @@ internal sealed partial class HostedOperations(IServiceProvider services, string
             await _book.QueryAsync(new AcceptQuery(projection, status.Partition), cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Accepts that the current build of a projection lacks its order.</summary>
+    public async Task AcceptOrderAsync(string user, string projection, CancellationToken cancellationToken)
+    {
+        await RecordAsync(new OperatorAction(user, "accept-order") { Projection = projection }, cancellationToken).ConfigureAwait(false);
+        var request = new AtomicRpc(AtomicSource.Lead, AtomicOrder.AcceptOrder, projection, default);
+        await _book.QueryAsync(request, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <inheritdoc cref="IDaybook.TruncateAsync"/>
     public async Task<JournalOffset> TruncateAsync(string user, int partition, long before, CancellationToken cancellationToken)
     {

@@ -32,6 +32,8 @@ internal sealed class ActionEndpoints(HostedOperations book)
         routes.MapWithResult<Letter>("drop", Risk.Irreversible, DropAsync);
         routes.Map<Acceptance>("accept", Risk.Irreversible,
             (user, body, token) => book.AcceptIncompleteAsync(user, body.Projection, token));
+        routes.Map<Acceptance>("accept-order", Risk.Irreversible,
+            (user, body, token) => book.AcceptOrderAsync(user, body.Projection, token));
         routes.Map<Retirement>("retire-subscription", Risk.Irreversible,
             (user, body, token) => book.RetireSubscriptionAsync(user, body.Subscription, token));
         routes.Map<Finalization>("finalize", Risk.Irreversible, (user, _, token) => book.FinalizeUpgradeAsync(user, token));

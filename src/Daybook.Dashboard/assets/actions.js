@@ -61,6 +61,12 @@ export const askToAccept = (halt, refresh) => ask({
   body: () => ({ projection: halt.projection }),
 });
 
+export const askToAcceptOrder = (halt, refresh) => ask({
+  name: 'accept-order', isDanger: true, button: 'Accept', title: `Accept that ${halt.title} is out of order?`, refresh,
+  about: 'This build is no longer reported. Rows that depend on the order of several streams stay wrong until you rebuild it.',
+  body: () => ({ projection: halt.projection }),
+});
+
 export const askToRebuild = (projection, refresh) => ask({
   name: 'rebuild', button: 'Rebuild', title: `Rebuild ${projection.name}?`, refresh,
   about: 'A new build is filled from the journals, and becomes active once it has caught up. Until then, readers see the current one.',

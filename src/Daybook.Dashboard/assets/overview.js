@@ -1,4 +1,4 @@
-import { askToAccept, askToRebuild, askToResume, possibleActions } from './actions.js';
+import { askToAccept, askToAcceptOrder, askToRebuild, askToResume, possibleActions } from './actions.js';
 import { chart } from './chart.js';
 import { duration, each, el, fetchJson, number, plural, rate, row, tableOf, text } from './dom.js';
 import { withoutHealthyEngineRows } from './engine.js';
@@ -25,6 +25,7 @@ const projectionColumns = (recorded, may, refresh) => [
   { name: 'Name', show: p => el('span', null, p.name, el('small', null, buildOf(p).filter(Boolean).join(', '))) },
   { name: 'State', show: p => el(isHalted(p.state) ? 'span.bad' : 'span', null, stateOf(p.state), p.skipped ? `, ${plural(p.skipped, 'event')} skipped` : '',
     may('rebuild') && p.kind === 'projection' && p.isCurrent ? el('button.quiet', { type: 'button', 'aria-label': `Rebuild ${p.name}`, click: () => askToRebuild(p, refresh) }, 'Rebuild') : null) },
+  { name: 'Order', class: 'wide', show: p => p.order ? el('span', null, p.order.replace('By', 'by ').toLowerCase(), el('small', null, p.orderReason)) : '' },
   { name: 'Lag', class: 'n', show: p => `${number(p.lag)}${etaOf(p, recorded())}` },
   { name: 'Applied /s', class: 'n wide', show: p => rate(p.applied) },
 ];
@@ -48,9 +49,11 @@ const linkTo = halt => el('a.mono', { href: `#/streams/${encodeURIComponent(halt
 
 function haltRow(halt, may, refresh) {
   return el('li', null,
-    el('b', null, `${halt.title} `), `is ${halt.isIncomplete ? 'incomplete' : stateOf(halt.state)} on partition ${halt.partition}`,
+    el('b', null, `${halt.title} `), `is ${halt.isIncomplete ? 'incomplete' : halt.isOutOfOrder ? 'out of order' : stateOf(halt.state)} on partition ${halt.partition}`,
     halt.stream ? el('p.event', null, 'at ', linkTo(halt), el('span.mono.soft', null, `  ${halt.type}`)) : null,
     halt.error ? el('p.why', { title: halt.error }, halt.error) : null,
+    may('resume') && halt.isOutOfOrder ? el('div.acts', null,
+      el('button.danger', { type: 'button', click: () => askToAcceptOrder(halt, refresh) }, 'Accept')) : null,
     may('resume') && halt.isIncomplete ? el('div.acts', null,
       el('button.danger', { type: 'button', click: () => askToAccept(halt, refresh) }, 'Accept')) : null,
     may('resume') && (halt.state === 'Parked' || halt.offset !== null) ? el('div.acts', null,

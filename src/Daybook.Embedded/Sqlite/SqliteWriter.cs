@@ -55,6 +55,12 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) => database.Writes.RunAsync(
         scope => (SqlitePositions.HasTable(scope.Session) ? Positions.Read(scope.Session) : null) ?? "", cancellationToken);
 
+    public async ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken) =>
+        File.Exists(database.Path)
+        && await database.Writes.RunAsync(scope => HasSeveralPartitions(scope.Session), cancellationToken).ConfigureAwait(false)
+            ? await ReadPositionAsync(cancellationToken).ConfigureAwait(false)
+            : null;
+
     public abstract ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default);
 
     public ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
@@ -156,6 +162,9 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
             gathered, cancellationToken).ConfigureAwait(false);
         await database.ScrubAsync(isNeeded: false, rewrites: false).ConfigureAwait(false);
     }
+
+    private bool HasSeveralPartitions(SqliteSession session) =>
+        SqliteVersions.Read(session, projection.Name).Any(each => each.Projection == projection && each.Partition.Value > 0);
 
     private DaybookException? FindChange(SqliteSession session)
     {

@@ -91,7 +91,7 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
         """;
 
     private static object Shown(ProjectionStatus s) =>
-        (s.Projection, s.Build, s.Partition, s.Epoch, s.State, s.Checkpoint, s.Head, s.Error, s.Skipped);
+        (s.Projection, s.Build, s.Partition, s.Epoch, s.State, s.Checkpoint, s.Head, s.Problem, s.Skipped);
 
     /// <summary>Rows that are left behind keep the old mark, and the time at which they were left.</summary>
     private async Task NameNodeAsync(NpgsqlConnection connection, List<ProjectionStatus> runs, CancellationToken cancellationToken)
@@ -122,7 +122,7 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
         Add(command, NpgsqlDbType.Bigint, runs.ConvertAll(s => s.Head.Value));
         Add(command, NpgsqlDbType.Double, rates.ConvertAll(r => r.Applied));
         Add(command, NpgsqlDbType.Double, rates.ConvertAll(r => r.Head));
-        Add(command, NpgsqlDbType.Text, runs.ConvertAll(s => StorableText.Cleaned(s.Error)));
+        Add(command, NpgsqlDbType.Text, runs.ConvertAll(s => StorableText.Cleaned(s.Problem)));
         Add(command, NpgsqlDbType.Bigint, runs.ConvertAll(s => (s.ParkedAt ?? s.RetryingAt)?.Position.Offset.Value));
         Add(command, NpgsqlDbType.Text, runs.ConvertAll(s => (s.ParkedAt ?? s.RetryingAt) is { } at ? ShadowEvents.Describe(at) : null));
         Add(command, NpgsqlDbType.Integer, runs.ConvertAll(s => s.Skipped));

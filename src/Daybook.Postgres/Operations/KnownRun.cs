@@ -1,11 +1,16 @@
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
+using Daybook.Postgres.Writing;
+using Daybook.Projections;
 
 namespace Daybook.Postgres.Operations;
 
 /// <summary>A run, and whether readers see its build.</summary>
 internal sealed record KnownRun(RunRow Run, bool IsCurrent)
 {
+    /// <summary>The stored view of its build; null for a reaction, and before the first batch.</summary>
+    public ProjectionOrder? Order { get; init; }
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: there is no projection or reaction of that name.</exception>
     public static async Task<IReadOnlyList<KnownRun>> ReadAsync(OperationContext context, string? name, CancellationToken cancellationToken)
     {
@@ -21,6 +26,12 @@ internal sealed record KnownRun(RunRow Run, bool IsCurrent)
         foreach (var each in names ?? [])
             runs.AddRange((await RunRow.ReadAsync(connection, context.Schema, each, cancellationToken).ConfigureAwait(false))
                 .Select(run => new KnownRun(run, !others.Contains(run.Build))));
-        return runs;
+        var orders = new Dictionary<(ProjectionId, int), ProjectionOrder?>();
+        foreach (var build in builds.Select(row => row.Key))
+        {
+            var position = await new PositionCommands(build, context.Schema).FindAsync(connection, cancellationToken).ConfigureAwait(false);
+            orders[(build.Projection, build.Number)] = IOrderedWriter.ViewOf(position);
+        }
+        return runs.ConvertAll(run => run with { Order = orders.GetValueOrDefault(run.Run.Build) });
     }
 }

@@ -35,12 +35,32 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
             cancellationToken).ConfigureAwait(false);
     }
 
-    internal async Task<string> ReadAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    internal async Task<string> ReadAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
+        await FindAsync(connection, cancellationToken).ConfigureAwait(false) ?? "";
+
+    /// <returns>Null if the build has no position.</returns>
+    internal async Task<string?> FindAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         if (!await HasTableAsync(connection, cancellationToken).ConfigureAwait(false))
-            return "";
+            return null;
         await using var batch = new NpgsqlBatch(connection) { BatchCommands = { Read() } };
-        return await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as string ?? "";
+        return await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as string;
+    }
+
+    /// <inheritdoc cref="IOrderedWriter.ReadCurrentPositionAsync"/>
+    internal async Task<string?> ReadCurrentAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        var current = await connection.ScalarAsync(
+            $"""
+            select p.build from {schema}.projections p
+            join {schema}.checkpoints c on (c.projection, c.version, c.build) = (p.name, p.version, p.build)
+            where p.name = $1 and p.version = $2 and c.partition > 0 limit 1
+            """,
+            cancellationToken, build.Projection.Name, build.Projection.Version).ConfigureAwait(false);
+        return current is int number
+            ? await new PositionCommands(new(build.Projection, number), schema).ReadAsync(connection, cancellationToken)
+                .ConfigureAwait(false)
+            : null;
     }
 
     internal NpgsqlBatchCommand Read() => Of(_read);

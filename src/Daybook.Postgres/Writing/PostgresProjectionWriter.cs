@@ -116,6 +116,13 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, 
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
         InTransactionAsync(connection => _positions.ReadAsync(connection, cancellationToken), cancellationToken);
 
+    public async ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken)
+    {
+        using var guard = new GuardedToken(cancellationToken);
+        return await _database.InTransactionAsync(
+            isDurable: false, connection => _positions.ReadCurrentAsync(connection, guard.Token), guard.Token).ConfigureAwait(false);
+    }
+
     private bool MayShare(ProjectionBatch batch) =>
         batch.Skipped.Count == 0 && batch.Events.Count <= (_target.IsPure ? MostSharedEvents : 0) && _sharing.MayShare;
 

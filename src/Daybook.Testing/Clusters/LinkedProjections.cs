@@ -46,6 +46,9 @@ internal sealed class LinkedProjections(MemoryProjections sink, StrongBox<Guid?>
                 process, () => ((IOrderedWriter)writer).ChooseOrderAsync(partition, epoch, wantsOrder, cancellationToken),
                 cancellationToken);
 
+        public ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken) =>
+            link.CallAsync(process, () => ((IOrderedWriter)writer).ReadCurrentPositionAsync(cancellationToken), cancellationToken);
+
         public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
             link.CallAsync(process, () => ((IAtomicWriter)writer).ReadPositionAsync(cancellationToken), cancellationToken);
 

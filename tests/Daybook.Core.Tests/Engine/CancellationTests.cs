@@ -38,6 +38,7 @@ public sealed class CancellationTests
         ["IProjections.WaitForAsync"] = new(
             (b, t) => b.Book.Projections.WaitForAsync("amounts", new Position(b.Partition, new JournalOffset(1_000_000)), t).AsTask()),
         ["IProjections.EnsureCaughtUpAsync"] = new((b, t) => b.Book.Projections.EnsureCaughtUpAsync("amounts", t).AsTask(), Waits: false),
+        ["IProjections.AcceptOrderAsync"] = new((b, t) => b.Book.Projections.AcceptOrderAsync("amounts", t).AsTask(), Waits: false),
         ["IProjections.AcceptIncompleteAsync"] =
             new((b, t) => b.Book.Projections.AcceptIncompleteAsync("amounts", b.Partition, t).AsTask(), Waits: false),
         ["IReadModel`1.GetAsync"] = new((b, t) => b.Book.ReadModel<Amount>().GetAsync("a", t).AsTask(), Waits: false),

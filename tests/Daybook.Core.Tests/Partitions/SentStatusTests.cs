@@ -73,6 +73,20 @@ public sealed class SentStatusTests
     }
 
     [Fact]
+    public void Orders_come_last_with_each_reason_once()
+    {
+        var left = s_well with { Order = ProjectionOrder.ByRecord, HasLeftOrder = true, OrderReason = "r" };
+        ProjectionStatus[] sent = [left with { IsOutOfOrder = true }, left, s_well];
+        using var encoder = new RecordEncoder();
+
+        SentStatus.Write(encoder, new ProcessStatus("", [], sent));
+
+        var decoder = new RecordDecoder(encoder.WrittenSpan);
+        Assert.Equal(sent, SentStatus.Read(ref decoder).Projections);
+        Assert.EndsWith("0000001E0172061300", Convert.ToHexString(encoder.WrittenSpan), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Projection_that_is_well_takes_a_few_bytes()
     {
         using var encoder = new RecordEncoder();

@@ -16,7 +16,7 @@ internal sealed class PublicReaders(MarkedBook book)
         "RetireSubscriptionAsync",
         "AcceptIncompleteAsync", "WaitForAsync", "FinalizeUpgradeAsync", "TurnOnSideEffectsAsync", "RetireReactionAsync", "RedactAsync",
         "BackfillUniqueValuesAsync", "SuspendTenantAsync", "ResumeTenantAsync", "DeleteTenantAsync", "EnterTenant", "LeaveTenant",
-        "RetireOutboxAsync", "AdoptOutboxRowsAsync",
+        "RetireOutboxAsync", "AdoptOutboxRowsAsync", "AcceptOrderAsync",
     ];
 
     private static readonly MethodInfo[] s_extensions =

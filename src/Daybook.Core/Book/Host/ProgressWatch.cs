@@ -164,6 +164,8 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
             return $"{status.State}: {status.Error}";
         if (status.IsIncomplete)
             return $"Incomplete: {status.Error}";
+        if (status.IsOutOfOrder)
+            return $"Out of order: {status.Problem}";
         var key = (status.Projection, status.Build, status.Partition);
         return (_trends[key] = _before.GetValueOrDefault(key) ?? new(time)).Look(status.Checkpoint, status.Head);
     }

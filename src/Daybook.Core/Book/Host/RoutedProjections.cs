@@ -56,6 +56,9 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
     public ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default) =>
         Running.AcceptIncompleteAsync(projection, partition, cancellationToken);
 
+    public ValueTask AcceptOrderAsync(string projection, CancellationToken cancellationToken = default) =>
+        Running.AcceptOrderAsync(projection, cancellationToken);
+
     /// <summary>Each tenant has its own subscriptions.</summary>
     private static string Stored(string consumer, BookClient client) =>
         ProgressRecords.SubscriptionOf(consumer) is { } name

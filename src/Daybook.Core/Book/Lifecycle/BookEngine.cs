@@ -115,6 +115,7 @@ internal sealed class BookEngine
 
     private ReadModelSite Site => new(() => Plan.Options.Partitions, IsSpread: Network is { HasOneOwner: false })
     {
+        Level = () => Storage.Value is null ? null : Level.Value,
         ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
         WaitAtOwner = (projection, position, token) => Client!.Partitions.ProjectedAsync(projection, position, token),
     };

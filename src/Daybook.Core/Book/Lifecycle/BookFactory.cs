@@ -54,6 +54,7 @@ internal static partial class BookFactory
             book => DeletedEventsWarning.RunAsync(book, expires, plan.Logger, cancellationToken)).ConfigureAwait(false);
         try
         {
+            OrderChecks.RequireLevel(plan.ReadModels.Classes.Select(each => each.Class), plan.Map.Count, storage.Level);
             if (plan.Seams.Network?.ListensAt is { } address)
                 storage.Advertise(address);
             if (plan.Seams.Network is { HasOneOwner: false })

@@ -96,6 +96,8 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
                     await host.SettleAsync(projection, position, token).ConfigureAwait(false);
                 else if (order == AtomicOrder.Accept)
                     await host.AcceptIncompleteAsync(projection, position.Partition, token).ConfigureAwait(false);
+                else if (order == AtomicOrder.AcceptOrder)
+                    await host.AcceptOrderAsync(projection, token).ConfigureAwait(false);
                 else if (order == AtomicOrder.Skip)
                     host.Skip(projection, position);
                 else
@@ -148,6 +150,13 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
             await SendAsync(AtomicOrder.Accept, projection, new Position(partition, default), cancellationToken).ConfigureAwait(false);
         else
             await host.AcceptIncompleteAsync(projection, partition, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask AcceptOrderAsync(string projection, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(projection);
+        cancellationToken.ThrowIfCancellationRequested();
+        await SendAsync(AtomicOrder.AcceptOrder, projection, default, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>

@@ -26,7 +26,10 @@ internal static class ConsumerChecks
                 consumer.Audience.Declared?.RequireTypes(plan.Decoder.Registered);
             var writers = consumers.Select(consumer => consumer.Writer).OfType<ICheckedWriter>().ToList();
             writers.ForEach(CheckCode);
-            return await CompareAsync(writers, cancellationToken).ConfigureAwait(false) is { } changed ? throw changed : consumers;
+            if (await CompareAsync(writers, cancellationToken).ConfigureAwait(false) is { } changed)
+                throw changed;
+            await OrderChecks.RequireAsync(consumers, plan.Site, cancellationToken).ConfigureAwait(false);
+            return consumers;
         }
         catch (DaybookException refusal) when (refusal.Code == ErrorCode.InvalidArgument)
         {

@@ -49,9 +49,19 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
         await _tail.DisposeAsync().ConfigureAwait(false);
     }
 
-    private RunnerJob JobOf(ProjectionBuild build, Random random) => new(build, current => RunnerOf(current, random), context);
+    private RunnerJob JobOf(ProjectionBuild build, Random random)
+    {
+        var report = ReportOf(build);
+        return new(build, current => RunnerOf(current, report, random), context) { Order = report };
+    }
 
-    private IProjectionRunner RunnerOf(ProjectionBuild build, Random random)
+    private OrderReport? ReportOf(ProjectionBuild build) =>
+        build.Feed is null && Source is not null && Incomplete is not null
+        && EventAudience.In(context, build.Writer.Projection.Name) is { Order: { } rule, Mirror: null } && build.Writer is not SideEffect
+            ? new(rule, build.Writer, Source, Incomplete)
+            : null;
+
+    private IProjectionRunner RunnerOf(ProjectionBuild build, OrderReport? report, Random random)
     {
         if (build.Writer is SideEffect effect)
             return new ProjectionRunner(
@@ -65,7 +75,10 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
         {
             var guard = run.Feed is null ? GuardOf(run.Writer, readsAll ? Source!.Partitions : [Partition]) : null;
             var completeness = run.Feed is null ? CompletenessOf(run.Writer) : null;
-            return new(run, Partition, context, random) { Guard = guard, Completeness = completeness, BeforeClaim = beforeClaim };
+            return new(run, Partition, context, random)
+            {
+                Guard = guard, Completeness = completeness, Order = report, BeforeClaim = beforeClaim,
+            };
         }
     }
 
@@ -123,12 +136,10 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
     /// <summary>Whether it has not yet restored what readers saw before the sink lost it.</summary>
     internal bool IsRefilling => (Replaces && !Runner.HasCaughtUp) || Runner.Status.Checkpoint < Runner.Guard?.Highest;
 
-    internal IEnumerable<ProjectionStatus> Statuses =>
-        job.Statuses.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
+    internal IEnumerable<ProjectionStatus> Statuses => job.Statuses.Select(Describe);
 
     /// <inheritdoc cref="OrderedRunner.Runs"/>
-    internal IEnumerable<ProjectionStatus> Runs => Runner is not OrderedRunner ordered ? Statuses
-        : ordered.Runs.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
+    internal IEnumerable<ProjectionStatus> Runs => Runner is not OrderedRunner ordered ? Statuses : ordered.Runs.Select(Describe);
 
     internal bool IsOf(ProjectionBuild other) => ReferenceEquals(build.Writer, other.Writer);
 
@@ -143,5 +154,11 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
             return this;
         job.Follow(changed);
         return new AttachedBuild(changed, job) { Replaces = Replaces };
+    }
+
+    private ProjectionStatus Describe(ProjectionStatus status)
+    {
+        status = status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent };
+        return job.Order?.Describe(status) ?? status;
     }
 }

@@ -52,7 +52,7 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     public DeclaredEvents? Declared { get; init; }
 
     /// <summary>The order that a projection of the application asks for; null for any other consumer.</summary>
-    public ProjectionOrder? Order { get; init; }
+    public OrderRule? Order { get; init; }
 
     /// <summary>Returns the versions of the <see cref="Declared"/> types.</summary>
     public Func<EventVersions> Versions { get; init; } = static () => EventVersions.None;
@@ -125,7 +125,7 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
         {
             Uses = read,
             Declared = declared,
-            Order = reader.GetCustomAttribute<ProjectionAttribute>()?.Order,
+            Order = OrderRule.Of(reader, () => uses.Value),
             IsUnsure = () => received is null && uses.Value?.IsComplete != true,
         };
     }

@@ -133,6 +133,16 @@ public sealed partial class ProjectionHost(
         }
     }
 
+    /// <inheritdoc/>
+    public async ValueTask AcceptOrderAsync(string projection, CancellationToken cancellationToken = default)
+    {
+        if (Array.Find(FindAny(projection, AtomicSource.Lead), b => b.IsCurrent) is not { Job.Order: { } order } build)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{projection}' is not a read model of the application, so it has no order to accept.");
+        var stored = await _context.Book!.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        await order.AcceptAsync(build.Statuses.First(), stored.Level, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>
     /// Resumes a projection that stopped at a failed event in a partition, by retrying or skipping that event. If a rebuild has created a
     /// second copy of the read model, only the specified copy resumes.

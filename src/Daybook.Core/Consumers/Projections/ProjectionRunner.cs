@@ -140,8 +140,7 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
         switch (step.Act)
         {
             case RunnerAct.Start:
-                await _setup.BeforeClaim(stop).ConfigureAwait(false);
-                return await source.StartAsync(stop).ConfigureAwait(false);
+                return await StartAsync(stop).ConfigureAwait(false);
             case RunnerAct.Read when MemberNow is { } member:
                 return await member.ReadAsync(stop).ConfigureAwait(false);
             case RunnerAct.Read:
@@ -158,6 +157,15 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
             default:
                 return await WaitOutAsync(_failure!, stop).ConfigureAwait(false);
         }
+    }
+
+    private async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
+    {
+        await _setup.BeforeClaim(stop).ConfigureAwait(false);
+        var started = await source.StartAsync(stop).ConfigureAwait(false);
+        if (_setup.Order is { } order)
+            await order.LoadAsync(Statuses.First(), stop).ConfigureAwait(false);
+        return started;
     }
 
     /// <summary>A parked runner also starts again when its sink may have lost commits.</summary>

@@ -40,6 +40,9 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
     /// <inheritdoc cref="ProjectionRunner.Completeness"/>
     public Completeness? Completeness { get; init; }
 
+    /// <summary>Null for anything but a read model of the application in a book.</summary>
+    public OrderReport? Order { get; init; }
+
     /// <inheritdoc cref="ProjectionRunner.HasCaughtUp"/>
     public bool HasCaughtUp
     {

@@ -30,6 +30,14 @@ internal sealed class IncompleteRecord(ICoordinator coordinator, PartitionId par
     public ValueTask<IncompleteVersion> AcceptAsync(ProjectionId projection, CancellationToken cancellationToken) =>
         ChangeAsync(projection, found => found with { Accepted = true }, cancellationToken);
 
+    /// <summary>Records that a build may lack its order. Only from level 0.6.0 on.</summary>
+    public ValueTask<IncompleteVersion> AcceptOrderAsync(ProjectionId projection, int build, CancellationToken cancellationToken) =>
+        ChangeAsync(projection, found => found with { UnorderedBuild = build }, cancellationToken);
+
+    /// <summary>Undoes <see cref="AcceptOrderAsync"/>. It writes nothing if the build was not accepted.</summary>
+    public ValueTask<IncompleteVersion> RevokeOrderAsync(ProjectionId projection, int build, CancellationToken cancellationToken) =>
+        ChangeAsync(projection, found => found.UnorderedBuild == build ? found with { UnorderedBuild = null } : found, cancellationToken);
+
     private async ValueTask<IncompleteVersion> ChangeAsync(
         ProjectionId projection, Func<IncompleteVersion, IncompleteVersion> change, CancellationToken cancellationToken)
     {
@@ -75,6 +83,9 @@ internal sealed record IncompleteVersion(string Name, int Version)
 
     /// <summary>Whether an operator has accepted that the version lacks events.</summary>
     public bool Accepted { get; init; }
+
+    /// <summary>The build that an operator has accepted without its order; null for none.</summary>
+    public int? UnorderedBuild { get; init; }
 
     public bool Includes(int build) => build >= FirstBuild;
 }

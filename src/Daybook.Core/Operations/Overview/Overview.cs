@@ -61,7 +61,8 @@ internal static class Overview
             builds.MaxBy(status => Urgency(status.State))!.State.ToString(), builds.Count, builds.Sum(status => status.Lag),
             look.PerSecond(_ => Math.Max(0,
                 builds.Sum(status => status.Checkpoint.Value) - before!.Sum(status => status.Checkpoint.Value))),
-            builds.Sum(status => status.Skipped), builds.Sum(status => status.DeadLetters));
+            builds.Sum(status => status.Skipped), builds.Sum(status => status.DeadLetters),
+            first.OrderReason is null ? null : first.Order.ToString(), first.OrderReason);
     }
 
     private static HaltReport HaltOf(ProjectionStatus status)
@@ -69,10 +70,11 @@ internal static class Overview
         var at = status.ParkedAt ?? status.RetryingAt;
         return new HaltReport(
             status.Projection.Name, status.Projection.PlainName, status.Build, status.State.ToString(), status.Partition.Value,
-            at?.Position.Offset.Value, at?.Stream.Value, at?.Version.Value, at?.Type, status.Error, status.FailedAttempts)
-    {
-        IsIncomplete = status.IsIncomplete,
-    };
+            at?.Position.Offset.Value, at?.Stream.Value, at?.Version.Value, at?.Type, status.Problem, status.FailedAttempts)
+        {
+            IsIncomplete = status.IsIncomplete,
+            IsOutOfOrder = status is { IsOutOfOrder: true, Error: null },
+        };
     }
 
     private static CommandReport RateOf(string name, CommandRate rate) => new(
@@ -83,7 +85,8 @@ internal static class Overview
     private static (ProjectionId Projection, int Build) BuildOf(ProjectionStatus status) => (status.Projection, status.Build);
 
     private static bool IsHalted(BookLook look, ProjectionStatus status) =>
-        (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue || status.IsIncomplete)
+        (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue || status.IsIncomplete
+            || status.IsOutOfOrder)
         && look.Troubles.ContainsKey($"{status.Projection.Name} on partition {status.Partition}");
 
     private static int Urgency(ProjectionState state) => state switch

@@ -63,9 +63,11 @@ internal sealed record PartitionTotals(int Count, int Owned, long Records, doubl
 /// <param name="Applied">How many it applies in a second; null until that is known.</param>
 /// <param name="Skipped">How many events operators have left out.</param>
 /// <param name="DeadLetters">How many dead letters of a reaction wait for an operator.</param>
+/// <param name="Order">The view of the build; null for a reaction, and if it is not known.</param>
+/// <param name="OrderReason">Why it has that view.</param>
 internal sealed record ProjectionReport(
     string Name, string Kind, int Version, int Build, bool IsCurrent, string State, int Partitions, long Lag, double? Applied, int Skipped,
-    int DeadLetters);
+    int DeadLetters, string? Order = null, string? OrderReason = null);
 
 /// <summary>A projection that has halted on a partition.</summary>
 /// <param name="Projection">Its name.</param>
@@ -85,6 +87,9 @@ internal sealed record HaltReport(
 {
     /// <inheritdoc cref="Projections.ProjectionStatus.IsIncomplete"/>
     public bool IsIncomplete { get; init; }
+
+    /// <inheritdoc cref="Projections.ProjectionStatus.IsOutOfOrder"/>
+    public bool IsOutOfOrder { get; init; }
 }
 
 /// <summary>The commands of one type.</summary>

@@ -26,6 +26,15 @@ internal sealed record ProjectionRun(
     /// <summary>The position of the event that a reaction is retrying; null when there is none.</summary>
     public string? RetryingAt { get; init; }
 
+    /// <summary>The view of its build; null for a reaction, and if it is not known.</summary>
+    public string? Order { get; init; }
+
+    /// <inheritdoc cref="ProjectionStatus.OrderReason"/>
+    public string? OrderReason { get; init; }
+
+    /// <inheritdoc cref="ProjectionStatus.IsOutOfOrder"/>
+    public bool IsOutOfOrder { get; init; }
+
     /// <summary>Whether it is one of a reaction.</summary>
     public bool IsReaction => Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
 
@@ -34,9 +43,12 @@ internal sealed record ProjectionRun(
 
     private static ProjectionRun Of(ProjectionStatus status) => new(
         status.Projection.Name, status.Projection.Version, status.Build, status.IsCurrent, status.Partition.Value, status.State.ToString(),
-        status.Checkpoint.Value, status.Head.Value, status.Skipped, status.ParkedAt?.Position.ToString(), status.Error)
+        status.Checkpoint.Value, status.Head.Value, status.Skipped, status.ParkedAt?.Position.ToString(), status.Problem)
     {
         RetryingAt = status.RetryingAt?.Position.ToString(),
+        Order = status.OrderReason is null ? null : status.Order.ToString(),
+        OrderReason = status.OrderReason,
+        IsOutOfOrder = status.IsOutOfOrder,
     };
 }
 

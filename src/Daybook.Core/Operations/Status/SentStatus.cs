@@ -29,6 +29,19 @@ internal static class SentStatus
         Event = 32,
     }
 
+    /// <summary>The byte that describes a projection's order.</summary>
+    [Flags]
+    private enum OrderParts : byte
+    {
+        /// <summary>The bits of its <see cref="ProjectionOrder"/>.</summary>
+        View = 3,
+        HasLeft = 4,
+        IsOutOfOrder = 8,
+
+        /// <summary>A reason follows, because it differs from the previous projection's.</summary>
+        Reason = 16,
+    }
+
     public static void Write(RecordEncoder encoder, ProcessStatus status)
     {
         encoder.WriteText(status.Process);
@@ -44,7 +57,8 @@ internal static class SentStatus
         }
 
         // Each release stops reading after the last part that it knows. A part can be left out only if no other follows.
-        var hasCounts = status.Partitions.Any(each => each.Commands is not null);
+        var hasOrders = status.Projections.Any(each => each.OrderReason is not null);
+        var hasCounts = hasOrders || status.Partitions.Any(each => each.Commands is not null);
         foreach (var projection in hasCounts || status.Projections.Any(each => each.DeadLetters > 0) ? status.Projections : [])
             encoder.WriteVarint(projection.DeadLetters);
         foreach (var partition in hasCounts ? status.Partitions : [])
@@ -52,6 +66,8 @@ internal static class SentStatus
             encoder.WriteVarint(partition.Commands?.Counts.All ?? 0);
             encoder.WriteVarint(partition.Commands?.Counts.Crossing ?? 0);
         }
+        if (hasOrders)
+            WriteOrders(encoder, status.Projections);
     }
 
     public static ProcessStatus Read(ref RecordDecoder decoder)
@@ -69,7 +85,40 @@ internal static class SentStatus
             var counts = new CommandCounts(decoder.ReadVarint(), decoder.ReadVarint());
             partitions[i] = partitions[i] with { Commands = partitions[i].Epoch is { } epoch ? new OwnerCounts(epoch, counts) : null };
         }
+        ReadOrders(ref decoder, projections);
         return new ProcessStatus(process, partitions, projections);
+    }
+
+    private static void WriteOrders(RecordEncoder encoder, IEnumerable<ProjectionStatus> projections)
+    {
+        string? reason = null;
+        foreach (var status in projections)
+        {
+            var parts = (OrderParts)status.Order | (status.HasLeftOrder ? OrderParts.HasLeft : 0)
+                | (status.IsOutOfOrder ? OrderParts.IsOutOfOrder : 0) | (status.OrderReason != reason ? OrderParts.Reason : 0);
+            encoder.WriteByte((byte)parts);
+            reason = status.OrderReason;
+            if (parts.HasFlag(OrderParts.Reason))
+                encoder.WriteText(reason ?? "");
+        }
+    }
+
+    private static void ReadOrders(ref RecordDecoder decoder, ProjectionStatus[] projections)
+    {
+        var reason = "";
+        for (var i = 0; i < projections.Length && !decoder.AtEnd; i++)
+        {
+            var parts = (OrderParts)decoder.ReadByte();
+            if (parts.HasFlag(OrderParts.Reason))
+                reason = decoder.ReadText();
+            projections[i] = projections[i] with
+            {
+                Order = (ProjectionOrder)(parts & OrderParts.View),
+                HasLeftOrder = parts.HasFlag(OrderParts.HasLeft),
+                IsOutOfOrder = parts.HasFlag(OrderParts.IsOutOfOrder),
+                OrderReason = reason.Length == 0 ? null : reason,
+            };
+        }
     }
 
     private static void Write(RecordEncoder encoder, PartitionStatus status)

@@ -44,6 +44,9 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
         return new(IOrderedWriter.IsOrdered(Position));
     }
 
+    public ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken) =>
+        new(sink.Now.Checkpoints.ContainsKey((Projection, new PartitionId(1))) ? Position : null);
+
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) => new(Position);
 
     public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)

@@ -5,6 +5,9 @@ namespace Daybook.Projections;
 /// <param name="IsSpread">Whether several processes own partitions at the same time.</param>
 internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
 {
+    /// <summary>Returns the book's level; null while that is not known.</summary>
+    public Func<Version?> Level { get; init; } = static () => null;
+
     /// <summary>Returns whether the process has had no reason to wait for the book, and so expects to own it.</summary>
     public Func<bool> ExpectsBook { get; init; } = static () => false;
 

@@ -100,6 +100,12 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
         }
     }
 
+    ValueTask<string?> IOrderedWriter.ReadCurrentPositionAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+            return ValueTask.FromResult(_checkpoints.Keys.Any(partition => partition.Value > 0) ? _position : null);
+    }
+
     ValueTask<string> IAtomicWriter.ReadPositionAsync(CancellationToken cancellationToken)
     {
         lock (_lock)

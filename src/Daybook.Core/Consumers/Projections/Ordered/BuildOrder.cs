@@ -10,11 +10,8 @@ namespace Daybook.Projections;
 /// <param name="current">Returns the writer of the build that readers see.</param>
 internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext context, Func<IProjectionWriter?> current)
 {
-    private readonly EventAudience _audience = EventAudience.In(context, writer.Projection.Name);
     private readonly AsyncLock _choosing = new(context.Scheduler);
     private readonly Signal _changed = new(context.Scheduler);
-    private readonly Lazy<OffsetUse> _offsets =
-        new(() => EventAudience.In(context, writer.Projection.Name).Uses()?.Offsets ?? (OffsetUse.Event | OffsetUse.Batch));
     private volatile OrderedRunner? _lead;
     private volatile bool _isOrdered;
     private volatile bool _isClaimed;
@@ -37,11 +34,10 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
         }
     }
 
-    public OffsetUse Offsets => _offsets.Value;
+    public OrderRule Rule { get; } = context.Audiences[writer.Projection.Name].Order!;
 
-    /// <summary>The order for a new build.</summary>
-    public ProjectionOrder Wanted => _audience.Order is { } order and not ProjectionOrder.Automatic ? order
-        : Offsets == OffsetUse.None ? ProjectionOrder.ByCommand : ProjectionOrder.ByRecord;
+    /// <inheritdoc cref="OrderRule.Wanted"/>
+    public ProjectionOrder Wanted => Rule.Wanted;
 
     /// <summary>Asks the sink, before a claim. A sink that has lost the build gets the earlier choice again.</summary>
     public async ValueTask ChooseAsync(PartitionFeed feed, AtomicSource source, CancellationToken cancellationToken)
@@ -49,8 +45,10 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
         using var turn = await _choosing.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_isOrdered && feed.Partition != AtomicSource.Lead)
             return;
+        if (Rule is { IsRequired: true, WantsMerge: true } && !source.IsSequenced)
+            throw Rule.LevelRefusal();
         var wants = _hasChosen ? _isOrdered
-            : _audience.Order != ProjectionOrder.ByPartition && source.IsSequenced && (writer.IsShared || !source.IsSpread);
+            : Rule.WantsMerge && source.IsSequenced && OrderRule.ObstacleOf(writer, source.IsSpread) is null;
         _isOrdered = await writer.ChooseOrderAsync(feed.Partition, feed.Epoch, wants, cancellationToken).ConfigureAwait(false);
         _hasChosen = true;
         _changed.Raise();
@@ -75,8 +73,6 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
         if (build.Feed is not null && current() is IAtomicWriter compared
             && await compared.ReadPositionAsync(cancellationToken).ConfigureAwait(false) is not IOrderedWriter.Start and var text)
             return OrderMark.Parse(text).Mark?.View ?? ProjectionOrder.ByRecord;
-        if (!_isClaimed && _audience.Order == ProjectionOrder.Automatic && Wanted == ProjectionOrder.ByRecord)
-            context.Logger.ChoseRecords(writer.Projection.Label);
         return Wanted == ProjectionOrder.ByCommand ? Wanted : ProjectionOrder.ByRecord;
     }
 

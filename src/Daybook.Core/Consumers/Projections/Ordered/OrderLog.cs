@@ -7,8 +7,4 @@ internal static partial class OrderLog
     [LoggerMessage(1950, LogLevel.Warning, "{Projection} has left the book's order, because other partitions continue while one is parked. "
         + "If its rows depend on the order of several streams, rebuild it after correcting the cause")]
     internal static partial void LeftOrder(this ILogger logger, string projection);
-
-    [LoggerMessage(1951, LogLevel.Information, "{Projection} gets its events by record, because its code may rely on rising offsets. "
-        + "Set Order in its [Projection] attribute to ByCommand or ByRecord")]
-    internal static partial void ChoseRecords(this ILogger logger, string projection);
 }

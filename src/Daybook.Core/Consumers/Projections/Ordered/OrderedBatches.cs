@@ -4,7 +4,7 @@ using Daybook.Core.Partition;
 namespace Daybook.Projections;
 
 /// <summary>
-/// The batches of a build that follows the book's order. Unlike an atomic projection, it parks only the partition of a failing event.
+/// The batches of a build that follows the book's order. Unless it stops as a whole, it parks only the partition of a failing event.
 /// The others then continue by record, and the build has left the order.
 /// </summary>
 internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, AtomicSource source, BuildOrder order, ParkedPartitions parked)
@@ -26,7 +26,7 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
     /// <summary>Whether a command is shown as a whole as soon as its own record is.</summary>
     public bool HasWholeCommands => _mark is { View: ProjectionOrder.ByCommand };
 
-    protected override Func<RecordedEvent, bool> Skips => parked.CopySkips();
+    protected override Func<RecordedEvent, bool> Skips => order.Rule.StopsAsAWhole ? base.Skips : parked.CopySkips();
 
     public ProjectionStatus StatusOf(PartitionId partition) => WithOrder(Shown.Of([partition], Stall).Single());
 
@@ -39,12 +39,18 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
 
     public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop) =>
         await base.ReadAsync(wait, stop).ConfigureAwait(false) is var input && input is RunnerInput.BatchRead { Poison: not null } read
+        && !order.Rule.StopsAsAWhole
             ? read with { Poison = null }
             : input;
 
     /// <summary>Writes the batch up to the first event that fails. The runner then starts again without that partition.</summary>
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
+        if (order.Rule.StopsAsAWhole)
+        {
+            await StoreAsync(Batch!, member, stop).ConfigureAwait(false);
+            return new RunnerInput.Applied();
+        }
         var (batch, poison, record) = (Batch!, Batch!.Decoded.Poison, default(Position));
         for (; ; member = null)
         {
@@ -92,6 +98,8 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
     {
         var leaves = _deviates && !_mark!.HasLeft && merged.Runs.Any(static run => run.HasReleases);
         var mark = leaves ? new OrderMark(ProjectionOrder.ByRecord, HasLeft: true) : _mark!;
+        if (leaves && Setup.Order is { } report)
+            await report.NoteLeavingAsync(stop).ConfigureAwait(false);
         var seen = _source.Stored is null ? _source.Router!.Clock.Now : default;
         await WriteAsync(merged with { Next = new(merged.Next.Position!) { Mark = mark with { Seen = seen } } }, WriteToSinkAsync, stop)
             .ConfigureAwait(false);
@@ -101,7 +109,7 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
 
         async ValueTask WriteToSinkAsync(AtomicBatch batch)
         {
-            if (mark.View == ProjectionOrder.ByRecord && order.Offsets.HasFlag(OffsetUse.Batch))
+            if (mark.View == ProjectionOrder.ByRecord && order.Rule.SplitsBatches)
                 batch = batch with { Whole = batch.Whole with { NeedsSplitting = true } };
             if (member is null)
                 await ((IAtomicWriter)Setup.Writer).ApplyAsync(batch, stop).ConfigureAwait(false);

@@ -22,6 +22,9 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
 
     public IProjectionRunner Runner => _runner;
 
+    /// <inheritdoc cref="RunnerSetup.Order"/>
+    public OrderReport? Order { get; init; }
+
     /// <summary>The runner cannot report a call that never returns, so that comes from the job's status.</summary>
     public IEnumerable<ProjectionStatus> Statuses => _mayRestart && _job?.Status() is { IsStuck: true, State: JobState.Running } job
         ? _runner.Statuses.Select(status => AsHung(status, job))

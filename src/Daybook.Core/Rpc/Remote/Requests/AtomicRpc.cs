@@ -15,6 +15,9 @@ internal enum AtomicOrder : byte
 
     /// <summary>Only in a <see cref="BuildCall"/>.</summary>
     Status = 6,
+
+    /// <summary>For any projection, since 0.6.0.</summary>
+    AcceptOrder = 7,
 }
 
 /// <summary>The atomic projections of a book. One process runs them for all partitions.</summary>
@@ -48,7 +51,7 @@ internal sealed class AtomicRpc(PartitionId lead, AtomicOrder order, string proj
     {
         var (lead, order, projection) = (new PartitionId(decoder.ReadCount()), (AtomicOrder)decoder.ReadByte(), decoder.ReadText());
         var position = new Position(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint() - 1));
-        return order is >= AtomicOrder.Wait and <= AtomicOrder.Accept
+        return order is (>= AtomicOrder.Wait and <= AtomicOrder.Accept) or AtomicOrder.AcceptOrder
             ? new AtomicRpc(lead, order, projection, position)
             : throw new DaybookException(ErrorCode.NewerFormat, $"Order {order} for an atomic projection is unknown to this version.");
     }
