@@ -57,7 +57,10 @@ public sealed class OpeningChecksTests
     {
         var book = check.Book = await new DaybookBuilder().UseMemory().OpenAsync();
         book.Client.Models.MayChange = true;
-        var checks = new OpeningChecks([check], book.Checked with { Time = _time }, NullLogger.Instance, book.Closing);
+        var checks = new OpeningChecks([check], book.Checked with { Time = _time }, NullLogger.Instance, book.Closing)
+        {
+            WrongKeyStore = () => check.Refusal,
+        };
         checks.Start(book.Jobs, _ => Task.CompletedTask);
         return new(book, checks);
     }

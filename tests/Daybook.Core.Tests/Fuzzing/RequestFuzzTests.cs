@@ -64,6 +64,7 @@ public sealed class RequestFuzzTests
         await FuzzAsync(book, new WriteRpc(default, conditional, model), (ref d) => WriteRpc.Read(ref d, model));
         await FuzzAsync(book, new WriteRpc(default, probe, model), (ref d) => WriteRpc.Read(ref d, model));
         await FuzzAsync(book, new HistoryRpc(default, stream, 1, 1), HistoryRpc.Read);
+        await FuzzRequestAsync(new WriteRpc(default, conditional, model).Introduction()!, IntroductionRpc.Read);
     }
 
     [Fact]
@@ -124,7 +125,7 @@ public sealed class RequestFuzzTests
         });
     }
 
-    private async Task FuzzAsync<T>(Book book, RpcRequest<T> question, Reader read)
+    private async Task FuzzRequestAsync(RpcRequest question, Reader read)
     {
         using var encoder = new RecordEncoder();
         question.Write(encoder);
@@ -133,6 +134,11 @@ public sealed class RequestFuzzTests
             var decoder = new RecordDecoder(bytes);
             read(ref decoder);
         });
+    }
+
+    private async Task FuzzAsync<T>(Book book, RpcRequest<T> question, Reader read)
+    {
+        await FuzzRequestAsync(question, read);
         var response = await book.Node.AnswerAsync(RpcFrame.Of(question, book.Node.Book));
         await _fuzzer.RunAsync([WithoutError(response)], bytes =>
         {

@@ -139,6 +139,8 @@ internal sealed partial class CommandPassage(
         var (current, isSent) = (now == model ? command : find(now), false);
         try
         {
+            if (current.Foreign is { } body && pipeline.Models.Members is { } guard)
+                await guard.RequireKeptAsync(body, isForwarded: false, cancellationToken).ConfigureAwait(false);
             var prepared = await current.PrepareAsync(pipeline.Models.Objects, _id, RequestCheck.Command(_id, options), cancellationToken)
                 .ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();

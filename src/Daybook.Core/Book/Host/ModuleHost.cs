@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Scheduling;
@@ -169,14 +168,8 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
             await Book.Storage.TriedAsync(cancellationToken).ConfigureAwait(false);
             if (Book.Storage.Value is { } storage) // otherwise the model is checked when the store opens
             {
-                var check = new ShapeCheck(storage, model.Shapes)
-                {
-                    IsWriting = true, SendsCommands = !Book.Beginning.IsWhole, Snapshots = new(storage, model),
-                };
-                var logger = Logging.CreateLogger<Book>();
-                await check.AdmitAsync(logger, recordsShapes, cancellationToken).ConfigureAwait(false);
-                if (recordsShapes)
-                    await FoldChanges.AdmitAsync(storage, model, check.Earlier, logger, cancellationToken).ConfigureAwait(false);
+                var admission = new BookAdmission(storage, Book.Engine.Plan);
+                await admission.AdmitPluginsAsync(model, recordsShapes, cancellationToken).ConfigureAwait(false);
             }
             return model;
         }

@@ -126,7 +126,8 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
     /// <returns>Null if none of this is the case.</returns>
     public static string? WhyCallsWait(Book book) => book.Node.Network is { IsMember: false }
         ? "This node has not joined its cluster yet, or is leaving it."
-        : book.Node.WhyNotReady ?? book.Beginning.Refusal?.Message ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
+        : book.Node.WhyNotReady ?? book.Beginning.Refusal?.Message ?? book.Storage.Why?.Message
+            ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
 
     /// <summary>A consumer that has halted is reported at once from its own status, and must not count twice.</summary>
     private static bool IsAmong(HashSet<(string, int)> halted, JobStatus job) =>

@@ -1,9 +1,8 @@
 using Daybook.Core.Features;
-using Daybook.Core.Log;
 
 namespace Daybook;
 
-/// <summary>Checks what a book has stored against the program that opens it.</summary>
+/// <summary>Starts the checks that need the owners of a book, and so follow its <see cref="BookAdmission"/>.</summary>
 internal static class BookChecks
 {
     private static readonly TimeSpan s_longestChecks = TimeSpan.FromSeconds(5);
@@ -21,18 +20,6 @@ internal static class BookChecks
         checks.Start(
             plan.Jobs, token => plan.Seams.Network is null ? engine.Router.Owned.WaitAsync(token) : FirstOwnedAsync(book, token));
         return () => checks.WaitAsync(TimeSpan.FromTicks(Math.Min(s_longestChecks.Ticks, plan.Options.OwnershipTimeout.Ticks / 4)));
-    }
-
-    /// <summary>The stores are open, and no partition is owned yet. An exception closes them again.</summary>
-    public static async ValueTask AdmitAsync(StoredBook storage, BookPlan plan, CancellationToken cancellationToken)
-    {
-        var model = plan.Models.Now;
-        var check = new ShapeCheck(storage, model.Shapes)
-        {
-            SendsCommands = plan.Seams.Network is not null, Snapshots = new(storage, model),
-        };
-        await check.AdmitAsync(plan.Logger, records: true, cancellationToken).ConfigureAwait(false);
-        await FoldChanges.AdmitAsync(storage, model, check.Earlier, plan.Logger, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>A silo has joined its cluster by then, so it can reach the other partitions.</summary>

@@ -58,6 +58,7 @@ internal sealed class BookEngine
             new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time),
                 new SubscriptionHistory(plan.Logger, time)))
         {
+            Models = plan.Models,
             DeadLetters = DeadLetters, Parked = DeadLetters.Parked, Pause = new RequestPause(scheduler),
             LastRemovalAsync = Feeds.LastRemovalAsync, Features = Services.Features, RunningClock = scheduler.RunningClock(time),
         };

@@ -54,12 +54,11 @@ internal static partial class BookFactory
             book => DeletedEventsWarning.RunAsync(book, expires, plan.Logger, cancellationToken)).ConfigureAwait(false);
         try
         {
-            OrderChecks.RequireLevel(plan.ReadModels.Classes.Select(each => each.Class), plan.Map.Count, storage.Level);
             if (plan.Seams.Network?.ListensAt is { } address)
                 storage.Advertise(address);
             if (plan.Seams.Network is { HasOneOwner: false })
                 await MixedCluster.RefuseAsync(storage, cancellationToken).ConfigureAwait(false);
-            await BookChecks.AdmitAsync(storage, plan, cancellationToken).ConfigureAwait(false);
+            await new BookAdmission(storage, plan).AdmitProcessAsync(cancellationToken).ConfigureAwait(false);
         }
         catch
         {

@@ -106,15 +106,27 @@ internal sealed class JournalEnds(
         var least = owned(partition) ?? default; // a store may learn what is durable later than its writer
         while (true)
         {
-            if (await TryMeasureAsync(_manifests[partition.Value], cancellationToken).ConfigureAwait(false) is { } end
+            if (await TryMeasureAsync(ledgers, _manifests[partition.Value], cancellationToken).ConfigureAwait(false) is { } end
                 && end.Next >= least)
                 return end;
             await scheduler.DelayAsync(s_pause, time, cancellationToken).ConfigureAwait(false);
         }
     }
 
+    /// <summary>The end of the confirmed records of one journal. Its owner may have written more.</summary>
+    public static async ValueTask<JournalOffset> ConfirmedAsync(StoredBook book, PartitionId partition, CancellationToken cancellationToken)
+    {
+        var record = new ManifestRecord(book.Coordinator, BookKeys.Manifest(partition));
+        while (true)
+        {
+            if (await TryMeasureAsync(book.Ledgers, record, cancellationToken).ConfigureAwait(false) is { } end)
+                return end.Next;
+        }
+    }
+
     /// <returns>Null when the last ledger left the chain meanwhile, as an empty one does at a takeover.</returns>
-    private async ValueTask<JournalEnd?> TryMeasureAsync(ManifestRecord record, CancellationToken cancellationToken)
+    private static async ValueTask<JournalEnd?> TryMeasureAsync(
+        ILedgerStore ledgers, ManifestRecord record, CancellationToken cancellationToken)
     {
         var manifest = await record.ReadWholeAsync(cancellationToken).ConfigureAwait(false) ?? new JournalManifest();
         if (manifest.Ledgers is not [.., var last])

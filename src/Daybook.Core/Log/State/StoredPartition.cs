@@ -42,14 +42,23 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
         ReplayAsync(ledgers, coordinator, id, withCommands: true, cancellationToken);
 
     /// <summary>Only <see cref="OutcomeOfAsync"/> needs the commands, which can take much memory.</summary>
-    public static async ValueTask<StoredPartition?> ReplayAsync(
-        ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, bool withCommands, CancellationToken cancellationToken)
+    public static ValueTask<StoredPartition?> ReplayAsync(
+        ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, bool withCommands, CancellationToken cancellationToken) =>
+        ReplayAsync(new(ledgers, coordinator), id, withCommands ? MostCommands : FewestCommands, Scheduler.ThreadPool, cancellationToken);
+
+    /// <summary>The same without commands, on the scheduler of a running process.</summary>
+    public static ValueTask<StoredPartition?> ReplayStreamsAsync(
+        StoredBook book, PartitionId id, Scheduler scheduler, CancellationToken cancellationToken) =>
+        ReplayAsync(book, id, FewestCommands, scheduler, cancellationToken);
+
+    private static async ValueTask<StoredPartition?> ReplayAsync(
+        StoredBook book, PartitionId id, int commands, Scheduler scheduler, CancellationToken cancellationToken)
     {
-        var commands = withCommands ? MostCommands : FewestCommands;
-        var recovered = await RecoverAsync(new(ledgers, coordinator), id, commands, cancellationToken).ConfigureAwait(false);
+        var (ledgers, coordinator) = book;
+        var recovered = await RecoverAsync(book, id, commands, cancellationToken).ConfigureAwait(false);
         if (recovered is not var (journal, state))
             return null;
-        var memory = HeadMemory.Default(Scheduler.ThreadPool);
+        var memory = HeadMemory.Default(scheduler);
         var heads = new OpenHeads(ledgers, () => journal.Manifest.Heads, memory)
         {
             Reload = ReloadAsync, Report = journal.ReportDamageAsync,

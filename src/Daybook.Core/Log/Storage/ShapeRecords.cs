@@ -39,6 +39,12 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
         return new([.. Join(parts)], count) { Categories = categories };
     }
 
+    /// <summary>These records, or all that the book has now if one was added.</summary>
+    public async ValueTask<ShapeRecords> RefreshAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
+        await coordinator.ReadAsync(KeyOf(Count), cancellationToken).ConfigureAwait(false) is null
+            ? this
+            : await ReadAsync(coordinator, cancellationToken).ConfigureAwait(false);
+
     /// <returns>False if another process has added a record since these were read.</returns>
     public async ValueTask<bool> TryAddAsync(
         ICoordinator coordinator, IEnumerable<RecordedShape> added, CancellationToken cancellationToken)

@@ -34,6 +34,9 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>The <see cref="IPrepare{TCommand, TResult}"/> that the handler needs; null for none.</summary>
     public abstract Type? Preparation { get; }
 
+    /// <summary>The type of the prepared value, and what writes it; null for none.</summary>
+    public abstract (Type Type, IEventSerializer Serializer)? PreparedValue { get; }
+
     /// <summary>Whether the handler takes the <see cref="CommandContext"/>, whose time differs between its calls.</summary>
     public abstract bool TakesContext { get; }
 
@@ -100,6 +103,8 @@ internal sealed class CommandBinding<TCommand>(
     private IHandlerGuard? _guard;
 
     public override Type? Preparation => _prepared?.Interface;
+
+    public override (Type Type, IEventSerializer Serializer)? PreparedValue => _prepared?.Value;
 
     public override bool TakesContext { get; } = slots.Contains(null);
 

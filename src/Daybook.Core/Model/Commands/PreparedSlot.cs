@@ -15,6 +15,9 @@ internal abstract class PreparedSlot<TCommand> : ParameterSlot<TCommand>
     /// <summary>The interface that prepares it.</summary>
     public abstract Type Interface { get; }
 
+    /// <summary>The type of the result, and what writes it.</summary>
+    public abstract (Type Type, JsonEventSerializer Serializer) Value { get; }
+
     /// <summary>Calls what prepares it.</summary>
     /// <returns>The result as JSON.</returns>
     public abstract ValueTask<string> PrepareAsync(
@@ -41,6 +44,8 @@ internal sealed class PreparedSlot<TCommand, TResult>(JsonEventSerializer json) 
     private object? _unused;
 
     public override Type Interface => typeof(IPrepare<TCommand, TResult>);
+
+    public override (Type Type, JsonEventSerializer Serializer) Value => (typeof(TResult), json);
 
     public override async ValueTask<string> PrepareAsync(
         object preparation, TCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken)

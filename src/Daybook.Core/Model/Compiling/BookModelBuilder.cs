@@ -253,13 +253,11 @@ internal sealed class BookModelBuilder
             result.Complete(forms.OfState(result.Type));
         foreach (var command in _commands.Values)
             command.ChecksPurity = ChecksPurity;
-        foreach (var (type, query) in _queries)
-            query.Form = new CommandForm(new ValueCheck(type, Serializer) { Hash = query.FingerprintOfAny },
-                Serializer is JsonEventSerializer json ? new(StoredKind.Command, type.ToString(), type, json.Options) : null, Shapes);
         Warnings.AddLeftOut(_commands.ContainsKey);
         if (TypeReflection.IsSupported)
             MarkAudit.Run(this, _handlers.Values.OfType<HandlerCode>());
-        var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes).Compile(_events, _aggregates.Values, _commands.Values)
+        var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes)
+            .Compile(_events, _aggregates.Values, _commands.Values, _queries.Values)
             with { HasTimers = HasTimers || HasOutbox, IsTrial = IsTrial };
         return new(_commands, _aggregates, _engineAggregates, codec, shapes, ChecksFolds)
         {

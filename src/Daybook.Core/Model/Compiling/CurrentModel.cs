@@ -54,6 +54,9 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
         }
     }
 
+    /// <summary>Guards the values of members that the model lacks; null in a client, and until the store is open.</summary>
+    public MemberGuard? Members { get; set; }
+
     /// <summary>Whether it is replaced while the book runs. Then a command that failed on the earlier one is sent again.</summary>
     public bool MayChange { get; set; }
 

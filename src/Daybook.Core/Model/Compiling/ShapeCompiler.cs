@@ -11,7 +11,7 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
     private readonly List<TypeShape> _types = [];
 
     public ModelShapes Compile(IEnumerable<KeyValuePair<string, Type>> events, IEnumerable<AggregateModel> aggregates,
-        IReadOnlyCollection<CommandBinding> commands)
+        IReadOnlyCollection<CommandBinding> commands, IReadOnlyCollection<CommandBinding> queries)
     {
         foreach (var (name, type) in events.Where(e => !IsOfDaybook(e.Value)))
             Add(StoredKind.Event, name, type);
@@ -27,21 +27,34 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
             foreach (var result in results)
                 result.Shape = shape;
         }
+        SetForms(commands);
+        SetForms(queries);
+        return new ModelShapes(_types, known);
+    }
+
+    private void SetForms(IReadOnlyCollection<CommandBinding> commands)
+    {
         var byName = commands.ToLookup(command => CommandFingerprint.NameOf(command.CommandType));
         foreach (var command in commands)
         {
             var type = command.CommandType;
+            var name = CommandNames.FullNameOf(type);
             var hasNamesake = byName[CommandFingerprint.NameOf(type)].Skip(1).Any();
-            command.Form = new CommandForm(new ValueCheck(type, serializer) { Hash = command.FingerprintOfAny },
-                Add(StoredKind.Command, CommandNames.FullNameOf(type), type, hasNamesake: hasNamesake), known);
+            var shape = Add(StoredKind.Command, name, type, hasNamesake: hasNamesake, isOnlySent: command.IsQuery);
+            var prepared = command.PreparedValue is var (value, json) && shape is not null
+                ? Add(StoredKind.Command, $"{name} (prepared)", value, hasNamesake: hasNamesake, own: json, isOnlySent: true)
+                : null;
+            command.Form = new CommandForm(new ValueCheck(type, serializer) { Hash = command.FingerprintOfAny }, shape, known)
+            {
+                Prepared = prepared,
+            };
         }
-        return new ModelShapes(_types, known);
     }
 
     private static bool IsOfDaybook(Type type) => type.Assembly == typeof(Decision).Assembly || type.Assembly == typeof(BookModel).Assembly;
 
     private TypeShape? Add(StoredKind kind, string name, Type type, long? fingerprint = null, bool hasNamesake = false,
-        IEventSerializer? own = null)
+        IEventSerializer? own = null, bool isOnlySent = false)
     {
         if ((own ?? serializer) is not JsonEventSerializer json)
             return null;
@@ -49,6 +62,7 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
         {
             Fingerprint = fingerprint,
             HasNamesake = hasNamesake,
+            IsOnlySent = isOnlySent,
             FillsMissing = kind == StoredKind.Event && upcasts.GetValueOrDefault(type) == type,
         });
         return _types[^1];

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 
 namespace Daybook.Core.Model;
 
@@ -11,6 +12,12 @@ namespace Daybook.Core.Model;
 /// <param name="known">The shapes of other releases.</param>
 internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShapes known)
 {
+    /// <summary>The shape of the value that is prepared for the commands; null if there is none.</summary>
+    public TypeShape? Prepared { get; init; }
+
+    /// <summary>The shapes of all that is sent with a command.</summary>
+    public RecordedShape[] Describe() => [.. new[] { shape, Prepared }.OfType<TypeShape>().Select(type => type.ToRecord())];
+
     /// <summary>The body of a timer's command.</summary>
     /// <exception cref="Exception">The command does not survive serialization.</exception>
     public byte[] Store(object command) => ShapeStamp.Add(check.Write(command), shape?.Shape.Kind == ShapeKind.Object ? shape.Id : null);
@@ -35,7 +42,7 @@ internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShape
 
     /// <summary>Removes the stamp from a body, and compares the shape that it names with that of the code.</summary>
     /// <param name="body">The body.</param>
-    /// <param name="isChecked">False if the shape is not known, so that <see cref="Check"/> has to follow.</param>
+    /// <param name="isChecked">False if the shape is not known, so that <see cref="Check"/> has to compare the body.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the type has changed incompatibly.</exception>
     public ReadOnlySpan<byte> Open(ReadOnlySpan<byte> body, out bool isChecked)
     {
@@ -51,11 +58,31 @@ internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShape
     }
 
     /// <summary>Checks that a command has all that its body gave.</summary>
+    /// <param name="stamped">The body as it was given to <see cref="Open"/>.</param>
+    /// <param name="body">The body that it returned.</param>
+    /// <param name="isChecked">Whether it has compared the shapes.</param>
+    /// <param name="command">What was read from the body.</param>
+    /// <returns>What must pass the <see cref="MemberGuard"/> before the command is decided; usually null.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a member was renamed or cannot be set.</exception>
-    public void Check(ReadOnlySpan<byte> body, object command)
+    public ForeignBody? Check(ReadOnlySpan<byte> stamped, ReadOnlySpan<byte> body, bool isChecked, object command)
     {
-        if (BodyCheck.IsSuspect(shape!.Shape, body) && !known.IsAccepted(shape) && LossOf(body, command) is { } loss)
+        var stamp = ShapeStamp.Of(stamped);
+        if (shape is null || stamp == shape.Id)
+            return null;
+        var isSuspect = BodyCheck.IsSuspect(shape.Shape, body);
+        if (isSuspect && !isChecked && !known.IsAccepted(shape) && LossOf(body, command) is { } loss)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The {shape} does not match its body. {loss}");
+        var mayBeNewer = stamp is null ? isSuspect : stamp != ShapeStamp.First;
+        return mayBeNewer ? ForeignBody.Find(shape, known, body, stamp) : null;
+    }
+
+    /// <summary>The value that another process has prepared, if it must pass the <see cref="MemberGuard"/>.</summary>
+    public ForeignBody? CheckPrepared(CommandOptions options)
+    {
+        if (Prepared is null || options.Headers?.GetValueOrDefault(PreparedAttribute.Header) is not { } json)
+            return null;
+        var body = Encoding.UTF8.GetBytes(json);
+        return Prepared.HasEnums || BodyCheck.IsSuspect(Prepared.Shape, body) ? ForeignBody.Find(Prepared, known, body, null) : null;
     }
 
     private string? LossOf(ReadOnlySpan<byte> body, object command) => BodyCheck.Loss(shape!.Shape, body, () => check.Unchecked(command));

@@ -42,7 +42,8 @@ internal static class ReleaseCheck
         var unique = await UniqueFailuresAsync(book, cancellationToken).ConfigureAwait(false);
         var unsendable = await timers.FailuresAsync(cancellationToken).ConfigureAwait(false);
         List<ReleaseFailure> failures = [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];
-        if (await RenamedStates.FindAsync(book.Checked, cancellationToken).ConfigureAwait(false) is var (taken, message))
+        var renames = new RenamedStates(book.Model, new(book.Storage.Value!, book.Scheduler), _ => !book.Client.Models.MayChange);
+        if (await renames.FindAsync(cancellationToken).ConfigureAwait(false) is var (taken, message))
             failures.Add(new(taken.Type, taken.Stream, taken.Version, message));
         return failures;
     }

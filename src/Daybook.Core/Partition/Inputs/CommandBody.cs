@@ -13,9 +13,7 @@ internal sealed record CommandBody(ReadOnlyMemory<byte> Body, IEventSerializer S
     {
         var body = binding.Form.Open(Body.Span, out var isChecked);
         var command = Read<TCommand>(body);
-        if (!isChecked)
-            binding.Form.Check(body, command);
-        return new SentCommand<TCommand>(binding, command);
+        return new SentCommand<TCommand>(binding, command) { Foreign = binding.Form.Check(Body.Span, body, isChecked, command) };
     }
 
     private TCommand Read<TCommand>(ReadOnlySpan<byte> body)

@@ -7,6 +7,9 @@ internal abstract class SentCommand
 {
     public abstract object Command { get; }
 
+    /// <summary>The body that it was read from, if that has more members. It must pass the <see cref="MemberGuard"/>.</summary>
+    public ForeignBody? Foreign { get; init; }
+
     /// <summary>Binds a command to its handler. One sent as an <see cref="object"/> or a base type is found by its own type.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>.</exception>
     public static SentCommand Of<TCommand>(BookModel model, TCommand command)

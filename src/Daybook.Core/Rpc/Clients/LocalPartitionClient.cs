@@ -29,6 +29,8 @@ internal sealed class LocalPartitionClient(
 
     public IProjections Projections => projections;
 
+    public required CurrentModel Models { get; init; }
+
     public required IDeadLetters DeadLetters { get; init; }
 
     public required IParkedLetters Parked { get; init; }

@@ -182,6 +182,7 @@ internal sealed class PartitionServer(
         RpcKind.Subscription => SubscriptionRpc.Read(ref decoder),
         RpcKind.InDoubt => InDoubtQuery.Read(ref decoder),
         RpcKind.Naming => NamingRpc.Read(ref decoder),
+        RpcKind.Introduction => IntroductionRpc.Read(ref decoder),
         RpcKind.History => HistoryRpc.Read(ref decoder),
         RpcKind.IdSurvey => IdSurveyRpc.Read(ref decoder),
         RpcKind.RecordedCommand => RecordedCommandRpc.Read(ref decoder),

@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
@@ -72,5 +73,6 @@ internal struct Attempts(TimeSpan limit, bool isEndless, TimeProvider time)
     private readonly bool WasShed(DaybookException error, TimeSpan took) => error.Code == ErrorCode.Overloaded
         || (error is { Code: ErrorCode.Unavailable } and not InDoubtException && took >= _limit * CommandDeadlines.UndecidedShare);
 
-    private static bool IsRetryable(DaybookException failure) => failure is InDoubtException || failure.IsTransient;
+    private static bool IsRetryable(DaybookException failure) =>
+        failure is InDoubtException || (failure.IsTransient && !MemberGuard.IsRefusal(failure));
 }

@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
@@ -41,7 +42,10 @@ internal sealed class RpcSender(
                 try
                 {
                     frame ??= RpcFrame.Of(command, book());
-                    return outcome = ReadOutcome(command, await call(command.Partition, frame, attempts.Left).ConfigureAwait(false));
+                    var response = await call(command.Partition, frame, attempts.Left).ConfigureAwait(false);
+                    if (IntroductionFor(command, response) is { } introduction)
+                        response = await ResendAsync(introduction, frame, attempts.Left).ConfigureAwait(false);
+                    return outcome = ReadOutcome(command, response);
                 }
                 catch (DaybookException e) when (attempts.Handles(e))
                 {
@@ -96,12 +100,36 @@ internal sealed class RpcSender(
     {
         try
         {
-            return Read(request, await call(request.Partition, frame, timeout).ConfigureAwait(false));
+            var response = await call(request.Partition, frame, timeout).ConfigureAwait(false);
+            if (IntroductionFor(request, response) is { } introduction)
+                response = await ResendAsync(introduction, frame, timeout).ConfigureAwait(false);
+            return Read(request, response);
         }
         catch (InDoubtException e) when (!request.Writes)
         {
             throw new DaybookException(ErrorCode.Unavailable, e.Message, e.InnerException);
         }
+    }
+
+    /// <returns>Null unless the owner has refused the request because it does not know the sender's shapes.</returns>
+    private static IntroductionRpc? IntroductionFor(RpcRequest request, byte[] response)
+    {
+        try
+        {
+            var decoder = new RecordDecoder(response);
+            var error = MessageBodies.ReadError(ref decoder);
+            return error is not null && MemberGuard.NeedsIntroduction(error) ? request.Introduction() : null;
+        }
+        catch (DaybookException)
+        {
+            return null; // the caller reports a response that cannot be read
+        }
+    }
+
+    private async ValueTask<byte[]> ResendAsync(IntroductionRpc introduction, byte[] frame, TimeSpan timeout)
+    {
+        await call(introduction.Partition, RpcFrame.Of(introduction, book()), timeout / 2).ConfigureAwait(false);
+        return await call(introduction.Partition, frame, timeout / 2).ConfigureAwait(false);
     }
 
     /// <returns>How much of its timeout the command has used.</returns>

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Projections;
 
@@ -8,28 +9,35 @@ namespace Daybook.Core.Features;
 /// still count as caught up.</summary>
 internal sealed class DeclaredCategories(CheckedBook book, IEnumerable<(string Name, Type Class)> consumers) : IOpeningCheck
 {
-    public DaybookException? Refusal { get; private set; }
+    /// <summary>Refuses a category that is certainly misspelled. The others only get a warning, once the book is open.</summary>
+    public static async ValueTask RequireKnownAsync(
+        BookModel model, IEnumerable<(string Name, Type Class)> consumers, StoredStreams streams, CancellationToken cancellationToken)
+    {
+        foreach (var (user, category, declared) in WithoutAggregate(model, consumers))
+        {
+            if (Misspelling.OfCategory(model, category) is not { IsCertain: true } mistake || declared.Contains(mistake.Meant))
+                continue;
+            if (await streams.AreEmptyAsync([category], cancellationToken).ConfigureAwait(false))
+                throw new DaybookException(ErrorCode.InvalidArgument,
+                    $"{user} names the category '{category}', which the book does not have. Use its stored name, '{mistake.Meant}', and " +
+                    "raise the projection's Version.");
+        }
+    }
 
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
-        foreach (var (name, type) in consumers)
+        foreach (var (user, category, _) in WithoutAggregate(book.Models.Now, consumers))
         {
-            var declared = type.GetCustomAttribute<ProjectionAttribute>()?.Categories ?? [];
-            foreach (var category in declared.Except(book.Models.Now.Aggregates.Select(each => each.Category)))
-            {
-                if (!await book.StreamsAsync(category, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false))
-                    Report($"The projection '{name}'", category, declared);
-            }
+            if (!await book.StreamsAsync(category, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false))
+                book.Models.UnknownNames.Warn(user, "category", category);
         }
         return true;
     }
 
-    private void Report(string user, string category, string[] declared)
-    {
-        book.Models.UnknownNames.Warn(user, "category", category);
-        if (Misspelling.OfCategory(book.Models.Now, category) is { IsCertain: true } mistake && !declared.Contains(mistake.Meant))
-            Refusal = new DaybookException(ErrorCode.InvalidArgument,
-                $"{user} names the category '{category}', which the book does not have. Use its stored name, '{mistake.Meant}', and " +
-                "raise the projection's Version.");
-    }
+    private static IEnumerable<(string User, string Category, string[] Declared)> WithoutAggregate(
+        BookModel model, IEnumerable<(string Name, Type Class)> consumers) =>
+        from consumer in consumers
+        let declared = consumer.Class.GetCustomAttribute<ProjectionAttribute>()?.Categories ?? []
+        from category in declared.Except(model.Aggregates.Select(each => each.Category))
+        select ($"The projection '{consumer.Name}'", category, declared);
 }

@@ -4,11 +4,9 @@ namespace Daybook.Core.Features;
 
 /// <summary>The point at which a feature compares the code with a book that has just opened. <see cref="OpeningChecks"/> runs it, and
 /// disposes it if it is <see cref="IAsyncDisposable"/>.</summary>
+/// <remarks>The process may already be serving, so a check cannot refuse a model. That is the job of the book's admission.</remarks>
 internal interface IOpeningCheck
 {
-    /// <summary>Why the book must not be used as it is configured; null if it may be, or if that is not known yet.</summary>
-    DaybookException? Refusal => null;
-
     /// <summary>Identifies the part of a model that the check depends on. When a plugin changes it, the checks run again.</summary>
     string? InputOf(BookModel model) => null;
 

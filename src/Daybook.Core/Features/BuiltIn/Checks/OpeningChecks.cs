@@ -20,13 +20,20 @@ internal sealed partial class OpeningChecks(IOpeningCheck[] checks, CheckedBook 
     private string?[]? _checked;
     private int _failures;
 
+    /// <inheritdoc cref="KeyStoreCheck.Refusal"/>
+    public Func<DaybookException?> WrongKeyStore { private get; init; } = static () => null;
+
     /// <summary>The checks of the engine's features. A new <see cref="IOpeningCheck"/> is listed here.</summary>
     public static OpeningChecks For(
         CheckedBook book, IEnumerable<(string Name, Type Class)> consumers, bool mayLackKeys, ILogger logger, CancellationToken closing)
     {
-        IOpeningCheck[] keys = KeyStoreCheck.Attach(book, mayLackKeys, logger, closing) is { } check ? [check] : [];
-        IOpeningCheck[] stored = [new RenamedStates(book, logger), new UniqueCheck(book, logger), new StoredMarksCheck(book, logger)];
-        return new([new ExposedKeyCheck(book, logger), .. keys, .. stored, new DeclaredCategories(book, consumers)], book, logger, closing);
+        var keyStore = KeyStoreCheck.Attach(book, mayLackKeys, logger, closing);
+        IOpeningCheck[] keys = keyStore is null ? [] : [keyStore];
+        IOpeningCheck[] stored = [new UniqueCheck(book, logger), new StoredMarksCheck(book, logger)];
+        return new([.. keys, .. stored, new DeclaredCategories(book, consumers)], book, logger, closing)
+        {
+            WrongKeyStore = () => keyStore?.Refusal,
+        };
     }
 
     /// <param name="jobs">The book's supervisor.</param>
@@ -43,13 +50,13 @@ internal sealed partial class OpeningChecks(IOpeningCheck[] checks, CheckedBook 
     }
 
     /// <summary>Waits, for a limited time, until an attempt completes or fails permanently.</summary>
-    /// <exception cref="DaybookException">The book must not be used as it is configured.</exception>
+    /// <exception cref="DaybookException">The key store belongs to another book.</exception>
     public async Task WaitAsync(TimeSpan limit)
     {
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(closing);
         await Task.WhenAny(_concluded.Task, book.Scheduler.DelayAsync(limit, book.Time, waiting.Token)).ConfigureAwait(false);
         waiting.Cancel();
-        if (checks.Select(check => check.Refusal).FirstOrDefault(found => found is not null) is { } refusal)
+        if (WrongKeyStore() is { } refusal)
             throw refusal;
         if (!_concluded.IsSettled && !closing.IsCancellationRequested)
             LogContinuing(logger);

@@ -1,4 +1,6 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
@@ -12,70 +14,96 @@ internal sealed record RenamedState(RecordedEvent Event, string Message);
 /// Finds a state whose class was renamed without keeping its category, so that all its aggregates seem to be new. It is a state that came
 /// with a later release, has no streams, and takes the events of a recorded category that no state has any more.
 /// </summary>
-internal sealed partial class RenamedStates(CheckedBook book, ILogger logger) : IOpeningCheck
+/// <param name="model">The release. It must have read the book's shapes before a search.</param>
+/// <param name="streams">The book.</param>
+/// <param name="isGivenUp">Whether a category that the model lacks is not just waiting for its plugin.</param>
+internal sealed partial class RenamedStates(BookModel model, StoredStreams streams, Func<string, bool> isGivenUp)
 {
     private const int Sampled = 16;
 
-    public DaybookException? Refusal { get; private set; }
-
-    public async Task<bool> RunAsync(CancellationToken cancellationToken)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is such a state.</exception>
+    public async ValueTask RequireNoneAsync(ILogger logger, CancellationToken cancellationToken)
     {
-        if (!book.Models.Now.Shapes.IsTrial && await FindAsync(book, cancellationToken).ConfigureAwait(false) is { } renamed)
-        {
-            LogRenamed(logger, renamed.Message);
-            Refusal = new DaybookException(ErrorCode.InvalidArgument, renamed.Message);
-        }
-        return true;
+        if (await FindAsync(cancellationToken).ConfigureAwait(false) is not { } renamed)
+            return;
+        LogRenamed(logger, renamed.Message);
+        throw new DaybookException(ErrorCode.InvalidArgument, renamed.Message);
     }
 
-    public static async Task<RenamedState?> FindAsync(CheckedBook book, CancellationToken cancellationToken)
+    public async Task<RenamedState?> FindAsync(CancellationToken cancellationToken)
     {
-        var model = book.Models.Now;
-        var recorded = model.Shapes.Known.Categories;
-        if (book.Models.MayChange)
-            return null; // a category may belong to a plugin that is not loaded yet
-        foreach (var (category, since) in recorded.ExceptBy(model.Aggregates.Select(each => each.Category), old => old.Key))
+        var suspects = Suspects().ToList();
+        if (suspects.Count == 0 || !await streams.VisitAllAsync(NarrowAsync, cancellationToken).ConfigureAwait(false))
+            return null;
+        if (suspects.Find(each => each.Taken is not null) is not { Taken: { } taken, State: var state, Shape: var shape } found)
+            return null;
+        return new(taken,
+            $"The state '{state.StateType}' has the new category '{state.Category}', but its events are in streams such as " +
+            $"'{taken.Stream}'. If the class was renamed, keep its category with [Aggregate(\"{found.Category}\")]. If it is another " +
+            $"aggregate, call AcceptShape(\"{shape.Name}\", \"{shape.Id}\") on the builder.");
+
+        async ValueTask<bool> NarrowAsync(StoredPartition partition)
         {
-            foreach (var state in model.Aggregates.Where(each => recorded.GetValueOrDefault(each.Category, int.MaxValue) > since))
+            foreach (var suspect in suspects.ToArray())
             {
-                if (state.Form.Shapes is not var (shape, known) || known.IsAccepted(shape) || state.Knows(typeof(object))
-                    || await book.StreamsAsync(state.Category, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false)
-                    || await TakenAsync(book, category, state, cancellationToken).ConfigureAwait(false) is not { } taken)
-                    continue;
-                return new(taken,
-                    $"The state '{state.StateType}' has the new category '{state.Category}', but its events are in streams such as " +
-                    $"'{taken.Stream}'. If the class was renamed, keep its category with [Aggregate(\"{category}\")]. If it is another " +
-                    $"aggregate, call AcceptShape(\"{shape.Name}\", \"{shape.Id}\") on the builder.");
+                if (await IsClearedAsync(suspect, partition, cancellationToken).ConfigureAwait(false))
+                    suspects.Remove(suspect);
             }
+            return suspects.Count > 0;
         }
-        return null;
     }
 
-    /// <summary>One of the latest events in the first streams of a category that a state has a method for.</summary>
-    private static async Task<RecordedEvent?> TakenAsync(
-        CheckedBook book, string category, AggregateModel state, CancellationToken cancellationToken)
+    private IEnumerable<Suspect> Suspects()
     {
-        await foreach (var stream in book.StreamsAsync(category, cancellationToken).Take(Sampled).ConfigureAwait(false))
+        var known = model.Shapes.Known;
+        var missing = known.Categories.Keys.Except(model.Aggregates.Select(each => each.Category)).Except(known.Retired);
+        foreach (var category in missing.Where(isGivenUp))
         {
-            try
+            foreach (var state in model.Aggregates)
             {
-                var events = book.Partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken).Take(Sampled);
-                // An event with tags belongs to other aggregates too.
-                await foreach (var recorded in events.Where(e => e.Tags is null or [] && state.Codec.IsKnown(e.Type)).ConfigureAwait(false))
-                {
-                    await state.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
-                    if (state.Knows(state.Codec.Read(recorded.Type, recorded.Data.Span).GetType()))
-                        return recorded;
-                }
-            }
-            catch (Exception e) when (e is not (OperationCanceledException or DaybookException { IsTransient: true }))
-            {
-                // Events that have expired or cannot be read prove nothing.
+                var cameLater = known.Categories.GetValueOrDefault(state.Category, int.MaxValue) > known.Categories[category];
+                if (cameLater && state.Form.Shapes is var (shape, _) && !known.IsAccepted(shape) && !state.Knows(typeof(object)))
+                    yield return new Suspect(category, state, shape);
             }
         }
-        return null;
+    }
+
+    /// <summary>Whether the state has streams, or takes no event of a full sample of the old category.</summary>
+    private static async ValueTask<bool> IsClearedAsync(Suspect suspect, StoredPartition partition, CancellationToken cancellationToken)
+    {
+        if (await partition.StreamsAsync($"{suspect.State.Category}/", cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false))
+            return true;
+        var sample = partition.StreamsAsync($"{suspect.Category}/", cancellationToken).Take(Sampled - suspect.StreamsRead);
+        await foreach (var (name, head) in sample.ConfigureAwait(false))
+        {
+            suspect.StreamsRead++;
+            var latest = partition.Reader.BackwardsAsync(name, head.View, head.View.Version, cancellationToken).UntilTruncated();
+            suspect.Taken ??= await latest.Take(Sampled).FirstOrDefaultAsync(e => Takes(suspect.State, e), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        return suspect is { Taken: null, StreamsRead: Sampled };
+    }
+
+    private static bool Takes(AggregateModel state, RecordedEvent recorded)
+    {
+        var registered = state.Codec.Registered;
+        var belongsToOthersToo = recorded.Tags is not (null or []);
+        if (belongsToOthersToo || registered.Types.GetValueOrDefault(recorded.Type) is not { } stored)
+            return false;
+        // The keys of personal data cannot be loaded yet. For such an event, the declared results of the upcasts must do.
+        var read = ShapeSource.Try(() => state.Codec.Read(recorded.Type, recorded.Data.Span));
+        return state.Knows(read?.GetType() ?? registered.VersionsOf(stored).Last());
     }
 
     [LoggerMessage(1230, LogLevel.Error, "A state type no longer matches its stored streams: {Finding}")]
     private static partial void LogRenamed(ILogger logger, string finding);
+
+    /// <summary>A state that may be the former owner of a category.</summary>
+    private sealed record Suspect(string Category, AggregateModel State, TypeShape Shape)
+    {
+        public int StreamsRead { get; set; }
+
+        /// <summary>An event in that category that the state has a method for.</summary>
+        public RecordedEvent? Taken { get; set; }
+    }
 }

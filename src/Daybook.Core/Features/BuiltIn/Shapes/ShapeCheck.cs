@@ -18,6 +18,9 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     /// <summary>Checks the states that have changed against the snapshots; null to skip that.</summary>
     public SnapshotCheck? Snapshots { get; init; }
 
+    /// <summary>Looks for states that have lost their streams; null to skip that.</summary>
+    public RenamedStates? Renames { get; init; }
+
     /// <summary>What the book had recorded at the last comparison, oldest first.</summary>
     public IReadOnlyList<RecordedShape> Earlier { get; private set; } = [];
 
@@ -55,6 +58,8 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
                 throw new DaybookException(ErrorCode.InvalidArgument, refusal);
             if (Snapshots is not null)
                 await Snapshots.RequireReadableAsync(plan.ChangedStates, cancellationToken).ConfigureAwait(false);
+            if (Renames is not null)
+                await Renames.RequireNoneAsync(logger, cancellationToken).ConfigureAwait(false);
             if (!records)
                 return;
             if (!await found.TryAddAsync(storage.Coordinator, plan.Additions, cancellationToken).ConfigureAwait(false))

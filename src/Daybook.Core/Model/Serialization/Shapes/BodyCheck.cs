@@ -107,7 +107,8 @@ internal static class BodyCheck
             : ShapeChange.Renamed(ShapeComparison.PathOf(path, lacking.CodeName), lacking.Name, unknown).Text;
     }
 
-    private static Shape VariantOf(Shape shape, JsonElement given) =>
+    /// <summary>The derived type that an object names, or else its declared type.</summary>
+    public static Shape VariantOf(Shape shape, JsonElement given) =>
         shape.Variants.Count > 0 && given.TryGetProperty(shape.Discriminator, out var name)
             ? shape.Variants.Find(variant => variant.Name == name.ToString())?.Shape ?? shape
             : shape;

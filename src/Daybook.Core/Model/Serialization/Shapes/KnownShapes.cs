@@ -71,14 +71,19 @@ internal sealed class KnownShapes
         : _idByFingerprint.TryGetValue(fingerprint >> 32, out var id) ? _changes.GetOrAdd((id, fingerprint, code), _compare ??= Compare)
         : null;
 
+    /// <summary>Whether a record describes a type, in any release. A command may have moved to another namespace.</summary>
+    public static bool Describes(RecordedShape shape, TypeShape code)
+    {
+        var mayHaveMoved = shape.Kind == StoredKind.Command && !code.HasNamesake && !shape.HasNamesake;
+        return shape.Kind == code.Kind && (shape.Name == code.Name || (mayHaveMoved && ClassOf(shape.Name) == ClassOf(code.Name)));
+    }
+
     /// <summary>Details count only in the records of the same type, because unrelated types can have the same text.</summary>
     private ValueChanges Compare((string Id, long? Fingerprint, TypeShape Code) key)
     {
         var (id, fingerprint, code) = key;
         bool Wrote(RecordedShape shape) => shape.Id == id && (fingerprint is null || shape.Fingerprint >> 32 == fingerprint >> 32);
-        List<RecordedShape> history = [.. _recorded.Where(shape => shape.Kind == code.Kind
-            && (shape.Name == code.Name || (shape.Kind == StoredKind.Command && !code.HasNamesake && !shape.HasNamesake
-                && ClassOf(shape.Name) == ClassOf(code.Name))))];
+        List<RecordedShape> history = [.. _recorded.Where(shape => Describes(shape, code))];
         return history.Exists(Wrote) ? ValueChanges.Of(history, Wrote, code)
             : ValueChanges.Of([_byId[id] with { Details = null, Supersedes = null }], _ => true, code);
     }

@@ -17,7 +17,7 @@ internal sealed class ShapePlan
             List<RecordedShape> history = [.. byName[(type.Kind, type.Name)]];
             if (type.Kind is StoredKind.Event or StoredKind.Result)
                 CheckAll(type, history);
-            else if (type.Kind == StoredKind.State || model.HasTimers || sendsCommands)
+            else if (type.Kind == StoredKind.State || (model.HasTimers && !type.IsOnlySent) || sendsCommands)
                 RecordOnly(type, history);
         }
     }
@@ -96,7 +96,7 @@ internal sealed class ShapePlan
             return;
         Additions.Add(type.ToRecord());
         var history = new ShapeHistory(records);
-        if (_model.Known.IsAccepted(type) || history.HasOpened(type))
+        if (type.IsOnlySent || _model.Known.IsAccepted(type) || history.HasOpened(type))
             return;
         // The last release has announced the changes before it, but an old timer may depend on its defaults.
         bool IsNew(ShapeChange change) => change.Origin == records.Count - 1 || change is { Sign: ShapeSign.Lacks, Code: not null };

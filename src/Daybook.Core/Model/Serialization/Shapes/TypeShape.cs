@@ -63,6 +63,9 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
     /// <summary>Whether another command has the same name in another namespace.</summary>
     public bool HasNamesake { get; init; }
 
+    /// <summary>Whether it is a query or a prepared value. These travel like commands, but no timer stores them.</summary>
+    public bool IsOnlySent { get; init; }
+
     /// <summary>Whether an upcast to the same type can fill in the members that old events lack.</summary>
     public bool FillsMissing { get; init; }
 

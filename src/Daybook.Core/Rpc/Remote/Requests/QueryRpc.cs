@@ -11,6 +11,8 @@ internal sealed class QueryRpc(WriteRpc sent) : RpcRequest<byte[]?>(RpcKind.Quer
 
     public override bool Writes => false;
 
+    public override IntroductionRpc? Introduction() => sent.Introduction();
+
     public override void Write(RecordEncoder encoder) => sent.Write(encoder);
 
     public override async ValueTask<byte[]?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
@@ -18,6 +20,7 @@ internal sealed class QueryRpc(WriteRpc sent) : RpcRequest<byte[]?>(RpcKind.Quer
         var query = sent.Request;
         if (query is not { Binding.IsQuery: true, Expected.IsAny: true } || RequestCheck.Doubled(query.All ?? []) is not null)
             throw new DaybookException(ErrorCode.Corrupted, "A query from another process is malformed.");
+        await sent.RequireKeptAsync(owner, cancellationToken).ConfigureAwait(false);
         query.BeginAttempt();
         try
         {

@@ -33,6 +33,7 @@ internal enum RpcKind : byte
     Turn = 33,
     LastRemoval = 34,
     Barrier = 35,
+    Introduction = 36,
     AsOf = 41,
     DatedRecords = 42,
     Query = 47,
@@ -64,6 +65,9 @@ internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
     /// <summary>Whether an error is an earlier release's response to a kind that it does not know. Only its text tells that.</summary>
     public static bool IsUnknown(RpcKind kind, DaybookException error) =>
         error.Code == ErrorCode.Corrupted && error.Message.Contains($"its kind is {(byte)kind}.", StringComparison.Ordinal);
+
+    /// <summary>Describes the application's types that the request carries; null if it has none.</summary>
+    public virtual IntroductionRpc? Introduction() => null;
 
     /// <summary>Writes the arguments. Most requests begin with the partition.</summary>
     public virtual void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);

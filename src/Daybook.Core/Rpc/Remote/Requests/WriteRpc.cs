@@ -17,6 +17,10 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
     /// <inheritdoc cref="Core.Partition.Request.StartedAt"/>
     public Instant StartedAt => request.StartedAt;
 
+    private ForeignBody? ForeignCommand { get; init; }
+
+    private ForeignBody? ForeignPrepared { get; init; }
+
     /// <summary>Starts the timeout at the owner. It does not know how much of the caller's is left.</summary>
     public void Arrived(Instant now) => (request.StartedAt, request.Wait) = (now, CommandWait.Remote);
 
@@ -30,14 +34,32 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
         var name = decoder.ReadText();
         if (name == RetryProbe.SentName)
             return new WriteRpc(partition, RetryProbe.Read(ref decoder, header), model);
-        var request = name.Length == 0
-            ? ReadAppend(ref decoder, model, header, expected)
-            : (names ?? model.Names).Find(name).Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer))
-                .Request(header.CommandId, header.Options with { ExpectedVersion = expected }, header.Fingerprint);
-        if (name.Length > 0 && !decoder.AtEnd)
+        if (name.Length == 0)
+            return new WriteRpc(partition, ReadAppend(ref decoder, model, header, expected), model);
+        var binding = (names ?? model.Names).Find(name);
+        var command = binding.Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer));
+        var request = command.Request(header.CommandId, header.Options with { ExpectedVersion = expected }, header.Fingerprint);
+        if (!decoder.AtEnd)
             request.Respell(ReadSpellings(ref decoder, request.All ?? [request.First]));
-        return new WriteRpc(partition, request, model);
+        return new WriteRpc(partition, request, model)
+        {
+            ForeignCommand = command.Foreign,
+            ForeignPrepared = binding.Form.CheckPrepared(header.Options),
+        };
     }
+
+    /// <summary>Fails if deciding it here would lose a value that the sender has given.</summary>
+    public async ValueTask RequireKeptAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        if (ForeignCommand is not null || ForeignPrepared is not null)
+            _ = owner.Router.OwnerOf(Partition); // A former owner says so instead, and the sender tries the present one.
+        if (ForeignCommand is { } command)
+            await owner.Models.Members!.RequireKeptAsync(command, isForwarded: true, cancellationToken).ConfigureAwait(false);
+        if (ForeignPrepared is { } prepared)
+            await owner.Models.Members!.RequireKeptAsync(prepared, isForwarded: true, cancellationToken).ConfigureAwait(false);
+    }
+
+    public override IntroductionRpc? Introduction() => request.Binding is { } binding ? new(Partition, binding.Form.Describe()) : null;
 
     public override void Write(RecordEncoder encoder)
     {
@@ -51,7 +73,9 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
     }
 
     public override ValueTask<Outcome> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.SendAsync(request, cancellationToken);
+        ForeignCommand is null && ForeignPrepared is null
+            ? owner.SendAsync(request, cancellationToken)
+            : ExecuteForeignAsync(owner, cancellationToken);
 
     public override Outcome ReadResponse(ref RecordDecoder decoder)
     {
@@ -80,6 +104,12 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
             encoder.WriteByte(request.IsRetry ? (byte)1 : (byte)0);
         if (address is not null)
             encoder.WriteText(address);
+    }
+
+    private async ValueTask<Outcome> ExecuteForeignAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        await RequireKeptAsync(owner, cancellationToken).ConfigureAwait(false);
+        return await owner.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The sender's streams follow the command if one has a preview name, which may depend on the sender's time zone.</summary>

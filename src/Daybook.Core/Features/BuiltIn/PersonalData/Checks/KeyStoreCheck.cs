@@ -37,6 +37,7 @@ internal sealed partial class KeyStoreCheck(
     private Task<bool>? _loading;
     private Task? _creating;
 
+    /// <summary>Set if the store has none of the book's keys. Everything that needs a key then fails.</summary>
     public DaybookException? Refusal => _refusal;
 
     private bool IsNeeded => book.Models.Now.Codec.Transforms;
