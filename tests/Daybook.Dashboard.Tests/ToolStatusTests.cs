@@ -34,6 +34,24 @@ public sealed class ToolStatusTests
     }
 
     [Fact]
+    public async Task Removed_reaction_with_unread_events_fails_the_list_until_it_is_retired()
+    {
+        using var folder = new TemporaryFolder();
+        await (await RunningShop.StartAsync(store: book => book.UseEmbedded(folder.Path).AddReaction<Mail>())).DisposeAsync();
+        await using (var shop = await RunningShop.StartAsync(store: book => book.UseEmbedded(folder.Path)))
+        {
+            await shop.SendAsync(new Order("ink", 1));
+            await Wait.UntilAsync(async () => (await ToolAsync("reactions", "list", "--book", $"{shop.Address}")).Code == 1, "it shows");
+        }
+
+        var (code, output) = await ToolAsync("reactions", "list", "--book", folder.Path);
+        Assert.Equal(1, code);
+        Assert.Matches("(?s)reaction:mail .* Abandoned.*daybook reactions retire mail", output);
+        Assert.Equal(0, (await ToolAsync("reactions", "retire", "mail", "--book", folder.Path)).Code);
+        Assert.Equal(0, (await ToolAsync("reactions", "list", "--book", folder.Path)).Code);
+    }
+
+    [Fact]
     public async Task Subscription_is_listed_and_retired_in_a_folder()
     {
         using var folder = new TemporaryFolder();

@@ -15,8 +15,11 @@ internal static class ReactionCommands
         place.AddTo(list);
         list.SetAction(async (words, token) =>
         {
-            var runs = (await place.RunsAsync(words, null, token).ConfigureAwait(false)).Where(each => each.Run.IsReaction).ToList();
-            await report.WriteAsync(words, runs, "No reactions found.").ConfigureAwait(false);
+            var runs = await place.ReactionsAsync(words, token).ConfigureAwait(false);
+            var ifEmpty = place.IsFolder(words)
+                ? "No abandoned reactions found. To see the others, specify a running node as http://HOST:PORT."
+                : "No reactions found.";
+            await report.WriteAsync(words, runs, ifEmpty).ConfigureAwait(false);
             return RunReport.ExitCodeOf(runs);
         });
         return new Command("reactions", "List reactions and retire removed ones.") { list, Retire() };

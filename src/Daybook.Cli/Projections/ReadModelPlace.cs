@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
+using Daybook.Core.Operations;
 using Daybook.Postgres.Operations;
 
 namespace Daybook.Cli.Projections;
@@ -57,6 +58,33 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
         var names = string.Join(", ", all.Select(each => $"'{each.Run.Name}'").Distinct());
         throw new DaybookException(ErrorCode.UnknownType,
             $"The projection '{name}' does not exist; {(all.Count == 0 ? "none has run yet" : $"there are: {names}")}.");
+    }
+
+    /// <summary>Whether a book in a folder is named, which shows only its abandoned reactions.</summary>
+    public bool IsFolder(ParseResult words) => _node.Find(words) is BookAddress.InFolder;
+
+    /// <summary>The runs of reactions. The abandoned ones are recorded in the book, and not with the read models.</summary>
+    public async Task<List<WatchedRun>> ReactionsAsync(ParseResult words, CancellationToken cancellationToken)
+    {
+        var runs = IsFolder(words) ? [] : await AllRunsAsync(words, cancellationToken).ConfigureAwait(false);
+        runs.RemoveAll(each => !each.Run.IsReaction);
+        if (_node.Find(words) is not BookAddress.Stored address)
+            return runs;
+        try
+        {
+            await using var book = await AttachedBook.OpenAsync(address, cancellationToken).ConfigureAwait(false);
+            var running = runs.Where(each => !each.IsSilent).Select(each => each.Run);
+            var abandoned = await ProjectionRun.AbandonedAsync(ConsumerRegistry.Of(book.Stored), running, cancellationToken)
+                .ConfigureAwait(false);
+            runs.RemoveAll(each => abandoned.Exists(run => run.Name == each.Run.Name && run.Partition == each.Run.Partition));
+            runs.AddRange(abandoned.Select(run => new WatchedRun(run)));
+        }
+        catch (DaybookException e) when (!IsFolder(words)) // the user may have access to the read models only
+        {
+            await words.InvocationConfiguration.Error.WriteLineAsync($"Abandoned reactions are not listed. {e.Message}")
+                .ConfigureAwait(false);
+        }
+        return runs;
     }
 
     private async Task<List<WatchedRun>> AllRunsAsync(ParseResult words, CancellationToken cancellationToken)

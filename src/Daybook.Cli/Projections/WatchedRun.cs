@@ -16,7 +16,7 @@ internal sealed record WatchedRun(ProjectionRun Run, bool IsSilent = false)
     private static readonly string[] s_states =
     [
         nameof(ProjectionState.Running), nameof(ProjectionState.CatchingUp), nameof(ProjectionState.Starting), NotRunning,
-        nameof(ProjectionState.Retrying), nameof(ProjectionState.Stopped), nameof(ProjectionState.Parked),
+        ProjectionRun.Abandoned, nameof(ProjectionState.Retrying), nameof(ProjectionState.Stopped), nameof(ProjectionState.Parked),
     ];
 
     public string State => IsSilent ? NotRunning : Run.State ?? NotRunning;
@@ -25,7 +25,8 @@ internal sealed record WatchedRun(ProjectionRun Run, bool IsSilent = false)
 
     public bool IsParked => State == nameof(ProjectionState.Parked);
 
-    public bool IsStuck => IsParked || Run.IsOutOfOrder || State is nameof(ProjectionState.Retrying) or nameof(ProjectionState.Stopped);
+    public bool IsStuck => IsParked || Run.IsOutOfOrder
+        || State is nameof(ProjectionState.Retrying) or nameof(ProjectionState.Stopped) or ProjectionRun.Abandoned;
 
     /// <summary>Also true for a run that makes progress but reports a problem, such as an incomplete read model.</summary>
     public bool IsInTrouble => IsStuck || (!IsSilent && Run.Error is not null);

@@ -35,6 +35,9 @@ internal sealed class ProgressBook
     /// <summary>Registers more for the next opening.</summary>
     public Action<DaybookBuilder>? Adding { get; set; }
 
+    /// <summary>Whether other processes may use the book.</summary>
+    public bool IsShared { get; set; }
+
     public bool IsServiceDown { get; set; }
 
     public List<int> Charged { get; } = [];
@@ -55,7 +58,8 @@ internal sealed class ProgressBook
     public async Task OpenAsync(bool reacts = true)
     {
         await CloseAsync();
-        var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(Records))
+        var builder = new DaybookBuilder().UseScheduler(_scheduler).UseCoordinator(_ => new(Records))
+            .UseLedgers(_ => IsShared ? new(new ForwardingLedgers(_ledgers)) : new(_ledgers))
             .UseProjectionSink(_ => new(Sink ?? throw new DaybookException(ErrorCode.Unavailable, "The database is down.")))
             .AddHandlers(typeof(WalletHandlers)).Configure(o => o.Partitions = 1);
         Adding?.Invoke(builder);

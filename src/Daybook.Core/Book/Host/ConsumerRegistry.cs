@@ -17,6 +17,19 @@ internal class ConsumerRegistry(Func<StoredBook> book)
     public async Task<IEnumerable<string>> ReactionsAsync(CancellationToken token) =>
         (await Stored.Progress.ListAsync(token).ConfigureAwait(false)).Select(each => each.Reaction);
 
+    /// <summary>The records that <see cref="AbandonedReactions"/> has marked, except those of reactions that are known to run.</summary>
+    public async Task<List<(string Reaction, PartitionId Partition, ProgressState State)>> AbandonedAsync(
+        IEnumerable<(string Reaction, PartitionId Partition)> running, CancellationToken token)
+    {
+        var found = new List<(string, PartitionId, ProgressState)>();
+        foreach (var (reaction, partition) in (await Stored.Progress.ListAsync(token).ConfigureAwait(false)).Except(running))
+        {
+            if (await Stored.Progress.ReadAsync(reaction, partition, token).ConfigureAwait(false) is { AbandonedAt: not null } state)
+                found.Add((reaction, partition, state));
+        }
+        return found;
+    }
+
     public async Task<List<StoredSubscription>> SubscriptionsAsync(CancellationToken token)
     {
         var all = new List<StoredSubscription?>();

@@ -54,6 +54,7 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
     /// plugins, and commands that it has sent to other silos.</summary>
     public static IReadOnlyDictionary<string, object> Look(Book book)
     {
+        book.Engine.Consumers.Abandoned.Refresh(); // a host calls this every few seconds
         var found = book.Extension?.Quarantined.ToDictionary(each => each.Key, each => (object)$"is quarantined: {each.Value}") ?? [];
         if (book.Storage.Value?.Ledgers.FreeBytes is { } free && free < book.Options.LowDiskBytes)
             found["disk"] = $"has only {free >> 20:N0} MiB left for the ledgers (option {nameof(DaybookOptions.LowDiskBytes)})";
@@ -105,6 +106,7 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe()
         .Concat(StuckJobs(book, critical: false))
         .Concat(LaggingSubscriptions(book))
+        .Concat(book.Engine.Consumers.Abandoned.Findings)
         .Concat(book.Deploys.Behind.Select(each => KeyValuePair.Create($"projection {each.Projection}", (object)each.Lag.Reason)))
         .Concat(book.Deploys.Refilling.Select(each => KeyValuePair.Create($"read model {each}", (object)"is restoring what its sink lost")))
         .ToDictionary();

@@ -28,6 +28,8 @@ internal static partial class BookFactory
         if (plan.Seams.ObservedAs is { } name)
             engine.Parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status, engine.Router, plan.Account));
         made(book);
+        if (plan.Seams.IsChecked && !plan.Models.Now.Shapes.IsTrial)
+            engine.Consumers.Abandoned.Start();
         foreach (var feature in plan.Seams.Features)
             feature.Attach(book, plan.Features);
         book.Start(engine.NewStart(BookChecks.StartChecks(book, engine)));

@@ -16,6 +16,8 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
     public SubscriptionWatch Subscriptions =>
         LazyInitializer.EnsureInitialized(ref field, () => new(SubscriptionsAsync, engine.Router, engine.Plan.Time, engine.Plan.Logger));
 
+    public AbandonedReactions Abandoned => LazyInitializer.EnsureInitialized(ref field, () => new(engine));
+
     /// <inheritdoc cref="IProjections.Status"/>
     public IReadOnlyList<ProjectionStatus> Status =>
     [
@@ -50,6 +52,7 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
                 $"{reaction.Label} is registered in this program. Remove it from the application before you retire it.");
         await engine.Progress.FlushAsync(token).ConfigureAwait(false); // a late write for a removed plugin would undo it
         await base.RetireReactionAsync(name, token).ConfigureAwait(false);
+        Abandoned.Wake();
     }
 
     /// <summary>The consumers with a trait that run on an owned partition, once their sinks are open.</summary>

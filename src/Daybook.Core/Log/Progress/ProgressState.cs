@@ -32,6 +32,11 @@ internal sealed record ProgressState
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRetired { get; init; }
 
+    /// <summary>The end of the journal when an owner that lacks the reaction found unread events; null if none has. Any progress removes
+    /// it, even that of a release which does not know it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? AbandonedAt { get; init; }
+
     /// <summary>The offset of the first record that is not handled.</summary>
     [JsonIgnore]
     public JournalOffset Next => new(History[^1][ProgressHistory.Offset]);
@@ -70,7 +75,7 @@ internal sealed record ProgressState
 
     /// <summary>Limits the progress to the records that a journal has.</summary>
     public ProgressState Within(JournalOffset start, JournalOffset end) =>
-        this with { History = ProgressHistory.Within(History, start, end), Published = null };
+        this with { History = ProgressHistory.Within(History, start, end), Published = null, AbandonedAt = null };
 }
 
 /// <summary>A message that an outlet has published.</summary>

@@ -20,6 +20,11 @@ internal sealed record ProjectionRun(
     string Name, int Version, int Build, bool IsCurrent, int Partition, string? State, long Next, long Head, int Skipped, string? ParkedAt,
     string? Error)
 {
+    /// <summary>The state of a reaction that has unread events, and that the partition's owner lacks.</summary>
+    public const string Abandoned = nameof(Abandoned);
+
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+
     public static Query<IReadOnlyList<ProjectionRun>> All { get; } =
         Query.OfRunningBook("api/projections", ProjectionRunJson.Default.IReadOnlyListProjectionRun, ListAsync);
 
@@ -38,8 +43,32 @@ internal sealed record ProjectionRun(
     /// <summary>Whether it is one of a reaction.</summary>
     public bool IsReaction => Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
 
-    private static async Task<IReadOnlyList<ProjectionRun>> ListAsync(RunningBook book, QueryArguments _, CancellationToken token) =>
-        [.. (await book.Watch.LookAsync(token).ConfigureAwait(false)).Report.Projections.Select(Of)];
+    /// <summary>The abandoned reactions of a book, given what is running.</summary>
+    public static async Task<List<ProjectionRun>> AbandonedAsync(
+        ConsumerRegistry consumers, IEnumerable<ProjectionRun> running, CancellationToken token)
+    {
+        var found = await consumers.AbandonedAsync(running.Select(run => (run.Name, new PartitionId(run.Partition))), token)
+            .ConfigureAwait(false);
+        return found.ConvertAll(each => new ProjectionRun(
+            each.Reaction, Version: 1, Build: 1, IsCurrent: true, each.Partition.Value, Abandoned, each.State.Next.Value,
+            each.State.AbandonedAt!.Value, Skipped: 0, ParkedAt: null, $"It {AbandonedReactions.ProblemOf(new(each.Reaction, 1))}"));
+    }
+
+    private static async Task<IReadOnlyList<ProjectionRun>> ListAsync(RunningBook book, QueryArguments _, CancellationToken token)
+    {
+        var runs = (await book.Watch.LookAsync(token).ConfigureAwait(false)).Report.Projections.Select(Of).ToList();
+        if (book.Consumers is not { } consumers)
+            return runs;
+        try
+        {
+            var abandoned = AbandonedAsync(consumers, runs, token).WaitAsync(s_patience, TimeProvider.System, token);
+            return [.. runs, .. await abandoned.ConfigureAwait(false)];
+        }
+        catch (Exception e) when (e is DaybookException or TimeoutException)
+        {
+            return runs; // operators need them during an outage too, which the health check reports
+        }
+    }
 
     private static ProjectionRun Of(ProjectionStatus status) => new(
         status.Projection.Name, status.Projection.Version, status.Build, status.IsCurrent, status.Partition.Value, status.State.ToString(),
