@@ -56,7 +56,8 @@ internal sealed class KeyWriter(Findings findings, bool needsProof)
             foreach (var (_, part) in parts)
                 Examine(where, Symbols.UnderlyingOf(part) ?? part, depth + 1);
             var readers = string.Join(", ", parts.Select(part => $"static x => x.@{part.Name}"));
-            findings.Write($"model.AddCompositeKey<{Symbols.CodeOf(type)}>({readers});");
+            var members = string.Join(", ", parts.Select(part => $"(\"{part.Name}\", typeof({Symbols.CodeOf(part.Type)}))"));
+            findings.Write($"model.AddCompositeKeyWithMembers<{Symbols.CodeOf(type)}>(new[] {{ {members} }}, {readers});");
             return;
         }
         if (depth == MaxNesting || OnlyProperty(type) is not { } only)

@@ -124,9 +124,13 @@ public sealed class ModelRegistration
     public static Decision Emitting(object? events) => CommandBinding.Emitting(events);
 
     /// <summary>Registers a key type that consists of several values.</summary>
+    public void AddCompositeKey<TKey>(params Func<TKey, object?>[] parts) => AddCompositeKeyWithMembers(null, parts);
+
+    /// <summary>Registers a key type that consists of several values, with their names and types.</summary>
     [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
-    public void AddCompositeKey<TKey>(params Func<TKey, object?>[] parts) => KeyText.Add(KeyText.Composite(
-        [.. parts.Select(part => (KeyPart<TKey>)((key, _, ref text) => KeyText.Append(KeyText.Of(part(key)), ref text)))]));
+    public void AddCompositeKeyWithMembers<TKey>((string Name, Type Type)[]? members, params Func<TKey, object?>[] parts) =>
+        KeyText.Add(KeyText.Composite(
+            [.. parts.Select(part => (KeyPart<TKey>)((key, _, ref text) => KeyText.Append(KeyText.Of(part(key)), ref text)))], members));
 
     /// <summary>Adds a class that prepares commands.</summary>
     public void AddPreparation<[DynamicallyAccessedMembers(Preparations.Needed)] TPreparation>()

@@ -25,6 +25,9 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
     /// <inheritdoc cref="KnownShapes.Categories"/>
     public Dictionary<string, int> Categories { get; private init; } = [];
 
+    /// <summary>The records of each <see cref="KeyShape"/>, oldest first.</summary>
+    public IReadOnlyList<RecordedShape> Keys { get; private init; } = [];
+
     /// <exception cref="DaybookException">A record is damaged, or of a later format.</exception>
     public static async ValueTask<ShapeRecords> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken)
     {
@@ -36,7 +39,8 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
             foreach (var state in shapes.Where(shape => shape.Kind == StoredKind.State))
                 categories.TryAdd(state.Name, count);
         }
-        return new([.. Join(parts)], count) { Categories = categories };
+        var byKind = Join(parts).ToLookup(shape => shape.IsOfKeys());
+        return new([.. byKind[false]], count) { Categories = categories, Keys = [.. byKind[true]] };
     }
 
     /// <summary>These records, or all that the book has now if one was added.</summary>
@@ -53,7 +57,12 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
         {
             foreach (var (index, shapes) in Pack(added.SelectMany(Split)).Index())
             {
-                var bytes = JsonSerializer.SerializeToUtf8Bytes(new(NewestFormat, shapes), ShapeRecordJson.Default.ShapeRecord);
+                var keys = shapes.FindAll(shape => shape.IsOfKeys());
+                var record = new ShapeRecord(NewestFormat, shapes.FindAll(shape => !shape.IsOfKeys()))
+                {
+                    Keys = keys.Count == 0 ? null : keys,
+                };
+                var bytes = JsonSerializer.SerializeToUtf8Bytes(record, ShapeRecordJson.Default.ShapeRecord);
                 await SettledWrite.WriteAsync(coordinator, KeyOf(Count + index), bytes, null, cancellationToken).ConfigureAwait(false);
             }
             return true;
@@ -115,9 +124,13 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
             yield return record;
     }
 
-    private static IReadOnlyList<RecordedShape> Parse(CoordinationRecord record) =>
-        VersionedRecord.Parse(record.Key, record.Value.Span, NewestFormat, ShapeRecordJson.Default.ShapeRecord) is
-            { Format: NewestFormat, Shapes: { } shapes } && shapes.All(shape => shape is { Name: not null, Id: not null, Text: not null })
+    private static List<RecordedShape> Parse(CoordinationRecord record)
+    {
+        var parsed = VersionedRecord.Parse(record.Key, record.Value.Span, NewestFormat, ShapeRecordJson.Default.ShapeRecord);
+        List<RecordedShape>? shapes =
+            parsed is { Format: NewestFormat, Shapes: not null } ? [.. parsed.Shapes, .. parsed.Keys ?? []] : null;
+        return shapes is not null && shapes.TrueForAll(shape => shape is { Name: not null, Id: not null, Text: not null })
             ? shapes
             : throw VersionedRecord.Damaged(record.Key, "It holds no shapes.");
+    }
 }

@@ -45,6 +45,9 @@ internal sealed class AggregateModel
     /// <summary>The types of the keys by which commands and tags name it; several in one entry where they form a key together.</summary>
     public List<Type[]> KeyTypes { get; } = [];
 
+    /// <summary>Describe the properties and fixed keys that name it.</summary>
+    public List<Func<KeyUse>> KeyUses { get; } = [];
+
     /// <summary>How states are kept between events; chosen when the model is built.</summary>
     public StateForm Form { get; private set; } = StateForm.AsObjects;
 

@@ -22,6 +22,7 @@ internal sealed class FixedSlot<TCommand> : ParameterSlot<TCommand>
         }
         if (earlier.OfType<FixedSlot<TCommand>>().Any(other => other._target.Stream == _target.Stream))
             throw Wrong($"names '{_target.Stream}' with [FixedKey] twice. Remove one of the parameters.");
+        model.KeyUses.Add(() => new($"{typeof(TCommand).Name} [FixedKey]", KeyForm.OfConstant(key)));
     }
 
     /// <summary>A fixed key is declared as text, so it can stand for any plain value, and for the aggregate's typed ids.</summary>

@@ -40,8 +40,14 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <param name="parts">The slots of the properties.</param>
     /// <param name="model">The aggregate.</param>
     /// <param name="required">Whether a command without the key, or without the aggregate, is refused.</param>
-    public static KeyedSlot<TCommand> Joined(KeyedSlot<TCommand>[] parts, AggregateModel model, bool required) =>
-        parts is [var only] ? only : new JoinedSlot(parts, model, required).Announce(model, [.. parts.SelectMany(part => part._keyTypes)]);
+    public static KeyedSlot<TCommand> Joined(KeyedSlot<TCommand>[] parts, AggregateModel model, bool required)
+    {
+        if (parts is [var only])
+            return only;
+        foreach (var part in parts)
+            model.KeyUses.Remove(part.Use);
+        return new JoinedSlot(parts, model, required).Announce(model, [.. parts.SelectMany(part => part._keyTypes)]);
+    }
 
     /// <summary>The slot for a dictionary of aggregates.</summary>
     /// <param name="property">The name of the property that holds the keys.</param>
@@ -58,6 +64,8 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <summary>The aggregate that it names by several properties, and by how many; null where one does.</summary>
     public virtual (AggregateModel Aggregate, int Properties)? JoinedKey => null;
 
+    protected virtual KeyUse Use() => new($"{typeof(TCommand).Name}.{property}", KeyForms.Of(_keyTypes[0], typeof(TCommand), property));
+
     protected abstract void Add(TCommand command, List<Target> targets, KeyNaming naming);
 
     /// <summary>The text of the one key that the property holds; null for none.</summary>
@@ -69,7 +77,9 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <summary>Tells an aggregate by which types of keys it is named, for readers that have a key as text.</summary>
     private KeyedSlot<TCommand> Announce(AggregateModel model, params Type[] keyTypes)
     {
-        (_aggregate, _keyTypes) = (model, keyTypes);
+        _aggregate = model;
+        _keyTypes = keyTypes;
+        model.KeyUses.Add(Use);
         if (!model.KeyTypes.Exists(known => known.SequenceEqual(keyTypes)))
             model.KeyTypes.Add(keyTypes);
         return this;
@@ -105,6 +115,10 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         private readonly KeyedSlot<TCommand>[] _parts = parts;
 
         public override (AggregateModel Aggregate, int Properties)? JoinedKey => (model, _parts.Length);
+
+        /// <summary>The site leaves out the properties, so that it stays the same when they change.</summary>
+        protected override KeyUse Use() => new(typeof(TCommand).Name,
+            new(KeyForm.Composite) { Parts = [.. _parts.Select(part => part.Use().Form with { Member = part.Property })] });
 
         protected override void Add(TCommand command, List<Target> targets, KeyNaming naming)
         {

@@ -258,7 +258,7 @@ internal sealed class BookModelBuilder
             MarkAudit.Run(this, _handlers.Values.OfType<HandlerCode>());
         var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes)
             .Compile(_events, _aggregates.Values, _commands.Values, _queries.Values)
-            with { HasTimers = HasTimers || HasOutbox, IsTrial = IsTrial };
+            with { HasTimers = HasTimers || HasOutbox, IsTrial = IsTrial, Keys = [.. KeysOf(codec)] };
         return new(_commands, _aggregates, _engineAggregates, codec, shapes, ChecksFolds)
         {
             Behaviors = [.. _behaviors],
@@ -266,6 +266,10 @@ internal sealed class BookModelBuilder
             Edition = Edition.OfBook([.. _commands.Select(each => ($"{_handlers[each.Key]}", each.Value.Edition))], Warnings.Add),
         };
     }
+
+    private IEnumerable<KeyShape> KeysOf(EventCodec codec) => _aggregates.Values.Where(aggregate => aggregate.KeyUses.Count > 0)
+        .Select(aggregate => new KeyShape(StoredKind.Keys, aggregate.Category, aggregate.KeyUses.ToArray().Select(use => use())))
+        .Concat(_features.SelectMany(feature => feature.KeysOf(this, codec)));
 
     private EventCodec CodecOf(StoredForms forms)
     {

@@ -20,4 +20,7 @@ internal interface IModelFeature
     /// <summary>Compiles the feature's part of the model. Called when all types are known and the bindings are final.</summary>
     /// <exception cref="DaybookException">The application uses the feature incorrectly.</exception>
     void Compile(BookModelBuilder model, EventCodec codec) { }
+
+    /// <summary>The stored names that the feature takes from the application's code. Called last.</summary>
+    IEnumerable<KeyShape> KeysOf(BookModelBuilder model, EventCodec codec) => [];
 }

@@ -11,6 +11,9 @@ internal abstract class KeyFormat
     /// <summary>Why different keys might share a text, or equal keys might have two; null when neither can happen.</summary>
     public string? Doubt { get; init; }
 
+    /// <summary>The members whose texts make that of a wrapper or a composite key, in order; null for other types.</summary>
+    public (string Name, Type Type)[]? Members { get; init; }
+
     /// <summary>The text of a key.</summary>
     /// <exception cref="DaybookException">It is empty.</exception>
     public abstract string TextOf(object key, KeyNaming naming);

@@ -45,8 +45,10 @@ internal static class KeyInspector
         if (type.IsInterface || type.IsAbstract || type == typeof(object))
             return KeyText.ByRuntimeType<TKey>(hasTwoSpellings: true, "keys of different types may have one text");
         if (depth < MaxNesting && PartsOf(type) is { } parts)
-            return KeyText.Composite([.. parts.Select(part => (KeyPart<TKey>)Call(s_part.MakeGenericMethod(type, part.FieldType),
-                part, depth))], parts.Select(part => Declared(part.FieldType, depth + 1).Doubt).FirstOrDefault(doubt => doubt is not null));
+            return KeyText.Composite(
+                [.. parts.Select(part => (KeyPart<TKey>)Call(s_part.MakeGenericMethod(type, part.FieldType), part, depth))],
+                [.. parts.Select(part => (StoredMembers.PropertyOf(part)?.Name ?? part.Name, part.FieldType))],
+                parts.Select(part => Declared(part.FieldType, depth + 1).Doubt).FirstOrDefault(doubt => doubt is not null));
         return (KeyFormat<TKey>)(type.IsAssignableTo(typeof(IFormattable))
             ? Call(s_unchecked.MakeGenericMethod(type))
             : Call(s_unwrap.MakeGenericMethod(type, OnlyProperty(type, depth).PropertyType), depth));

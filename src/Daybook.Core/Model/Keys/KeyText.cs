@@ -30,19 +30,20 @@ internal static class KeyText
     public static bool HasTwoSpellings(object key) => key is not (string or Guid or int or long or ITuple)
         && FormatOf(key.GetType()).HasTwoSpellings;
 
-    private static KeyFormat FormatOf(Type type) => s_formats.GetValue(type, static type => KeyFormats.Of(type)
+    public static KeyFormat FormatOf(Type type) => s_formats.GetValue(type, static type => KeyFormats.Of(type)
         ?? (TypeReflection.IsSupported ? KeyInspector.Of(type) : throw TypeReflection.Missing(type)));
 
     private static string OfAll(ITuple several) =>
         Join(several, several.Length, static (tuple, i, ref text) => Append(Of(tuple[i]), ref text));
 
     /// <summary>The format of a tuple or a positional record. Both have the same text for the same values.</summary>
-    public static KeyFormat<TKey> Composite<TKey>(KeyPart<TKey>[] parts, string? doubt = null)
+    public static KeyFormat<TKey> Composite<TKey>(KeyPart<TKey>[] parts, (string Name, Type Type)[]? members, string? doubt = null)
     {
         KeyPart<TKey> each = (key, i, ref text) => parts[i](key, i, ref text);
         return new(key => typeof(TKey).IsValueType || key!.GetType() == typeof(TKey) ? Join(key, parts.Length, each) : Of(key))
         {
             Doubt = doubt,
+            Members = members,
         };
     }
 
@@ -95,7 +96,11 @@ internal static class KeyText
         where TKey : notnull
     {
         var inner = For<TValue>(depth + 1);
-        return new(Writer(KeyNaming.Exact), inner.HasTwoSpellings ? Writer(KeyNaming.Preview) : null) { Doubt = doubt ?? inner.Doubt };
+        return new(Writer(KeyNaming.Exact), inner.HasTwoSpellings ? Writer(KeyNaming.Preview) : null)
+        {
+            Doubt = doubt ?? inner.Doubt,
+            Members = [(property, typeof(TValue))],
+        };
 
         Func<TKey, string> Writer(KeyNaming naming)
         {

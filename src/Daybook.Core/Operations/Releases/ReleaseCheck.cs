@@ -27,7 +27,9 @@ internal static class ReleaseCheck
     private static async Task<List<ReleaseFailure>> FindAsync(
         Book book, bool isProjected, IProgress<long>? progress, CancellationToken cancellationToken)
     {
-        var (plan, _) = await new ShapeCheck(book.Storage.Value!, book.Model.Shapes).CompareAsync(cancellationToken).ConfigureAwait(false);
+        var check = new ShapeCheck(book.Storage.Value!, book.Model.Shapes);
+        var (plan, records) = await check.CompareAsync(cancellationToken).ConfigureAwait(false);
+        var keys = await check.CompareKeysAsync(records, cancellationToken).ConfigureAwait(false);
         var (shapes, timers) = (new StoredShapes(book.Model, plan), new StoredTimers(book.Model));
         var fold = new StoredFold(book.Model, isProjected, shapes.ErrorOf) { Progress = progress };
         await timers.AddCarriedAsync(book.Storage.Value!, cancellationToken).ConfigureAwait(false);
@@ -45,6 +47,7 @@ internal static class ReleaseCheck
         var renames = new RenamedStates(book.Model, new(book.Storage.Value!, book.Scheduler), _ => !book.Client.Models.MayChange);
         if (await renames.FindAsync(cancellationToken).ConfigureAwait(false) is var (taken, message))
             failures.Add(new(taken.Type, taken.Stream, taken.Version, message));
+        failures.AddRange(keys.Refusals.Select(each => new ReleaseFailure(each.Name, default, default, each.Message)));
         return failures;
     }
 

@@ -27,6 +27,14 @@ internal sealed class PersonalDataFeature : IModelFeature
         }
         codec.Transform = personal;
     }
+
+    public IEnumerable<KeyShape> KeysOf(BookModelBuilder model, EventCodec codec)
+    {
+        var events = codec.Personal.Types.Where(type => type.SubjectCategories.Length > 0).ToList();
+        var keys = events.SelectMany(type => type.SubjectCategories.Zip(type.SubjectKeys)).GroupBy(each => each.First, each => each.Second);
+        return events.Select(type => KeyShape.OfCategories(StoredKind.Subjects, type.Name, type.Type, type.SubjectCategories))
+            .Concat(keys.Select(category => new KeyShape(StoredKind.SubjectKeys, category.Key, category)));
+    }
 }
 
 /// <summary>Marks an aggregate whose events have personal data.</summary>

@@ -28,7 +28,7 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     /// <exception cref="DaybookException">The records cannot be read.</exception>
     public async ValueTask<(ShapePlan Plan, ShapeRecords Records)> CompareAsync(CancellationToken cancellationToken)
     {
-        var records = model.Types.Count == 0 ? new([], 0)
+        var records = model.Types.Count == 0 && model.Keys.Count == 0 ? new([], 0)
             : await ShapeRecords.ReadAsync(storage.Coordinator, cancellationToken).ConfigureAwait(false);
         model.Known.Learn(Earlier = records.Shapes);
         model.Known.Categories = records.Categories;
@@ -44,6 +44,14 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         return (plan, records);
     }
 
+    /// <summary>Compares the keys, and writes nothing.</summary>
+    public async ValueTask<KeyCheck> CompareKeysAsync(ShapeRecords records, CancellationToken cancellationToken)
+    {
+        var keys = new KeyCheck(storage, model, isOnlyWriter: storage.Ledgers.ListsLocally && !IsWriting);
+        await keys.RunAsync(records.Keys, cancellationToken).ConfigureAwait(false);
+        return keys;
+    }
+
     /// <summary>Call it before the release stores a value.</summary>
     /// <param name="logger">Receives warnings.</param>
     /// <param name="records">False to find out only whether the release would be admitted.</param>
@@ -54,8 +62,11 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         while (!model.IsTrial)
         {
             var (plan, found) = await CompareAsync(cancellationToken).ConfigureAwait(false);
-            if (plan.Refusal is { } refusal)
-                throw new DaybookException(ErrorCode.InvalidArgument, refusal);
+            var keys = await CompareKeysAsync(found, cancellationToken).ConfigureAwait(false);
+            var refusals = keys.Refusals.Select(each => each.Message).Prepend(plan.Refusal).OfType<string>().ToList();
+            if (refusals.Count > 0)
+                throw new DaybookException(ErrorCode.InvalidArgument, string.Join(' ', refusals));
+            plan.Additions.AddRange(keys.Additions);
             if (Snapshots is not null)
                 await Snapshots.RequireReadableAsync(plan.ChangedStates, cancellationToken).ConfigureAwait(false);
             if (Renames is not null)
@@ -65,6 +76,7 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
             if (!await found.TryAddAsync(storage.Coordinator, plan.Additions, cancellationToken).ConfigureAwait(false))
                 continue;
             plan.Rollbacks.ForEach(rollback => LogRollback(logger, rollback.Message));
+            keys.Rollbacks.ForEach(rollback => LogRollback(logger, rollback));
             plan.Timers.ForEach(command => LogTimers(logger, command.Message));
             return;
         }

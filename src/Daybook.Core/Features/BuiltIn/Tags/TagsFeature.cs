@@ -42,6 +42,13 @@ internal sealed class TagsFeature : IModelFeature
             aggregate.Router = router;
     }
 
+    public IEnumerable<KeyShape> KeysOf(BookModelBuilder model, EventCodec codec) =>
+        from named in model.EventTypes
+        let tags = _declared.GetValueOrDefault(named.Value, [])
+        let categories = tags.Select(tag => tag.Category).Intersect(model.Aggregates.Select(aggregate => aggregate.Category)).ToList()
+        where categories.Count > 0
+        select KeyShape.OfCategories(StoredKind.Tags, named.Key, named.Value, categories);
+
     /// <summary>Whether an event type has a direct tag. An indirect one gives way to personal data that it would expose.</summary>
     public bool IsShared(BookModelBuilder model, Type @event) => Array.Exists(TagsOf(model, @event), tag => !tag.IsIndirect);
 

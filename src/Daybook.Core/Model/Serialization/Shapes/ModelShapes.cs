@@ -5,6 +5,9 @@ namespace Daybook.Core.Model;
 /// <param name="Known">What the book has recorded, once it is open.</param>
 internal sealed record ModelShapes(IReadOnlyList<TypeShape> Types, KnownShapes Known)
 {
+    /// <summary>How the model makes stored names, with any serializer.</summary>
+    public IReadOnlyList<KeyShape> Keys { get; init; } = [];
+
     /// <summary>Whether the book stores commands for timers.</summary>
     public bool HasTimers { get; init; }
 

@@ -36,6 +36,9 @@ internal sealed record RecordedShape(StoredKind Kind, string Name, string Id, st
     /// <summary>Whether another part follows.</summary>
     public bool Continues { get; init; }
 
+    /// <summary>Whether it describes a <see cref="KeyShape"/>, and not a type.</summary>
+    public bool IsOfKeys() => Kind >= StoredKind.Keys;
+
     /// <summary>Whether both describe one shape, as far as is known.</summary>
     public bool IsSame(RecordedShape other) => Id == other.Id && (Details is null || other.Details is null || Details == other.Details);
 
@@ -48,7 +51,11 @@ internal sealed record RecordedShape(StoredKind Kind, string Name, string Id, st
 /// <summary>One coordination record of shapes.</summary>
 /// <param name="Format">The format of the record.</param>
 /// <param name="Shapes">The shapes, oldest first.</param>
-internal sealed record ShapeRecord(int Format, IReadOnlyList<RecordedShape> Shapes);
+internal sealed record ShapeRecord(int Format, IReadOnlyList<RecordedShape> Shapes)
+{
+    /// <summary>The records of each <see cref="KeyShape"/>. Releases before 0.6.0 ignore this list, and could not read its kinds.</summary>
+    public IReadOnlyList<RecordedShape>? Keys { get; init; }
+}
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]

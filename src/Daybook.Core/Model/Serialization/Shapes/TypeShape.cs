@@ -11,6 +11,18 @@ internal enum StoredKind
     Result,
     Command,
     State,
+
+    /// <summary>The keys of a category's aggregates. This kind and those after it describe a <see cref="KeyShape"/>.</summary>
+    Keys,
+
+    /// <summary>The categories of an event's tags.</summary>
+    Tags,
+
+    /// <summary>The categories of an event's data subjects.</summary>
+    Subjects,
+
+    /// <summary>The keys of a category's data subjects.</summary>
+    SubjectKeys,
 }
 
 /// <summary>The shape of one of the application's types, derived on first use.</summary>

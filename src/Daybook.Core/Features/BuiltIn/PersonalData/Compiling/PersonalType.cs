@@ -16,6 +16,9 @@ internal sealed record PersonalType(Type Type, string Name, PersonalMember[] Mem
     /// <summary>The categories of its <see cref="DataSubjectAttribute"/> marks.</summary>
     public string[] SubjectCategories { get; init; } = [];
 
+    /// <summary>The keys of those subjects, in the same order.</summary>
+    public IEnumerable<KeyUse> SubjectKeys { get; init; } = [];
+
     /// <summary>Whether one of its marks is direct (<see cref="PropertyMarks"/>).</summary>
     public bool HasDirectMark { get; init; }
 

@@ -72,6 +72,8 @@ internal sealed class PersonalTypes(JsonSerializerOptions json, ReservedKeys res
         {
             Reserved = reserved,
             SubjectCategories = categories,
+            SubjectKeys = subjects.Select(subject => subject.Property)
+                .Select(key => new KeyUse($"{type.Name}.{key.Name}", KeyForms.Of(key.PropertyType, type, key.Name))),
             HasDirectMark = direct.Count > 0,
             HasIndirectSubject = subjects.Length > 0 && PersonalMarks.SubjectsOf(type, directOnly: true).Length == 0,
         };

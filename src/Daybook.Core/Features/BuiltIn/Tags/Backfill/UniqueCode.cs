@@ -30,7 +30,12 @@ internal static class UniqueCode
     }
 
     private static string HashOf(BookModel model, AggregateModel aggregate, UniqueRule rule) => Hash(
-        [$"{rule.Claims.Category} {aggregate.HoldsPersonalData}", CodeOf(aggregate, rule), .. PrefixesOf(model)], bytes: 8);
+        [$"{rule.Claims.Category} {aggregate.HoldsPersonalData}", CodeOf(aggregate, rule), .. PrefixesOf(model), .. CompositesOf(rule)],
+        bytes: 8);
+
+    /// <summary>The order of a composite value's members names its claims, and no getter shows that order.</summary>
+    private static IEnumerable<string> CompositesOf(UniqueRule rule) =>
+        rule.Claims.KeyUses.Select(use => use().Form).Where(form => form.Parts is not null).Select(form => form.ToJson()).Distinct();
 
     /// <summary>Where the code cannot be read, a raised version stands for it. Without one, every build may have changed it.</summary>
     private static string CodeOf(AggregateModel aggregate, UniqueRule rule)

@@ -1,0 +1,81 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Compares how a release names streams and data subjects with what the book has recorded. It writes nothing.</summary>
+/// <param name="storage">The store of the book.</param>
+/// <param name="model">The release.</param>
+/// <param name="isOnlyWriter">Whether nothing can be written to the book during the check.</param>
+internal sealed class KeyCheck(StoredBook storage, ModelShapes model, bool isOnlyWriter)
+{
+    /// <summary>What to record if the release is admitted.</summary>
+    public List<RecordedShape> Additions { get; } = [];
+
+    /// <summary>The changes that keep the book from opening, by category or event.</summary>
+    public List<(string Name, string Message)> Refusals { get; } = [];
+
+    /// <summary>How a release that has opened the book before differs from a later one.</summary>
+    public List<string> Rollbacks { get; } = [];
+
+    /// <param name="recorded">The book's keys, oldest first.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async ValueTask RunAsync(IReadOnlyList<RecordedShape> recorded, CancellationToken cancellationToken)
+    {
+        var byName = recorded.ToLookup(each => (each.Kind, each.Name));
+        foreach (var keys in model.Keys)
+        {
+            var history = Since([.. byName[(keys.Kind, keys.Name)]], each => each.Supersedes == Supersession.Unused);
+            var own = history.FindLastIndex(each => each.Text == keys.Text);
+            if (own < 0)
+                await CheckNewAsync(keys, Since(history, each => each.Supersedes is not null), cancellationToken).ConfigureAwait(false);
+            else
+                CheckRollback(keys, history[(own + 1)..]);
+        }
+    }
+
+    private static List<RecordedShape> Since(List<RecordedShape> history, Predicate<RecordedShape> start) =>
+        history[Math.Max(0, history.FindLastIndex(start))..];
+
+    private static string? ChangeOf(KeyShape keys, List<RecordedShape> history) => Enumerable.Reverse(history)
+        .Select((stored, age) => new KeyComparison(isLatest: age == 0).ChangeOf(KeyShape.Parse(stored), keys.Uses))
+        .FirstOrDefault(change => change is not null);
+
+    private void CheckRollback(KeyShape keys, List<RecordedShape> later)
+    {
+        if (later.FindLast(each => each.Supersedes is not null) is not { } accepted)
+            return;
+        var change = new KeyComparison(isLatest: true).ChangeOf(keys.Uses, KeyShape.Parse(accepted));
+        if (change is not null && !model.Known.IsAccepted(keys.Name, keys.AcceptedId))
+            Rollbacks.Add($"{keys.Describe(change)} This release has the earlier form. {keys.Acceptance}");
+    }
+
+    private async ValueTask CheckNewAsync(KeyShape keys, List<RecordedShape> history, CancellationToken cancellationToken)
+    {
+        if (ChangeOf(keys, history) is not { } change)
+            Additions.Add(keys.ToRecord());
+        else if (model.Known.IsAccepted(keys.Name, keys.AcceptedId))
+            Additions.Add(keys.ToRecord(Supersession.Accepted));
+        else if (isOnlyWriter && !await MayBeUsedAsync(keys, cancellationToken).ConfigureAwait(false))
+            Additions.Add(keys.ToRecord(Supersession.Unused));
+        else
+            Refusals.Add((keys.Name, keys.Explain(change)));
+    }
+
+    /// <summary>Any stream may have had a tagged or personal event, and an open transaction may create one.</summary>
+    private async ValueTask<bool> MayBeUsedAsync(KeyShape keys, CancellationToken cancellationToken)
+    {
+        var prefix = keys.Kind == StoredKind.Keys ? $"{keys.Name}/" : "";
+        await foreach (var journal in storage.ReadJournalsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            var partition = await StoredPartition.ReplayAsync(
+                storage.Ledgers, storage.Coordinator, journal.Partition, withCommands: false, cancellationToken).ConfigureAwait(false);
+            if (partition is null)
+                continue;
+            if (partition.Prepared.Count > 0
+                || await partition.StreamsAsync(prefix, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false))
+                return true;
+        }
+        return false;
+    }
+}
