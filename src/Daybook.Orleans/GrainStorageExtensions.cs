@@ -42,7 +42,7 @@ public static class GrainStorageExtensions
     /// <param name="name">The name by which grains choose the provider. A storage provider has it in the names of its streams.</param>
     public static ISiloBuilder AddDaybookGrainStorage(this ISiloBuilder silo, string name)
     {
-        Prepare(silo, name);
+        Prepare(silo, name, isLog: false);
         silo.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IConfigureGrainContextProvider, RefusableLogSetup>());
         silo.Services.AddGrainStorage(name, static (services, key) =>
         {
@@ -69,7 +69,7 @@ public static class GrainStorageExtensions
     /// <inheritdoc cref="AddDaybookGrainStorage"/>
     public static ISiloBuilder AddDaybookLogConsistencyProvider(this ISiloBuilder silo, string name)
     {
-        Prepare(silo, name);
+        Prepare(silo, name, isLog: true);
 
         // Only Orleans' own providers can register the services that every JournaledGrain needs. The later registration wins.
         silo.AddLogStorageBasedLogConsistencyProvider(name);
@@ -100,10 +100,11 @@ public static class GrainStorageExtensions
         return registration;
     }
 
-    private static void Prepare(ISiloBuilder silo, string name)
+    private static void Prepare(ISiloBuilder silo, string name, bool isLog)
     {
         ArgumentNullException.ThrowIfNull(silo);
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        silo.Services.AddSingleton(new GrainProvider(name, isLog));
         silo.Services.AddTransient<IConfigurationValidator>(static services => new BookValidator(services));
     }
 

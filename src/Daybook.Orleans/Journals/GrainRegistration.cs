@@ -15,6 +15,7 @@ internal sealed class GrainRegistration : IHostedService
 
     private readonly DaybookBuilder _book;
     private GrainEventCodec? _codec;
+    private List<(string Class, string Name)> _names = [];
 
     /// <summary>Registers the types of the grains' streams in a book.</summary>
     public GrainRegistration(DaybookBuilder book)
@@ -23,6 +24,7 @@ internal sealed class GrainRegistration : IHostedService
         book.AddAggregate<StoredGrainState>().AddEvent<GrainLogCleared>().Ignore(LogSnapshot.EventType)
             .AddUpcast<GrainEvent, object>(stored => _codec?.Open(stored) ?? stored);
         book.Setup.CheckTruncation(RejectLog);
+        book.Setup.DeclareGrains(() => _names);
     }
 
     public GrainStreamOptions Options { get; } = new();
@@ -42,6 +44,7 @@ internal sealed class GrainRegistration : IHostedService
         services.AddSingleton<IHostedService>(provider =>
         {
             _codec = SerializerOf(provider) is null ? null : provider.GetRequiredService<GrainEventCodec>();
+            _names = GrainNames.Of(provider);
             return this;
         });
     }

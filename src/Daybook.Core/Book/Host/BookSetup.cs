@@ -124,6 +124,18 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>Lets a check reject a truncation, by throwing for a stream that belongs to no aggregate.</summary>
     public void CheckTruncation(Action<StreamId> check) => Adjust(seams => seams with { CheckTruncation = check });
 
+    /// <summary>Names what grain classes store in the book, so that a rename is reported. The function is called when it opens.</summary>
+    public void DeclareGrains(Func<IEnumerable<(string Class, string Name)>> names)
+    {
+        builder.Register(model => model.HostKeys.Add(new KeyShape(StoredKind.Grains, "grains", Uses())));
+
+        IEnumerable<KeyUse> Uses()
+        {
+            foreach (var (site, name) in names())
+                yield return new(site, KeyForm.OfConstant(name));
+        }
+    }
+
     /// <summary>Names the event types of a reaction that finds its handlers at run time, for the checks at the start.</summary>
     public void DeclareHandledEvents(Type reaction, Func<HashSet<Type>> types) => builder.Projections.HandledEvents[reaction] = types;
 

@@ -92,6 +92,9 @@ internal sealed class BookModelBuilder
     /// <summary>The changes of shapes that are accepted, and later the shapes that the book has recorded.</summary>
     public KnownShapes Shapes { get; } = new();
 
+    /// <summary>The stored names that other packages make from the application's code.</summary>
+    public List<KeyShape> HostKeys { get; } = [];
+
     /// <inheritdoc cref="ModelShapes.IsTrial"/>
     public bool IsTrial { get; set; }
 
@@ -269,7 +272,7 @@ internal sealed class BookModelBuilder
 
     private IEnumerable<KeyShape> KeysOf(EventCodec codec) => _aggregates.Values.Where(aggregate => aggregate.KeyUses.Count > 0)
         .Select(aggregate => new KeyShape(StoredKind.Keys, aggregate.Category, aggregate.KeyUses.ToArray().Select(use => use())))
-        .Concat(_features.SelectMany(feature => feature.KeysOf(this, codec)));
+        .Concat(_features.SelectMany(feature => feature.KeysOf(this, codec))).Concat(HostKeys);
 
     private EventCodec CodecOf(StoredForms forms)
     {

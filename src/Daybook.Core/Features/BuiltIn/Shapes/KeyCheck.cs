@@ -15,15 +15,15 @@ internal sealed class KeyCheck(StoredBook storage, ModelShapes model, bool isOnl
     /// <summary>The changes that keep the book from opening, by category or event.</summary>
     public List<(string Name, string Message)> Refusals { get; } = [];
 
-    /// <summary>How a release that has opened the book before differs from a later one.</summary>
-    public List<string> Rollbacks { get; } = [];
+    /// <summary>The changes that are only reported, such as those of a rollback.</summary>
+    public List<string> Warnings { get; } = [];
 
     /// <param name="recorded">The book's keys, oldest first.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     public async ValueTask RunAsync(IReadOnlyList<RecordedShape> recorded, CancellationToken cancellationToken)
     {
         var byName = recorded.ToLookup(each => (each.Kind, each.Name));
-        foreach (var keys in model.Keys)
+        foreach (var keys in model.Keys.Where(each => each.Uses.Length > 0))
         {
             var history = Since([.. byName[(keys.Kind, keys.Name)]], each => each.Supersedes == Supersession.Unused);
             var own = history.FindLastIndex(each => each.Text == keys.Text);
@@ -47,7 +47,7 @@ internal sealed class KeyCheck(StoredBook storage, ModelShapes model, bool isOnl
             return;
         var change = new KeyComparison(isLatest: true).ChangeOf(keys.Uses, KeyShape.Parse(accepted));
         if (change is not null && !model.Known.IsAccepted(keys.Name, keys.AcceptedId))
-            Rollbacks.Add($"{keys.Describe(change)} This release has the earlier form. {keys.Acceptance}");
+            Warnings.Add($"{keys.Describe(change)} This release has the earlier form. {keys.Acceptance}");
     }
 
     private async ValueTask CheckNewAsync(KeyShape keys, List<RecordedShape> history, CancellationToken cancellationToken)
@@ -58,6 +58,8 @@ internal sealed class KeyCheck(StoredBook storage, ModelShapes model, bool isOnl
             Additions.Add(keys.ToRecord(Supersession.Accepted));
         else if (isOnlyWriter && !await MayBeUsedAsync(keys, cancellationToken).ConfigureAwait(false))
             Additions.Add(keys.ToRecord(Supersession.Unused));
+        else if (keys.Kind == StoredKind.Grains) // the silos of one cluster may have different grains
+            Warnings.Add(keys.Explain(change));
         else
             Refusals.Add((keys.Name, keys.Explain(change)));
     }

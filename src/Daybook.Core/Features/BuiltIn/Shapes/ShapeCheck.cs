@@ -76,7 +76,7 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
             if (!await found.TryAddAsync(storage.Coordinator, plan.Additions, cancellationToken).ConfigureAwait(false))
                 continue;
             plan.Rollbacks.ForEach(rollback => LogRollback(logger, rollback.Message));
-            keys.Rollbacks.ForEach(rollback => LogRollback(logger, rollback));
+            keys.Warnings.ForEach(warning => LogNames(logger, warning));
             plan.Timers.ForEach(command => LogTimers(logger, command.Message));
             return;
         }
@@ -84,6 +84,9 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
 
     [LoggerMessage(1210, LogLevel.Warning, "This release may misread values that another release has stored: {Finding}")]
     private static partial void LogRollback(ILogger logger, string finding);
+
+    [LoggerMessage(1212, LogLevel.Warning, "This release may not find data that another release has stored: {Finding}")]
+    private static partial void LogNames(ILogger logger, string finding);
 
     [LoggerMessage(1211, LogLevel.Warning, "Pending timers with this command will fail, if there are any: {Finding}")]
     private static partial void LogTimers(ILogger logger, string finding);

@@ -47,6 +47,7 @@ internal sealed class KeyShape(StoredKind kind, string name, IEnumerable<KeyUse>
     {
         StoredKind.Keys => $"The keys of '{name}' have changed, so a key may name another stream than before. {change}",
         StoredKind.Tags => $"The tags of the event '{name}' have changed, but stored events stay in their old streams. {change}",
+        StoredKind.Grains => $"A grain or its state may have been renamed, and would then start empty. {change}",
         _ => $"The data subjects of '{name}' have changed, so forgetting a person may miss their earlier data. {change}",
     };
 
@@ -57,6 +58,7 @@ internal sealed class KeyShape(StoredKind kind, string name, IEnumerable<KeyUse>
         {
             StoredKind.Tags => "Keep the old category in [Tag(\"…\")] and in the state's [Aggregate(\"…\")].",
             StoredKind.Subjects => "Keep the old category in [DataSubject(\"…\")].",
+            StoredKind.Grains => "Keep the old names in [GrainType(\"…\")] and [PersistentState(\"…\")].",
             _ => "Restore the key's old form.",
         };
         return $"{Describe(change)} {remedy} {Acceptance}";

@@ -23,6 +23,9 @@ internal enum StoredKind
 
     /// <summary>The keys of a category's data subjects.</summary>
     SubjectKeys,
+
+    /// <summary>The types and state names of Orleans grains.</summary>
+    Grains,
 }
 
 /// <summary>The shape of one of the application's types, derived on first use.</summary>
