@@ -1,4 +1,4 @@
-using Daybook.Core.Log;
+using Daybook.Reactions;
 
 namespace Daybook.Core.Tests.Reactions;
 
@@ -47,8 +47,8 @@ public sealed class AbandonedReactionTests
     {
         book.IsShared = true;
         await book.OpenAsync(reacts: false);
-        var start = ProgressState.StartingAt(default, default, book.Book.Time.GetUtcNow()) with { IsTentative = true };
-        await book.Records.CreateAsync(ProgressBook.Key, start.ToBytes());
+        var admitted = new Dictionary<string, ReactionStart> { [ProgressBook.Reaction] = ReactionStart.Now };
+        await new NewReactions(book.Book.Storage.Value!, book.Book.Time).RecordAsync(admitted, default); // as another node does
         await book.OrderAsync(1);
         await book.WaitAsync(10);
         Assert.Empty(ProgressWatch.Look(book.Book));

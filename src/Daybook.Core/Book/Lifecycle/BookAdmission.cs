@@ -53,6 +53,7 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
             IsWriting = replaced is not null,
             SendsCommands = SendsCommands,
             Snapshots = new(storage, model),
+            Streams = _streams,
             Renames = new(model, _streams, category => IsGivenUp(category, replaced)),
         };
         await check.AdmitAsync(plan.Logger, records, cancellationToken).ConfigureAwait(false);

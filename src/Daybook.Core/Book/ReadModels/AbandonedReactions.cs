@@ -20,6 +20,9 @@ internal sealed partial class AbandonedReactions(BookEngine engine)
 
     private static readonly EventAudience s_audience = EventAudience.Default with { SkipsHistory = true };
 
+    /// <summary>The reactions that are not being rolled out: those that the book had when this process opened it, or that ran here.
+    /// </summary>
+    private readonly HashSet<string> _established = [];
     private Job? _job;
     private volatile Look? _last;
 
@@ -48,7 +51,7 @@ internal sealed partial class AbandonedReactions(BookEngine engine)
     /// <summary>Call it before the book starts.</summary>
     public void Start()
     {
-        var options = new JobOptions("abandoned-reactions") { First = NextRun.WhenWoken, Time = Time };
+        var options = new JobOptions("abandoned-reactions") { Time = Time };
         _job = engine.Plan.Features.Jobs.Start(options, StepAsync, engine.Router.Closing.Token);
         engine.Plan.Features.Owned.Add(_ => Wake());
     }
@@ -65,10 +68,12 @@ internal sealed partial class AbandonedReactions(BookEngine engine)
 
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken token)
     {
+        var book = await job.Progress.IdleUntilAsync(engine.Storage.OpenedAsync(token)).ConfigureAwait(false);
         var look = new Look(Time.GetTimestamp(), Inputs);
         var feeds = engine.Router.Owners.ToDictionary(owner => owner.Id, owner => owner.Feed);
-        var recorded = feeds.Count == 0 ? [] : await engine.Progress.Storage.Progress.ListAsync(token).ConfigureAwait(false);
+        var recorded = await book.Progress.ListAsync(token).ConfigureAwait(false);
         var registered = Registered.ToHashSet();
+        _established.UnionWith(_last is null ? recorded.Select(each => each.Reaction) : registered);
         foreach (var (reaction, partition) in recorded.Where(each => !registered.Contains(each.Reaction)))
         {
             if (feeds.TryGetValue(partition, out var feed) && await TryCheckAsync(reaction, feed, look, token).ConfigureAwait(false))
@@ -98,9 +103,12 @@ internal sealed partial class AbandonedReactions(BookEngine engine)
     {
         var records = engine.Progress.Storage.Progress;
         if (await records.ReadAsync(reaction, feed.Partition, token).ConfigureAwait(false) is not { IsRetired: false } state)
+        {
+            _established.Remove(reaction);
             return false;
+        }
         var key = (reaction, feed.Partition);
-        var isRolledOut = _last is not null && state is { Epoch: 0, IsTentative: true };
+        var isRolledOut = !_established.Contains(reaction);
         var watched = look.Watched[key] = _last?.Watched.GetValueOrDefault(key) ?? new(isRolledOut ? look.At : null);
         if (state.AbandonedAt is not null)
             return true;

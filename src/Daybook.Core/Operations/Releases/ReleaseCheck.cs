@@ -27,7 +27,7 @@ internal static class ReleaseCheck
     private static async Task<List<ReleaseFailure>> FindAsync(
         Book book, bool isProjected, IProgress<long>? progress, CancellationToken cancellationToken)
     {
-        var check = new ShapeCheck(book.Storage.Value!, book.Model.Shapes);
+        var check = new ShapeCheck(book.Storage.Value!, book.Model.Shapes) { Streams = new(book.Storage.Value!, book.Scheduler) };
         var (plan, records) = await check.CompareAsync(cancellationToken).ConfigureAwait(false);
         var keys = await check.CompareKeysAsync(records, cancellationToken).ConfigureAwait(false);
         var (shapes, timers) = (new StoredShapes(book.Model, plan), new StoredTimers(book.Model));
@@ -44,7 +44,7 @@ internal static class ReleaseCheck
         var unique = await UniqueFailuresAsync(book, cancellationToken).ConfigureAwait(false);
         var unsendable = await timers.FailuresAsync(cancellationToken).ConfigureAwait(false);
         List<ReleaseFailure> failures = [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];
-        var renames = new RenamedStates(book.Model, new(book.Storage.Value!, book.Scheduler), _ => !book.Client.Models.MayChange);
+        var renames = new RenamedStates(book.Model, check.Streams, _ => !book.Client.Models.MayChange);
         if (await renames.FindAsync(cancellationToken).ConfigureAwait(false) is var (taken, message))
             failures.Add(new(taken.Type, taken.Stream, taken.Version, message));
         failures.AddRange(keys.Refusals.Select(each => new ReleaseFailure(each.Name, default, default, each.Message)));

@@ -4,10 +4,9 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Features;
 
 /// <summary>Compares how a release names streams and data subjects with what the book has recorded. It writes nothing.</summary>
-/// <param name="storage">The store of the book.</param>
 /// <param name="model">The release.</param>
-/// <param name="isOnlyWriter">Whether nothing can be written to the book during the check.</param>
-internal sealed class KeyCheck(StoredBook storage, ModelShapes model, bool isOnlyWriter)
+/// <param name="streams">The book's streams; null if they can change during the check.</param>
+internal sealed class KeyCheck(ModelShapes model, StoredStreams? streams)
 {
     /// <summary>What to record if the release is admitted.</summary>
     public List<RecordedShape> Additions { get; } = [];
@@ -56,7 +55,7 @@ internal sealed class KeyCheck(StoredBook storage, ModelShapes model, bool isOnl
             Additions.Add(keys.ToRecord());
         else if (model.Known.IsAccepted(keys.Name, keys.AcceptedId))
             Additions.Add(keys.ToRecord(Supersession.Accepted));
-        else if (isOnlyWriter && !await MayBeUsedAsync(keys, cancellationToken).ConfigureAwait(false))
+        else if (await IsUnusedAsync(keys, cancellationToken).ConfigureAwait(false))
             Additions.Add(keys.ToRecord(Supersession.Unused));
         else if (keys.Kind == StoredKind.Grains) // the silos of one cluster may have different grains
             Warnings.Add(keys.Explain(change));
@@ -65,19 +64,12 @@ internal sealed class KeyCheck(StoredBook storage, ModelShapes model, bool isOnl
     }
 
     /// <summary>Any stream may have had a tagged or personal event, and an open transaction may create one.</summary>
-    private async ValueTask<bool> MayBeUsedAsync(KeyShape keys, CancellationToken cancellationToken)
+    private async ValueTask<bool> IsUnusedAsync(KeyShape keys, CancellationToken cancellationToken)
     {
         var prefix = keys.Kind == StoredKind.Keys ? $"{keys.Name}/" : "";
-        await foreach (var journal in storage.ReadJournalsAsync(cancellationToken).ConfigureAwait(false))
-        {
-            var partition = await StoredPartition.ReplayAsync(
-                storage.Ledgers, storage.Coordinator, journal.Partition, withCommands: false, cancellationToken).ConfigureAwait(false);
-            if (partition is null)
-                continue;
-            if (partition.Prepared.Count > 0
-                || await partition.StreamsAsync(prefix, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false))
-                return true;
-        }
-        return false;
+        return streams is not null && await streams.VisitAllAsync(IsEmptyAsync, cancellationToken).ConfigureAwait(false);
+
+        async ValueTask<bool> IsEmptyAsync(StoredPartition partition) => partition.Prepared.Count == 0
+            && !await partition.StreamsAsync(prefix, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
     }
 }

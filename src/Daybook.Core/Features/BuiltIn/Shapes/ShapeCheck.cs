@@ -18,6 +18,9 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     /// <summary>Checks the states that have changed against the snapshots; null to skip that.</summary>
     public SnapshotCheck? Snapshots { get; init; }
 
+    /// <summary>Finds out whether a changed key is in use; null to assume that it is.</summary>
+    public StoredStreams? Streams { get; init; }
+
     /// <summary>Looks for states that have lost their streams; null to skip that.</summary>
     public RenamedStates? Renames { get; init; }
 
@@ -47,7 +50,7 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     /// <summary>Compares the keys, and writes nothing.</summary>
     public async ValueTask<KeyCheck> CompareKeysAsync(ShapeRecords records, CancellationToken cancellationToken)
     {
-        var keys = new KeyCheck(storage, model, isOnlyWriter: storage.Ledgers.ListsLocally && !IsWriting);
+        var keys = new KeyCheck(model, storage.Ledgers.ListsLocally && !IsWriting ? Streams : null);
         await keys.RunAsync(records.Keys, cancellationToken).ConfigureAwait(false);
         return keys;
     }
