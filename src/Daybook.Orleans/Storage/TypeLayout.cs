@@ -55,8 +55,9 @@ internal static class TypeLayout
     /// <summary>The application's types among the members of a type. A generic type can declare new ones without end.</summary>
     private static IEnumerable<Type> Reachable(Type root)
     {
-        var (seen, next) = (new HashSet<Type>(), new Queue<Type>([root]));
-        while (seen.Count < MaxTypes && next.TryDequeue(out var type))
+        var seen = new VisitedMembers(MaxTypes);
+        var next = new Queue<Type>([root]);
+        while (next.TryDequeue(out var type))
         {
             if (!seen.Add(type))
                 continue;

@@ -11,10 +11,10 @@ namespace Daybook.Postgres.Schema;
 /// </summary>
 internal static partial class ProjectionShape
 {
-    internal static string OfDocument(Type projection, Type document) => $"{Events(projection)}; document {Describe(document, [])}";
+    internal static string OfDocument(Type projection, Type document) => $"{Events(projection)}; document {PropertyText.Of(document)}";
 
     internal static string OfSchema(Type projection, IEnumerable<Type> stored) =>
-        $"{Events(projection)}; {string.Join("; ", stored.OrderBy(t => t.FullName, StringComparer.Ordinal).Select(t => $"{t.Name} {Describe(t, [])}"))}";
+        $"{Events(projection)}; {string.Join("; ", stored.OrderBy(t => t.FullName, StringComparer.Ordinal).Select(t => $"{t.Name} {PropertyText.Of(t)}"))}";
 
     internal static string Events(Type projection)
     {
@@ -27,29 +27,6 @@ internal static partial class ProjectionShape
     /// <summary>Separates the event types from the rest of "kind: shape".</summary>
     internal static (string Declared, string Events) Split(string code) =>
         EventList().Match(code) is { Success: true } list ? (code.Remove(list.Index, list.Length), list.Value) : (code, "");
-
-    internal static string Describe(Type type, HashSet<Type> within)
-    {
-        if (Nullable.GetUnderlyingType(type) is { } value)
-            return Describe(value, within) + "?";
-        if (type.IsArray)
-            return Describe(type.GetElementType()!, within) + "[]";
-        var name = NameOf(type, within);
-        if (type.IsEnum || type.Namespace?.StartsWith("System", StringComparison.Ordinal) == true || !within.Add(type))
-            return name;
-        var properties = type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            .Where(p => p.GetIndexParameters().Length == 0)
-            .OrderBy(p => p.Name, StringComparer.Ordinal)
-            .Select(p => $"{p.Name}: {Describe(p.PropertyType, within)}")
-            .ToList();
-        within.Remove(type);
-        return $"{{ {string.Join(", ", properties)} }}";
-    }
-
-    // Full names of generic types contain assembly versions, which change without any change in the code.
-    private static string NameOf(Type type, HashSet<Type> within) => type.IsGenericType
-        ? $"{type.Name[..type.Name.IndexOf('`')]}<{string.Join(", ", type.GetGenericArguments().Select(t => Describe(t, within)))}>"
-        : type.Name;
 
     // The shape of the events table starts with the same word, and has no such list.
     [GeneratedRegex(@"(?<=^[^:]*: (atomic; )?events )(?!table \().*?(?=; |$)")]

@@ -29,7 +29,7 @@ public sealed class CoverageProbeTests
         using var image = new MemoryStream();
         assembly.Save(image);
         var method = Assembly.Load(image.ToArray()).GetType("Code")!.GetMethod("Run")!;
-        return new MethodText(new CodeDigest(), method, [.. CodeReader.Read(method)]).Describe();
+        return CodeDigest.Of([], digest => new MethodText(digest, method, [.. CodeReader.Read(method)]).Describe());
     }
 
     private static void EmitBody(ILGenerator il, Action probe, bool hasDetour)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Daybook.Core.Model;
 
 namespace Daybook.Projections;
 
@@ -21,6 +22,6 @@ public static class DocumentJson
         ArgumentNullException.ThrowIfNull(given);
         var isUsual = given.TypeInfoResolver is null or DefaultJsonTypeInfoResolver { Modifiers.Count: 0 };
         return new JsonSerializerOptions(given) { TypeInfoResolver = isUsual && TypeReflection.IsSupported
-            ? new DefaultJsonTypeInfoResolver() : given.TypeInfoResolver };
+            ? new BoundedContracts() : given.TypeInfoResolver };
     }
 }

@@ -24,7 +24,7 @@ internal sealed class MentionedEvents(Type? reader)
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
     private readonly HashSet<Type> _mentioned = [];
     private readonly HashSet<Type> _tested = [];
-    private readonly HashSet<MethodBase> _seen = [];
+    private readonly VisitedMembers _seen = new(steps: 50_000);
     private readonly Queue<(MethodBase Method, int Depth)> _open = [];
     private readonly Dictionary<Assembly, Type[]> _types = [];
     private bool _isComplete = true;
@@ -61,7 +61,7 @@ internal sealed class MentionedEvents(Type? reader)
                 _isComplete = false; // it needs an assembly that is not there, or was made at run time and shows no code
             }
         }
-        return new(_names, _mentioned, _tested) { IsComplete = _isComplete, Offsets = _offsets };
+        return new(_names, _mentioned, _tested) { IsComplete = _isComplete && !_seen.IsExceeded, Offsets = _offsets };
     }
 
     private void Read(MethodBase method, int depth)

@@ -20,7 +20,7 @@ internal sealed class PlainEquality
         "Box", "Unbox", "Isinst", "Castclass", "Constrained", "Throw", "Ret",
     ];
 
-    private readonly HashSet<MethodBase> _seen = [];
+    private readonly VisitedMembers _seen = new();
     private readonly HashSet<string> _read = new(StringComparer.Ordinal);
 
     private PlainEquality(MethodInfo comparison)
@@ -46,14 +46,12 @@ internal sealed class PlainEquality
     public bool Covers(Type type, Func<Type, bool> test) =>
         IsPlain && StoredMembers.Fields(type).All(field => _read.Contains(field.Name) && test(field.FieldType));
 
-    private bool HasPlainCode(MethodBase method)
+    private bool HasPlainCode(MethodBase method) => _seen.Prove(method, () =>
     {
-        if (!_seen.Add(method))
-            return true;
         var code = CodeReader.Read(method).ToArray();
         var onlyThrows = !code.Any(each => each.Code == ILOpCode.Ret);
         return code.Length > 0 && (onlyThrows || Enumerable.Range(0, code.Length).All(at => IsPlainAt(method, code, at)));
-    }
+    });
 
     private bool IsPlainAt(MethodBase method, Instruction[] code, int at)
     {

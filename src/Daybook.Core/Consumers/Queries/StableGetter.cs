@@ -18,7 +18,7 @@ internal sealed class StableGetter
 
     private static readonly ConditionalWeakTable<MemberInfo, StrongBox<bool>> s_known = [];
 
-    private readonly HashSet<MethodBase> _seen = [];
+    private readonly VisitedMembers _seen = new();
 
     /// <summary>False if the member may read the clock, a changeable static field or an ignored member.</summary>
     public static bool Is(MemberInfo member) => s_known.GetValue(member, static each => new(Prove(each))).Value;
@@ -46,8 +46,8 @@ internal sealed class StableGetter
         _ => false,
     };
 
-    private bool HasStableCode(MethodBase method) => !_seen.Add(method)
-        || ((method.IsAbstract || method.GetMethodBody() is not null) && !method.IsDefined(typeof(StateMachineAttribute))
+    private bool HasStableCode(MethodBase method) => _seen.Prove(method, () =>
+        (method.IsAbstract || method.GetMethodBody() is not null) && !method.IsDefined(typeof(StateMachineAttribute))
             && UsedBy(method).All(IsStable));
 
     /// <summary>An automatic getter reads its field, whatever a tool has added to its code.</summary>

@@ -32,9 +32,15 @@ internal static class FoldCode
 
     private static FoldText Of(IEnumerable<MethodBase> methods, RegisteredEvents events, Type? state = null, ConstructorInfo? empty = null)
     {
+        MethodBase[] all = [.. methods];
+        return CodeDigest.Of([.. all.Select(method => method.Module.Assembly)], digest => Describe(digest, all, events, state, empty));
+    }
+
+    private static FoldText Describe(CodeDigest digest, MethodBase[] methods, RegisteredEvents events, Type? state, ConstructorInfo? empty)
+    {
         Type EventOf(MethodBase method) => FoldForms.EventOf(method, state);
 
-        var (digest, taken) = (new CodeDigest(), new HashSet<Type>());
+        var taken = new HashSet<Type>();
         foreach (var method in methods.Where(method => method.GetParameters().Length > 0)
             .OrderBy(method => $"{method.Name} {digest.Members.NameOf(EventOf(method))}", StringComparer.Ordinal))
         {
@@ -49,7 +55,7 @@ internal static class FoldCode
             .OrderBy(upcast => digest.Members.NameOf(upcast.From), StringComparer.Ordinal).ToArray();
         foreach (var upcast in upcasts)
             digest.Captured.Add($"upcast {digest.Members.NameOf(upcast.From)}", upcast.Code);
-        digest.Finish();
+        digest.Follow();
         AddEvents(digest, [.. taken, .. upcasts.Select(upcast => upcast.From), .. digest.Tested], events);
         var former = digest.Finish();
         digest.Captured.Complete();

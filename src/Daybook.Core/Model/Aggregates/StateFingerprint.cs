@@ -21,13 +21,16 @@ internal static class StateFingerprint
     /// <param name="withFields">Whether its private members are stored too.</param>
     public static long Of(Type state, bool withFields = false)
     {
-        var (text, seen) = (new StringBuilder("2:"), new HashSet<Type>());
+        var text = new StringBuilder("2:");
+        var seen = new VisitedMembers();
         Describe(state, text, seen);
-        for (HashSet<Type> done = []; withFields && seen.FirstOrDefault(done.Add) is { } type;)
+        for (HashSet<Type> done = []; withFields && seen.Types.FirstOrDefault(done.Add) is { } type;)
         {
             foreach (var field in PrivateMembers.FieldsOf(type).OrderBy(field => field.Name, StringComparer.Ordinal))
                 Describe(field.FieldType, text.Append(field.Name).Append(':'), seen);
         }
+        if (seen.IsExceeded)
+            text.AppendJoin(',', seen.Types.Where(type => !KnownTypes.IsOfFramework(type)).Select(type => type.Module.ModuleVersionId));
         return HashOf(text);
     }
 
@@ -38,11 +41,11 @@ internal static class StateFingerprint
     public static long OfPreview(Type state)
     {
         var text = new StringBuilder();
-        DescribeAsPreview(state, text, []);
+        DescribeAsPreview(state, text, new());
         return HashOf(text);
     }
 
-    private static void DescribeAsPreview(Type type, StringBuilder text, HashSet<Type> seen)
+    private static void DescribeAsPreview(Type type, StringBuilder text, VisitedMembers seen)
     {
         text.Append(type.FullName).Append('{');
         if (seen.Add(type) && type.Namespace?.StartsWith("System", StringComparison.Ordinal) != true)
@@ -60,7 +63,7 @@ internal static class StateFingerprint
         return ((long)Crc32C.Compute(bytes) << 32) | Crc32C.Append(0x9E3779B9, bytes);
     }
 
-    private static void Describe(Type type, StringBuilder text, HashSet<Type> seen)
+    private static void Describe(Type type, StringBuilder text, VisitedMembers seen)
     {
         if (type.IsArray)
         {

@@ -16,34 +16,55 @@ internal sealed class CapturedValues(CodeDigest digest)
 {
     private const int MaxDepth = 200;
 
+    /// <summary>A line of the digest costs one step of the budget, and one more for this many characters.</summary>
+    private const int CharsPerStep = 64;
+
     private readonly Queue<Action> _rest = [];
     private readonly List<(Place At, object Value, HashSet<FieldInfo> Done)> _objects = [];
     private bool _isCompleting;
+    private bool _hasTooMany;
 
     /// <summary>The values whose changes would go unnoticed, each with its place and type.</summary>
     public SortedSet<string> Uncomparable { get; } = new(StringComparer.Ordinal);
 
-    public void Add(string role, Delegate code) => Add(new Place(role, $"the {role}"), code);
+    public void Add(string role, Delegate code) => Add(new Place(role, $"the {role}", digest.Bounds.Values), code);
 
     /// <summary>Notes a static field that the code uses.</summary>
     public void AddStatic(string number, FieldInfo field) => _rest.Enqueue(() =>
     {
-        var at = new Place(number, $"the static field {field.DeclaringType!.Name}.{StoredMembers.NameOf(field)}");
-        if (!StaticValues.IsSettled(field, digest))
-            Try(at, field.FieldType, () => Add(at with { Declared = field.FieldType }, field.GetValue(null)));
+        if (digest.Statics.IsSettled(field))
+            return;
+        var owner = field.Module.Assembly;
+        var at = PlaceOf(number, field, digest.Bounds.ValuesOf(owner)) with { Library = digest.Bounds.IsLibrary(owner) ? owner : null };
+        Try(at, field.FieldType, () => Add(at with { IsLibraryConstant = digest.Statics.IsLibraryConstant(field) }, field.GetValue(null)));
     });
 
     /// <summary>Adds all that the first pass has left out. Values lead to more code, which may read more fields.</summary>
     public void Complete()
     {
         _isCompleting = true;
-        for (var length = -1; length != digest.Finish().Length || _rest.Count > 0;)
+        foreach (var library in digest.Origin.Opaque)
+            _rest.Enqueue(() => AddSettings(library));
+        digest.Follow();
+        for (var length = -1; !digest.IsVoid && (length != digest.Length || _rest.Count > 0); digest.Follow())
         {
-            length = digest.Finish().Length;
-            while (_rest.TryDequeue(out var add))
+            length = digest.Length;
+            while (!digest.IsVoid && _rest.TryDequeue(out var add))
                 add();
-            foreach (var (at, value, done) in _objects.ToArray())
+            foreach (var (at, value, done) in _objects.ToArray().TakeWhile(_ => !digest.IsVoid))
                 AddFields(at, value, done);
+        }
+    }
+
+    private static Place PlaceOf(string role, FieldInfo field, WalkBudget budget) =>
+        new(role, $"the static field {field.DeclaringType!.Name}.{StoredMembers.NameOf(field)}", budget) { Declared = field.FieldType };
+
+    private void AddSettings(Assembly library)
+    {
+        foreach (var field in OpaqueLibrary.Of(library).Settings.Where(field => !digest.Counters.Contains(field)))
+        {
+            var at = PlaceOf($"{field.DeclaringType}.{field.Name}", field, digest.Bounds.Values) with { MayBeUnused = true };
+            Try(at, field.FieldType, () => Add(at, field.GetValue(null)));
         }
     }
 
@@ -57,10 +78,17 @@ internal sealed class CapturedValues(CodeDigest digest)
 
     private void Add(Place at, object? value)
     {
-        if (ValueText.Of(value) is { } text)
+        if (digest.IsVoid)
+            return;
+        var text = ValueText.Of(value);
+        if (!at.Budget.TrySpend(1 + ((at.Role.Length + (text?.Length ?? 0)) / CharsPerStep)))
+            Exceed(at);
+        else if (text is not null)
             digest.Write($"{at.Role} = {text}");
         else if (value is null)
             Later(() => digest.Write($"{at.Role} is null"));
+        else if (at.Depth > MaxDepth && at.Library is not null)
+            Exceed(at);
         else if (at.Depth > MaxDepth)
             GiveUp(at, value.GetType());
         else if (!at.Seen.TryAdd(value, at.Seen.Count))
@@ -69,6 +97,8 @@ internal sealed class CapturedValues(CodeDigest digest)
             AddDelegate(at, code);
         else if (digest.Origin.IsOwn(value.GetType()))
             AddOwn(at, value);
+        else if (digest.Origin.IsOpaque(value.GetType()))
+            Later(() => Try(at, value.GetType(), () => AddOpaque(at, value)));
         else
             Try(at, value.GetType(), () => AddForeign(at, value));
     }
@@ -83,7 +113,7 @@ internal sealed class CapturedValues(CodeDigest digest)
     private void AddDelegate(Place at, Delegate code)
     {
         digest.Add(at.Role, code.Method);
-        digest.Finish(); // only then is it known which fields it reads
+        digest.Follow(); // only then is it known which fields it reads
         if (code.Target is { } target)
             Add(at with { Declared = null, IsItem = false }, target);
         if (code.Method.DeclaringType is null) // compiled at run time
@@ -102,8 +132,28 @@ internal sealed class CapturedValues(CodeDigest digest)
             Later(() => digest.Calls.Expose(type, mayFormat: true));
             Later(() => digest.Write($"{at.Role} is {digest.Members.NameOf(type)}"));
         }
-        if (StoredMembers.Fields(type).Any(field => !digest.Origin.IsOwn(field.DeclaringType)))
+        if (StoredMembers.Fields(type).Any(field => digest.Origin.IsOpaque(field.DeclaringType)))
+            Later(() => Try(at, type, () => AddOpaque(at, value)));
+        else if (StoredMembers.Fields(type).Any(IsOfPlatform))
             Later(() => Try(at, type, () => AddItems(at, value))); // it derives from a class of .NET that holds something
+    }
+
+    private bool IsOfPlatform(FieldInfo field) => !digest.Origin.IsOwn(field.DeclaringType) && !digest.Origin.IsOpaque(field.DeclaringType);
+
+    /// <summary>Nothing is known about the fields that an <see cref="OpaqueLibrary"/> reads, so all of them count.</summary>
+    private void AddOpaque(Place at, object value)
+    {
+        var type = value.GetType();
+        digest.Write($"{at.Role} is {digest.Members.NameOf(type)}");
+        var fields = StoredMembers.Fields(type).OrderBy(field => field.Name, StringComparer.Ordinal).ToArray();
+        foreach (var field in fields.Where(field => digest.Origin.IsOpaque(field.DeclaringType)))
+        {
+            var isPlain = field.IsInitOnly && (field.FieldType.IsValueType || field.FieldType == typeof(string));
+            if ((isPlain || !at.IsLibraryConstant) && !digest.Counters.Contains(MemberText.DefinitionOf(field)))
+                Add(at.In($".{field.Name}", field.FieldType), field.GetValue(value));
+        }
+        if (!at.IsLibraryConstant && fields.Any(IsOfPlatform))
+            AddItems(at, value);
     }
 
     /// <summary>Adds the fields that the code reads. .NET reads all of them when it compares a record or enumerates. An object of which
@@ -156,9 +206,20 @@ internal sealed class CapturedValues(CodeDigest digest)
 
     private void AddItems(Place at, object value)
     {
-        if (ValueItems.Of(value) is not { } items)
+        if (value is Array array && array.Length > at.Budget.Left && ValueItems.HashOf(array) is { } hash)
+        {
+            digest.Write($"{at.Role} = {hash}");
+            return;
+        }
+        if (ValueItems.Of(value, most: at.Budget.Left + 1) is not { } items)
         {
             GiveUp(at, value.GetType());
+            return;
+        }
+        if (items.Length > at.Budget.Left)
+        {
+            at.Budget.End();
+            Exceed(at);
             return;
         }
         var declared = ValueItems.ItemTypeOf(value.GetType());
@@ -196,13 +257,41 @@ internal sealed class CapturedValues(CodeDigest digest)
         }
     }
 
-    private void GiveUp(Place at, Type type) => Uncomparable.Add($"a '{type}' in {at.Root}");
+    private void GiveUp(Place at, Type type)
+    {
+        if (!at.MayBeUnused)
+            Uncomparable.Add($"a '{type}' in {at.Root}");
+    }
+
+    /// <summary>A module id stands for a library's own data. Nothing stands for the application's, which can differ in each run.</summary>
+    private void Exceed(Place at)
+    {
+        if (at.Library is { } library)
+        {
+            digest.Bounds.Exceed(library);
+        }
+        else if (!_hasTooMany)
+        {
+            _hasTooMany = true;
+            Uncomparable.Add($"too many values in {at.Root}");
+        }
+    }
 
     /// <summary>Where a value was found.</summary>
     /// <param name="Role">Its path, for the digest.</param>
     /// <param name="Root">The upcast or field that leads to it, for messages.</param>
-    private sealed record Place(string Role, string Root)
+    /// <param name="Budget">Bounds the values that are reached from there.</param>
+    private sealed record Place(string Role, string Root, WalkBudget Budget)
     {
+        /// <summary>The library whose static field leads to the value, while that library's code is being read.</summary>
+        public Assembly? Library { get; init; }
+
+        /// <summary>Whether the root is a setting of an opaque library, which the code is not known to read.</summary>
+        public bool MayBeUnused { get; init; }
+
+        /// <summary>See <see cref="StaticValues.IsLibraryConstant"/>.</summary>
+        public bool IsLibraryConstant { get; init; }
+
         public Dictionary<object, int> Seen { get; } = new(ReferenceEqualityComparer.Instance);
 
         /// <summary>The type that the code expects there; null if the code names the value's own.</summary>

@@ -7,6 +7,7 @@ namespace Daybook.Core.Model;
 /// <summary>
 /// Writes a text that changes when the code that some methods can run does. It follows calls through the application and its libraries. It
 /// has no metadata token, assembly version or compiler-generated name, so a rebuild with unrelated changes gives the same text.
+/// An assembly that exceeds the <see cref="CodeBounds"/> is described as an <see cref="OpaqueLibrary"/>.
 /// </summary>
 /// <remarks>The text is hashed into stored fingerprints. A change to it makes every application rebuild all its states once.</remarks>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
@@ -19,9 +20,29 @@ internal sealed class CodeDigest
     private readonly StringBuilder _text = new();
     private readonly Queue<Action> _pending = [];
 
-    public CodeDigest() => (Members, Calls, Values, Captured) = (new(this), new(this), new(this), new(this));
+    private CodeDigest(IReadOnlyCollection<Assembly> roots, Assembly[] opaque)
+    {
+        Origin = new(opaque);
+        Bounds = new(roots, Origin);
+        Members = new(this);
+        Calls = new(this);
+        Values = new(this);
+        Statics = new(this);
+        Captured = new(this);
+        foreach (var library in opaque)
+            Write($"library {OpaqueLibrary.Of(library).Modules}");
+    }
 
-    public CodeOrigin Origin { get; } = new();
+    public CodeBounds Bounds { get; }
+
+    /// <summary>Whether an assembly has exceeded its bound, so that the digest will be discarded and further work is useless.</summary>
+    public bool IsVoid => Bounds.Exceeded is not null;
+
+    public int Length => _text.Length;
+
+    public CodeOrigin Origin { get; }
+
+    public StaticValues Statics { get; }
 
     public MemberText Members { get; }
 
@@ -43,6 +64,23 @@ internal sealed class CodeDigest
     /// <summary>The instance fields that the code uses, and whether it changes them outside a constructor.</summary>
     public Dictionary<FieldInfo, bool> IsChanged { get; } = [];
 
+    /// <summary>Describes code. Whenever an assembly exceeds its bound, it starts again without reading that assembly.</summary>
+    /// <param name="roots">The assemblies of the methods at which the digest starts.</param>
+    /// <param name="describe">Fills a new digest, and returns the result. It may run several times.</param>
+    public static T Of<T>(IReadOnlyCollection<Assembly> roots, Func<CodeDigest, T> describe)
+    {
+        var digest = new CodeDigest(roots, []);
+        while (true)
+        {
+            var result = describe(digest);
+            if (digest.Bounds.Exceeded is not { } library)
+                return result;
+            var counters = digest.Counters;
+            digest = new(roots, [.. digest.Origin.Opaque, library]);
+            digest.Counters.UnionWith(counters);
+        }
+    }
+
     /// <summary>Adds a method, and all that it uses.</summary>
     public void Add(string role, MethodBase method) => Write($"{role} {Members.Of(method)}");
 
@@ -52,17 +90,25 @@ internal sealed class CodeDigest
     public void Later(Action describe) => _pending.Enqueue(describe);
 
     /// <summary>Follows all that was added so far. More can be added afterwards.</summary>
-    /// <returns>The text so far.</returns>
-    public string Finish()
+    public void Follow()
     {
         do
         {
-            while (_pending.TryDequeue(out var describe))
+            while (!IsVoid && _pending.TryDequeue(out var describe))
                 Run(describe);
+            if (IsVoid)
+                return;
             Calls.AddOverrides();
         }
         while (_pending.Count > 0);
-        return _text.ToString();
+    }
+
+    /// <inheritdoc cref="Follow"/>
+    /// <returns>The text so far.</returns>
+    public string Finish()
+    {
+        Follow();
+        return IsVoid ? "" : _text.ToString();
     }
 
     private void Run(Action describe)

@@ -4,7 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Daybook.Core.Model;
 
 /// <summary>Tells the application's code, including its libraries, from .NET and Daybook, whose updates keep their meaning.</summary>
-internal sealed class CodeOrigin
+/// <param name="opaque">The assemblies that are too large to read. They do not count as the application's.</param>
+internal sealed class CodeOrigin(params Assembly[] opaque)
 {
     /// <summary>The public key tokens with which Microsoft signs the runtime and its extensions.</summary>
     private static readonly string[] s_framework =
@@ -12,8 +13,13 @@ internal sealed class CodeOrigin
 
     private readonly Dictionary<Assembly, bool> _isOwn = [];
 
-    public static bool IsDaybook(Assembly assembly) =>
-        assembly.GetName().Name is "Daybook.Abstractions" or "Daybook.Core" or "Daybook.Orleans";
+    public IReadOnlyList<Assembly> Opaque => opaque;
+
+    public static bool IsDaybook(Assembly assembly) => IsDaybook(assembly.GetName());
+
+    /// <summary>Whether an assembly belongs to .NET or Daybook.</summary>
+    public static bool IsPlatform(AssemblyName name) =>
+        IsDaybook(name) || s_framework.Contains(Convert.ToHexStringLower(name.GetPublicKeyToken() ?? []));
 
     /// <summary>Whether the compiler has made up the name of a type. Such names are numbered, and change with unrelated code.</summary>
     public static bool HasGeneratedName(Type type) =>
@@ -30,9 +36,10 @@ internal sealed class CodeOrigin
             return false;
         if (_isOwn.TryGetValue(type.Assembly, out var isOwn))
             return isOwn;
-        var token = Convert.ToHexStringLower(type.Assembly.GetName().GetPublicKeyToken() ?? []);
-        return _isOwn[type.Assembly] = !IsDaybook(type.Assembly) && !s_framework.Contains(token);
+        return _isOwn[type.Assembly] = !IsPlatform(type.Assembly.GetName()) && !IsOpaque(type);
     }
+
+    public bool IsOpaque(Type? type) => type is { HasElementType: false } && Array.IndexOf(opaque, type.Assembly) >= 0;
 
     /// <summary>A type and its bases, as far as the application declares them, without type arguments.</summary>
     public IEnumerable<Type> OwnHierarchy(Type type)
@@ -40,4 +47,6 @@ internal sealed class CodeOrigin
         for (var next = type; next is not null && IsOwn(next); next = next.BaseType)
             yield return DefinitionOf(next);
     }
+
+    private static bool IsDaybook(AssemblyName name) => name.Name is "Daybook.Abstractions" or "Daybook.Core" or "Daybook.Orleans";
 }

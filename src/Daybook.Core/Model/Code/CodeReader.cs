@@ -63,7 +63,8 @@ internal static class CodeReader
     public static int CountOf(StackBehaviour behavior) =>
         behavior is StackBehaviour.Pop0 or StackBehaviour.Push0 or StackBehaviour.Varpop ? 0 : behavior.ToString().Split('_').Length;
 
-    private static IEnumerable<Instruction> Decode(MethodBase method)
+    /// <summary>The instructions of a method, including coverage probes. It takes no memory for each.</summary>
+    public static IEnumerable<Instruction> Decode(MethodBase method)
     {
         // ECMA-335 III.1.9: an opcode of one byte, or of two when the first is FE, and then its operand.
         var il = method.GetMethodBody()?.GetILAsByteArray() ?? [];

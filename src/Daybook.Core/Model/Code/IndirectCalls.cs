@@ -14,6 +14,7 @@ internal sealed class IndirectCalls(CodeDigest digest)
     private readonly List<MethodInfo> _virtuals = [];
     private readonly HashSet<Assembly> _assemblies = [];
     private readonly HashSet<(MethodInfo Called, Assembly Assembly)> _searched = [];
+    private readonly HashSet<Assembly> _searchedForOpaque = [];
 
     /// <summary>Notes that .NET may call a value of a type.</summary>
     /// <param name="type">The type.</param>
@@ -44,9 +45,17 @@ internal sealed class IndirectCalls(CodeDigest digest)
     /// <summary>Queues the search for overrides, in each assembly of which the code knows a type.</summary>
     public void AddOverrides()
     {
+        if (_searched.Count == _virtuals.Count * _assemblies.Count && _searchedForOpaque.Count == _assemblies.Count)
+            return;
+        var assemblies = _assemblies.OrderBy(assembly => assembly.GetName().Name, StringComparer.Ordinal).ToArray();
+        foreach (var assembly in assemblies)
+        {
+            if (_searchedForOpaque.Add(assembly) && digest.Origin.Opaque.Count > 0)
+                digest.Later(() => ExposeToOpaque(assembly));
+        }
         foreach (var called in _virtuals)
         {
-            foreach (var assembly in _assemblies.OrderBy(assembly => assembly.GetName().Name, StringComparer.Ordinal))
+            foreach (var assembly in assemblies)
             {
                 if (_searched.Add((called, assembly)))
                     digest.Later(() => AddOverrides(called, assembly));
@@ -54,24 +63,18 @@ internal sealed class IndirectCalls(CodeDigest digest)
         }
     }
 
-    public static IEnumerable<Type> TypesOf(Assembly assembly)
+    /// <summary>A library that is not read may call any type that extends it.</summary>
+    private void ExposeToOpaque(Assembly assembly)
     {
-        try
-        {
-            return assembly.GetTypes();
-        }
-        catch (ReflectionTypeLoadException e)
-        {
-            return e.Types.OfType<Type>();
-        }
+        var derived = AssemblyTypes.ByBase(assembly).Where(types => digest.Origin.IsOpaque(types.Key)).SelectMany(types => types);
+        foreach (var type in derived.OrderBy(type => type.FullName, StringComparer.Ordinal))
+            Expose(type, mayFormat: false);
     }
 
     private void AddOverrides(MethodInfo called, Assembly assembly)
     {
         var owner = called.DeclaringType!;
-        var heirs = TypesOf(assembly).Where(type => type != owner && (owner.IsInterface
-            ? type.GetInterfaces().Select(CodeOrigin.DefinitionOf)
-            : digest.Origin.OwnHierarchy(type)).Contains(owner));
+        var heirs = AssemblyTypes.ByBase(assembly)[owner];
         foreach (var heir in heirs.OrderBy(type => type.FullName, StringComparer.Ordinal))
         {
             Add(heir, digest.Origin.OwnHierarchy(heir).SelectMany(type => type.GetMethods(CodeDigest.Declared))

@@ -49,7 +49,8 @@ internal sealed class MemberText(CodeDigest digest)
         Type[] arguments = [.. owner.GenericTypeArguments, .. method.IsGenericMethod ? method.GetGenericArguments() : []];
         foreach (var argument in arguments)
             digest.Calls.Expose(argument, mayFormat: true);
-        if (digest.Origin.IsOwn(owner) || owner == typeof(Enum) || owner == typeof(string) || method.Name == "AppendFormatted")
+        var formatsEnums = owner == typeof(Enum) || owner == typeof(string) || method.Name == "AppendFormatted";
+        if (digest.Origin.IsOwn(owner) || digest.Origin.IsOpaque(owner) || formatsEnums)
             Array.ForEach(arguments, digest.Values.AddNames);
         if (!digest.Origin.IsOwn(owner))
         {
@@ -72,7 +73,7 @@ internal sealed class MemberText(CodeDigest digest)
             var number = NumberOf(definition, first =>
             {
                 digest.Captured.AddStatic(first, field);
-                digest.Write($"{first} {StaticValues.Describe(definition, digest)}");
+                digest.Write($"{first} {digest.Statics.Describe(definition)}");
             });
             return $"{number}<{NamesOf(field.DeclaringType!.GenericTypeArguments)}>";
         }
@@ -96,6 +97,8 @@ internal sealed class MemberText(CodeDigest digest)
         if (_numbers.TryGetValue(member, out var known))
             return known;
         var number = _numbers[member] = string.Create(CultureInfo.InvariantCulture, $"#{_numbers.Count}");
+        if (member is MethodBase method)
+            digest.Bounds.Count(method);
         if (describe is not null)
             digest.Later(() => describe(number));
         return number;

@@ -5,21 +5,24 @@ namespace Daybook.Core.Model;
 
 /// <summary>Proves that code gives the same result in every process. Whatever it does not know counts as a dependency on the outside.
 /// </summary>
+/// <param name="origin">Tells whose code a method is.</param>
+/// <param name="trustsOpaque">Whether calls to an <see cref="OpaqueLibrary"/> count as repeatable.</param>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
-internal sealed class Repeatability(CodeOrigin origin)
+internal sealed class Repeatability(CodeOrigin origin, bool trustsOpaque)
 {
     private static readonly string[] s_computing =
         ["System.Collections", "System.Linq", "System.Text", "System.Numerics", "System.Buffers", "System.Runtime.CompilerServices"];
 
-    private readonly HashSet<MethodBase> _seen = [];
+    private readonly VisitedMembers _seen = new();
 
     /// <param name="used">A method or field that the code refers to.</param>
     public bool Holds(MemberInfo used) => used switch
     {
         FieldInfo field => !field.IsStatic || field.IsInitOnly || CodeOrigin.HasGeneratedName(field.DeclaringType!),
         MethodBase method when origin.IsOwn(method.DeclaringType) =>
-            !_seen.Add(method) || (method.GetMethodBody() is not null && CodeReader.MembersOf(method).All(Holds)),
+            _seen.Prove(method, () => method.GetMethodBody() is not null && CodeReader.MembersOf(method).All(Holds)),
+        MethodBase method when origin.IsOpaque(method.DeclaringType) => trustsOpaque,
         MethodBase method => OnlyComputes(method),
         _ => true,
     };

@@ -3,6 +3,7 @@ using System.Collections.Specialized;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text.Json;
 
 namespace Daybook.Core.Model;
@@ -20,17 +21,26 @@ internal static class ValueItems
         ?? typeof(object);
 
     /// <summary>The items of a collection. The name is that of the key: empty in a list, and null for a key that has no text.</summary>
+    /// <param name="value">The collection.</param>
+    /// <param name="most">The number of items after which to stop.</param>
     /// <returns>Null for anything else. A query is not run.</returns>
-    public static (string? Name, object? Key, object? Item)[]? Of(object value) => value switch
+    public static (string? Name, object? Key, object? Item)[]? Of(object value, int most) => value switch
     {
         _ when value.GetType().Name == "ImmutableArray`1" && value.Equals(Activator.CreateInstance(value.GetType())) => [],
-        IDictionary map => Sorted(map.Keys, key => map[key]),
-        NameValueCollection named => Sorted(named.AllKeys, key => named.GetValues((string)key)),
+        IDictionary map => Sorted(map.Keys, most, key => map[key]),
+        NameValueCollection named => Sorted(named.AllKeys, most, key => named.GetValues((string)key)),
         NameObjectCollectionBase => null, // it enumerates only its keys
-        IEnumerable set when value is not IList && IsSet(value) => Sorted(set, item => item),
-        IEnumerable items when IsCollection(value) => [.. items.Cast<object?>().Select(item => ((string?)"", (object?)null, item))],
+        IEnumerable set when value is not IList && IsSet(value) => Sorted(set, most, item => item),
+        IEnumerable items when IsCollection(value) =>
+            [.. items.Cast<object?>().Take(most).Select(item => ((string?)"", (object?)null, item))],
         _ => null,
     };
+
+    /// <summary>A hash of an array of numbers, which takes no memory for each item; null for any other array.</summary>
+    public static string? HashOf(Array array) => array.Rank == 1 && array.GetType().GetElementType()!.IsPrimitive
+        ? Convert.ToHexString(SHA256.HashData(
+            MemoryMarshal.CreateReadOnlySpan(ref MemoryMarshal.GetArrayDataReference(array), Buffer.ByteLength(array))))
+        : null;
 
     /// <summary>What decides how a collection behaves besides its items: a comparer, the lengths of a grid, or the key of a group.
     /// </summary>
@@ -83,9 +93,9 @@ internal static class ValueItems
         Array.Find(type.GetInterfaces(), each => each.IsGenericType && each.GetGenericTypeDefinition() == definition);
 
     /// <summary>The order of a hash table may differ between processes, so keys without a text are sorted by their fields.</summary>
-    private static (string? Name, object? Key, object? Item)[] Sorted(IEnumerable keys, Func<object, object?> itemOf) =>
+    private static (string? Name, object? Key, object? Item)[] Sorted(IEnumerable keys, int most, Func<object, object?> itemOf) =>
     [
-        .. keys.Cast<object?>().Select(key => (Name: ValueText.Of(key), Key: key, Item: key is null ? null : itemOf(key)))
+        .. keys.Cast<object?>().Take(most).Select(key => (Name: ValueText.Of(key), Key: key, Item: key is null ? null : itemOf(key)))
             .OrderBy(entry => entry.Name ?? OrderOf(entry.Key, depth: 4), StringComparer.Ordinal),
     ];
 

@@ -9,23 +9,25 @@ namespace Daybook.Core.Model;
 internal static class PersonalContent
 {
     private const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance;
-    private const int MostTypes = 1000; // a generic type can expand without end
+    private const int MostTypes = 1000;
 
     /// <summary>True if a member is marked, or if a declared type does not show which members there are.</summary>
     /// <param name="type">The type.</param>
     /// <param name="onlyMarks">True to disregard the members that it does not show.</param>
     public static bool MayBeIn(Type type, bool onlyMarks = false)
     {
-        var (seen, open) = (new HashSet<Type>([type]), new Stack<Type>([type]));
+        var seen = new VisitedMembers(MostTypes);
+        var open = new Stack<Type>([type]);
+        seen.Add(type);
         while (open.TryPop(out var next))
         {
             var isHidden = next == typeof(object) || (next.IsAbstract && !KnownTypes.IsOfFramework(next));
-            if (seen.Count > MostTypes || (isHidden && !onlyMarks) || PropertyMarks.ByName<PersonalDataAttribute>(next).Any())
+            if (seen.IsExceeded || (isHidden && !onlyMarks) || PropertyMarks.ByName<PersonalDataAttribute>(next).Any())
                 return true;
             foreach (var part in PartsOf(next).Where(seen.Add))
                 open.Push(part);
         }
-        return false;
+        return seen.IsExceeded;
     }
 
     private static IEnumerable<Type> PartsOf(Type type)

@@ -63,6 +63,6 @@ internal static class PropertyMarks
         .Any(method => method.Name == "Create" && method.GetParameters().Length == 1 && type.IsAssignableFrom(method.ReturnType));
 
     /// <summary>The types in a state's assembly that derive from it, and are not states of their own.</summary>
-    public static IEnumerable<Type> VariantsOf(Type state) => state.IsSealed ? [] : IndirectCalls.TypesOf(state.Assembly)
+    public static IEnumerable<Type> VariantsOf(Type state) => state.IsSealed ? [] : AssemblyTypes.Of(state.Assembly)
         .Where(type => type.IsSubclassOf(state) && !type.ContainsGenericParameters && !type.IsAbstract && !CreatesItself(type));
 }

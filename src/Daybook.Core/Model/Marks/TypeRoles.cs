@@ -9,18 +9,25 @@ namespace Daybook.Core.Model;
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal sealed class TypeRoles
 {
-    /// <summary>A generic type can declare new ones without end.</summary>
     private const int MaxDepth = 16;
 
     private readonly HashSet<(Type Type, MarkRole Role)> _seen = [];
+    private WalkBudget _budget = new();
 
     /// <summary>The types of the application.</summary>
     public IEnumerable<(Type Type, MarkRole Role)> All => _seen.Where(use => IsOwn(use.Type));
 
-    /// <summary>Adds a type with all that it holds.</summary>
-    public void Add(Type type, MarkRole role, int depth = 0)
+    /// <summary>Adds a type with all that it holds. Marks beyond the budget get no warning.</summary>
+    public void Add(Type type, MarkRole role)
     {
-        if (depth > MaxDepth || type.IsEnum || type.IsPrimitive || type == typeof(string) || !_seen.Add((type, role)))
+        _budget = new();
+        Add(type, role, depth: 0);
+    }
+
+    private void Add(Type type, MarkRole role, int depth)
+    {
+        var isLeaf = type.IsEnum || type.IsPrimitive || type == typeof(string);
+        if (depth > MaxDepth || isLeaf || !_budget.TryEnter(type) || !_seen.Add((type, role)))
             return;
         foreach (var item in ItemsOf(type))
             Add(item, MarkRules.RoleInside(role, isPersonal: false), depth + 1);

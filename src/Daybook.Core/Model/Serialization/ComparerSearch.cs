@@ -17,24 +17,24 @@ internal sealed class ComparerSearch
     [RequiresDynamicCode(TypeReflection.Needed)]
     public Type? Lost(object state, object copy)
     {
-        var found = new List<Type>();
+        var found = new Findings();
         Collect(state, found, 0);
-        if (found.Count == 0)
+        if (found.Comparers.Count == 0)
             return null;
-        var kept = new List<Type>();
+        var kept = new Findings();
         Collect(copy, kept, 0);
-        return found.Find(comparer => !kept.Remove(comparer));
+        return found.Comparers.Find(comparer => !kept.Comparers.Remove(comparer));
     }
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    private void Collect(object? value, List<Type> found, int depth)
+    private void Collect(object? value, Findings found, int depth)
     {
-        if (value is null or string || depth > MaxDepth)
+        if (value is null or string || depth > MaxDepth || !found.TryVisit(value))
             return;
         var parts = _parts.GetOrAdd(value.GetType(), PartsOf);
         if (parts.Comparer?.GetValue(value) is { } comparer && !IsDefault(comparer, parts.Comparer.PropertyType))
-            found.Add(comparer.GetType());
+            found.Comparers.Add(comparer.GetType());
         foreach (var field in parts.Fields)
             Collect(field.GetValue(value), found, depth + 1);
         foreach (var element in parts.HasElements ? (IEnumerable)value : Array.Empty<object>())
@@ -64,6 +64,19 @@ internal sealed class ComparerSearch
 
     private static bool IsLeaf(Type type) => KnownTypes.IsIdentity(type) || type == typeof(DateTime)
         || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>) && type.GenericTypeArguments.All(IsLeaf));
+
+    private sealed class Findings
+    {
+        private readonly WalkBudget _paths = new();
+        private HashSet<object>? _seen;
+
+        public List<Type> Comparers { get; } = [];
+
+        /// <summary>A shared object counts once for each path to it. Cycles have too many paths, so beyond the budget it counts once.
+        /// </summary>
+        public bool TryVisit(object value) =>
+            value is ValueType || _paths.TrySpend() || (_seen ??= new(ReferenceEqualityComparer.Instance)).Add(value);
+    }
 
     /// <summary>Where a value of one type may hold comparers.</summary>
     private sealed record Parts(PropertyInfo? Comparer, FieldInfo[] Fields, bool HasElements);

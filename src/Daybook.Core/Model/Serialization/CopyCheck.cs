@@ -68,13 +68,13 @@ internal sealed class CopyCheck(bool losesTypes)
             return new(type.Namespace is not ("System.Collections.Immutable" or "System.Collections.Frozen"), [], ItemsOf(type));
         var fields = FieldsOf(type);
         return new(type.IsClass && !Array.TrueForAll(fields, field => field.IsInitOnly),
-            [.. fields.Where(field => !IsImmutable(field.FieldType, [])).Select(MemberOf)], null);
+            [.. fields.Where(field => !IsImmutable(field.FieldType, new())).Select(MemberOf)], null);
     });
 
     /// <summary>The declared type of a collection's items; null if they need no check.</summary>
     private static Type? ItemsOf(Type type) => (type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments) switch
     {
-        [_, ..] parts when Array.TrueForAll(parts, part => IsImmutable(part, [])) => null,
+        [_, ..] parts when Array.TrueForAll(parts, part => IsImmutable(part, new())) => null,
         [var item] => item,
         _ => type,
     };
@@ -83,8 +83,8 @@ internal sealed class CopyCheck(bool losesTypes)
     private static FieldInfo[] FieldsOf(Type type) =>
         type is { IsValueType: true, IsGenericType: true } ? type.GetFields(Instance) : [.. PrivateMembers.FieldsOf(type)];
 
-    private static bool IsImmutable(Type type, HashSet<Type> outer) => type == typeof(string) || !outer.Add(type)
-        || (type is { Name: "ImmutableArray`1", GenericTypeArguments: [var item] } ? IsImmutable(item, outer)
+    private static bool IsImmutable(Type type, VisitedMembers outer) => type == typeof(string)
+        || outer.Prove(type, () => type is { Name: "ImmutableArray`1", GenericTypeArguments: [var item] } ? IsImmutable(item, outer)
             : type.IsSealed && !type.IsAssignableTo(typeof(IEnumerable))
                 && Array.TrueForAll(FieldsOf(type), each => (type.IsValueType || each.IsInitOnly) && IsImmutable(each.FieldType, outer)));
 

@@ -30,7 +30,7 @@ public sealed class JsonEventSerializer : IEventSerializer
         {
             AllowOutOfOrderMetadataProperties = true, // a body that was stored as jsonb has its type discriminator anywhere
             TypeInfoResolver = JsonTypeInfoResolver.Combine(
-                [.. resolvers, .. TypeReflection.IsSupported ? [new DefaultJsonTypeInfoResolver()] : (IJsonTypeInfoResolver[])[]]),
+                [.. resolvers, .. TypeReflection.IsSupported ? [new BoundedContracts()] : (IJsonTypeInfoResolver[])[]]),
         };
         _options.MakeReadOnly();
         RuntimeTypes = new(_options);

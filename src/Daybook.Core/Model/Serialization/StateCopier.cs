@@ -19,6 +19,7 @@ internal sealed class StateCopier(JsonSerializerOptions plain, JsonSerializerOpt
     private const BindingFlags Private = BindingFlags.NonPublic | BindingFlags.Instance;
 
     private readonly HashSet<Type> _outer = [];
+    private readonly WalkBudget _budget = new(steps: 1000);
 
     /// <returns>Null if only the round trip itself gives the right copy.</returns>
     public Func<object, object>? Compile(Type state)
@@ -32,7 +33,7 @@ internal sealed class StateCopier(JsonSerializerOptions plain, JsonSerializerOpt
         var type = value.Type;
         if ((Nullable.GetUnderlyingType(type) ?? type) == typeof(DateTime) || RoundTrip.Of(type, plain, isExact: false).IsIdentity)
             return value;
-        if (type.IsValueType || !_outer.Add(type))
+        if (type.IsValueType || !_budget.TryEnter(type) || !_outer.Add(type))
             return null;
         Expression? copy = type.IsArray || KnownTypes.IsOfFramework(type)
             ? OfCollection(value)

@@ -29,7 +29,7 @@ internal static class DerivedProperty
         && StoredMembers.PropertyOf(field) is { SetMethod: null, GetMethod.IsPublic: true } property
         && type.GetConstructors(Instance).Where(constructor => !IsCopy(constructor)).ToArray() is [{ IsPublic: true } only]
         && !only.GetParameters().Any(parameter => property.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase))
-        && UsesArgumentsAlone(only, []) && NeverChanges(type);
+        && UsesArgumentsAlone(only, new()) && NeverChanges(type);
 
     /// <summary>A <c>with</c> expression copies the property while it changes the arguments, so no code may call a setter.</summary>
     private static bool NeverChanges(Type type) =>
@@ -40,15 +40,15 @@ internal static class DerivedProperty
         !constructor.IsPublic && constructor.GetParameters() is [var only] && only.ParameterType == constructor.DeclaringType;
 
     /// <summary>False for code that reads a static field or property, such as a counter or the clock, or makes an id.</summary>
-    private static bool UsesArgumentsAlone(MethodBase method, HashSet<MethodBase> seen) =>
-        !seen.Add(method) || ReleaseCode.MembersOf(method).All(member => member switch
+    private static bool UsesArgumentsAlone(MethodBase method, VisitedMembers seen) =>
+        seen.Prove(method, () => ReleaseCode.MembersOf(method).All(member => member switch
         {
             FieldInfo field => !field.IsStatic || (field.IsInitOnly && KnownTypes.IsOfFramework(field.DeclaringType!)),
             MethodBase called when called.DeclaringType is not { } type || !KnownTypes.IsOfFramework(type) =>
                 !called.IsAbstract && UsesArgumentsAlone(called, seen),
             MethodBase called => IsRepeatable(called),
             _ => false,
-        });
+        }));
 
     private static bool IsRepeatable(MethodBase ofFramework) =>
         ofFramework.DeclaringType is { Namespace: "System" or "System.Runtime.CompilerServices" } type

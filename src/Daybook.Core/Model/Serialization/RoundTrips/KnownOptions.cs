@@ -23,7 +23,7 @@ internal static class KnownOptions
     }
 
     private static bool IsKnown(IJsonTypeInfoResolver resolver) =>
-        resolver is JsonSerializerContext
+        resolver is JsonSerializerContext or BoundedContracts
         || (resolver is DefaultJsonTypeInfoResolver { Modifiers.Count: 0 }
             && resolver.GetType().Assembly == typeof(JsonSerializer).Assembly);
 }

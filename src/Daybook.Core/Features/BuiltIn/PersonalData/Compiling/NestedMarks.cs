@@ -26,38 +26,45 @@ internal static class NestedMarks
     public static bool AreIn(Type type, JsonSerializerOptions json) => Find(type, json, directOnly: false).Any();
 
     /// <summary>Whether the JSON of a type can have member names that are data.</summary>
-    public static bool HasFreeNames(Type type, JsonSerializerOptions json, HashSet<Type> seen) => seen.Add(type)
-        && (type == typeof(object) || type.Namespace?.StartsWith("System.Text.Json", StringComparison.Ordinal) == true
-            || json.ContractOf(type)?.KeyType is { IsEnum: false, IsPrimitive: false }
-            || PartsOf(type, json).Any(part => HasFreeNames(part, json, seen)));
+    public static bool HasFreeNames(Type type, JsonSerializerOptions json) => Reachable(type, json, isLeaf: _ => false).Any(
+        part => part == typeof(object) || part.Namespace?.StartsWith("System.Text.Json", StringComparison.Ordinal) == true
+            || json.ContractOf(part)?.KeyType is { IsEnum: false, IsPrimitive: false });
 
     private static IEnumerable<string> Find(Type type, JsonSerializerOptions? json, bool directOnly)
     {
-        var (seen, open) = (new HashSet<Type>([type]), new Stack<Type>([type]));
-        while (open.TryPop(out var next))
+        foreach (var next in Reachable(type, json, part => part.Namespace == nameof(System) && (directOnly || !part.IsGenericType)))
         {
-            if (next.IsPrimitive || next == typeof(string) || (next.Namespace == nameof(System) && (directOnly || !next.IsGenericType)))
-                continue;
             var names = directOnly ? PropertyMarks.In<PersonalDataAttribute>(next, directOnly).Select(marked => marked.Property.Name)
                 : PropertyMarks.ByName<PersonalDataAttribute>(next).Select(marked => marked.Name);
             foreach (var name in names)
                 yield return $"{next}.{name}";
-            foreach (var inner in PartsOf(next, json))
-            {
-                if (seen.Add(inner))
-                    open.Push(inner);
-            }
         }
     }
 
-    private static IEnumerable<Type> PartsOf(Type type, JsonSerializerOptions? json)
+    /// <summary>Beyond the budget, it leaves out the members that JSON ignores. The stored ones are finite, and all count.</summary>
+    private static IEnumerable<Type> Reachable(Type type, JsonSerializerOptions? json, Func<Type, bool> isLeaf)
+    {
+        var budget = new WalkBudget();
+        var seen = new HashSet<Type>([type]);
+        var open = new Stack<Type>([type]);
+        while (open.TryPop(out var next))
+        {
+            if (isLeaf(next))
+                continue;
+            yield return next;
+            foreach (var inner in PartsOf(next, json, withIgnored: budget.TryEnter(next)).Where(seen.Add))
+                open.Push(inner);
+        }
+    }
+
+    private static IEnumerable<Type> PartsOf(Type type, JsonSerializerOptions? json, bool withIgnored)
     {
         if (Nullable.GetUnderlyingType(type) is { } underlying)
             return [underlying];
         if (json?.ContractOf(type) is not { } info)
             return [];
         return info.Kind == JsonTypeInfoKind.Object
-            ? info.Properties.Select(property => property.PropertyType)
+            ? info.Properties.Where(property => withIgnored || property.Get is not null).Select(property => property.PropertyType)
                 .Concat(info.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? [])
             : new[] { info.ElementType, info.KeyType }.OfType<Type>();
     }

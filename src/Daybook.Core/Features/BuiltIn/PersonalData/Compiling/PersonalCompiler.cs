@@ -93,7 +93,7 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
             return null;
         var timers = commands.Select(command => WithTexts(command, Array.Find(types, one => one.Type == command.CommandType)))
             .Where(type => type.Members.Length > 0).ToDictionary(type => type.Type);
-        var free = returned.Where(type => NestedMarks.HasFreeNames(type, Json, [])).Select(type => type.ToString())
+        var free = returned.Where(type => NestedMarks.HasFreeNames(type, Json)).Select(type => type.ToString())
             .ToHashSet(StringComparer.Ordinal);
         return new PersonalValues(types, prepared, codec.Serializer, keys!) { Wholes = wholes, Commands = timers, WithFreeNames = free };
     }

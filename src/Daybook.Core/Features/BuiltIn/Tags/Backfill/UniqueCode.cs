@@ -54,10 +54,12 @@ internal static class UniqueCode
     {
         var properties = Named(state) is [_, ..] own ? own
             : [.. PropertyMarks.VariantsOf(state).OrderBy(type => type.FullName, StringComparer.Ordinal).SelectMany(Named)];
-        var digest = new CodeDigest();
-        foreach (var property in properties)
-            Add(digest, property, MostNesting);
-        return properties.Length == 0 ? null : digest.Finish();
+        return properties.Length == 0 ? null : CodeDigest.Of([state.Assembly], digest =>
+        {
+            foreach (var property in properties)
+                Add(digest, property, MostNesting);
+            return digest.Finish();
+        });
 
         PropertyInfo[] Named(Type type) =>
             Array.FindAll(type.GetProperties(BindingFlags.Public | BindingFlags.Instance), each => each.Name == name);

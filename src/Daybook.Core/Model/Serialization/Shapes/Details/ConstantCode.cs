@@ -16,6 +16,7 @@ internal sealed class ConstantCode
     private const int MaxMembers = 500;
 
     private readonly Dictionary<MemberInfo, bool> _known = [];
+    private readonly WalkBudget _budget = new(MaxMembers);
 
     /// <param name="constructor">The constructor that JSON calls; null for the default value of a struct.</param>
     /// <param name="member">A property or field.</param>
@@ -59,7 +60,7 @@ internal sealed class ConstantCode
     {
         if (_known.TryGetValue(member, out var isConstant))
             return isConstant;
-        if (_known.Count >= MaxMembers || member.DeclaringType is not { } type)
+        if (member.DeclaringType is not { } type || !_budget.TryEnter(member))
             return false;
         _known[member] = true; // for recursion
         return _known[member] = member switch

@@ -40,17 +40,18 @@ internal static class Samples
     /// <summary>The JSON of one value.</summary>
     /// <param name="shape">Its shape.</param>
     /// <param name="isFull">False to leave out all that is optional.</param>
-    /// <param name="depth">How many objects and collections contain it.</param>
-    public static string Example(Shape shape, bool isFull, int depth = 0)
+    public static string Example(Shape shape, bool isFull) => Example(shape, isFull, depth: 0, new());
+
+    private static string Example(Shape shape, bool isFull, int depth, WalkBudget budget)
     {
-        string Inner(Shape inner) => Example(inner, isFull, depth + 1);
+        string Inner(Shape inner) => Example(inner, isFull, depth + 1, budget);
         return shape.Kind switch
         {
-            ShapeKind.Nullable => Example(shape.Item!, isFull, depth),
+            ShapeKind.Nullable => Example(shape.Item!, isFull, depth, budget),
             ShapeKind.List when shape.Facts is { Base64: true } => "\"AQID\"",
             ShapeKind.List => isFull && depth < MaxDepth ? $"[{Inner(shape.Item!)}]" : "[]",
             ShapeKind.Map => "{}",
-            ShapeKind.Object when depth < MaxDepth => $"{{{string.Join(',', Members(shape, isFull, Inner))}}}",
+            ShapeKind.Object when depth < MaxDepth && budget.TrySpend() => $"{{{string.Join(',', Members(shape, isFull, Inner))}}}",
             ShapeKind.Object => "null",
             _ => Of(shape).FirstOrDefault()?.Json ?? "null",
         };
