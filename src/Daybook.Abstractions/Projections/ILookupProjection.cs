@@ -33,7 +33,7 @@ public interface ILookupProjection<TDocument> : IDocumentProjection<TDocument> w
 /// <typeparam name="TDocument">The document type.</typeparam>
 public interface IDocuments<out TDocument> where TDocument : class
 {
-    /// <summary>Gets a document, or null if there is none or the key is null. Changing the returned object has no effect.</summary>
+    /// <summary>Gets a document, or null if there is none or the key is not valid. Changing the returned object has no effect.</summary>
     TDocument? Find(string? key);
 }
 

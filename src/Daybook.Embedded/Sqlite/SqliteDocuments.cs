@@ -197,6 +197,7 @@ internal sealed class SqliteDocuments<TDocument>
     private IEnumerable<(string Key, byte[]? Json)> FoldInSteps(SqliteSession session)
     {
         var largest = 0;
+        _stored.Clear(); // if a shared transaction fails, each of its writes runs again
         foreach (var (slots, isWrite) in _fold.Steps(() => largest))
         {
             foreach (var slot in slots)

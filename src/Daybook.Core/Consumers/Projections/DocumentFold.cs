@@ -230,20 +230,23 @@ public sealed partial class DocumentFold<TDocument>(
         return slot;
     }
 
-    internal static string Checked(string? key)
+    internal static string Checked(string? key) => WhyInvalid(key) is { } why ? throw BadKey(why) : key!;
+
+    /// <summary>Why no document can have a stored key; null if one can.</summary>
+    internal static string? WhyInvalid(string? key)
     {
         if (string.IsNullOrEmpty(key))
-            throw BadKey("the key of a document is null or empty");
+            return "the key of a document is null or empty";
         if (key.Length > ProjectionId.MaxKeyLength)
-            throw BadKey($"the key '{key.AsSpan(0, 40)}…' has {key.Length} characters; at most {ProjectionId.MaxKeyLength} are allowed");
+            return $"the key '{key.AsSpan(0, 40)}…' has {key.Length} characters; at most {ProjectionId.MaxKeyLength} are allowed";
         for (var rest = key.AsSpan(); !rest.IsEmpty;)
         {
             var status = System.Text.Rune.DecodeFromUtf16(rest, out var rune, out var used);
             if (status != System.Buffers.OperationStatus.Done || rune.Value == 0)
-                throw BadKey("the key of a document contains U+0000 or half a surrogate pair");
+                return "the key of a document contains U+0000 or half a surrogate pair";
             rest = rest[used..];
         }
-        return key;
+        return null;
     }
 
     private static DaybookException BadKey(string what) => new(ErrorCode.InvalidArgument, what);

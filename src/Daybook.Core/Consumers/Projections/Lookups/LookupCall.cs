@@ -26,15 +26,15 @@ internal sealed class LookupCall<TDocument>(ProjectedEvent projected, Func<strin
         if (++_lookups > MaxLookups)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"one call makes more than {MaxLookups} lookups; check for a cycle, or keep a running total in a document");
-        if (string.IsNullOrEmpty(key))
+        var stored = Scoped(key);
+        if (DocumentFold<TDocument>.WhyInvalid(stored) is not null)
             return null;
-        var (isLoaded, document) = read(Stored(key));
+        var (isLoaded, document) = read(stored!);
         HasMissed |= !isLoaded;
         return document;
     }
 
-    public string Stored(string? key) =>
-        DocumentFold<TDocument>.Checked(DocumentFold<TDocument>.StoredKey(key, _event.Scope, TenantEvents.ReservedOf(projected)));
+    public string Stored(string? key) => DocumentFold<TDocument>.Checked(Scoped(key));
 
     /// <returns>Each key once; null if the call is void.</returns>
     public string[]? KeysOf(ILookupProjection<TDocument> code) => Run(() =>
@@ -48,6 +48,8 @@ internal sealed class LookupCall<TDocument>(ProjectedEvent projected, Func<strin
     /// <returns>The new document, unless the call <see cref="HasMissed"/>.</returns>
     public TDocument? Apply(ILookupProjection<TDocument> code, string key, DocumentForm<TDocument> form) => Run(() =>
         Find(key) is var before && !HasMissed && code.Apply(key, before, _event.Local, this) is { } after ? form.Restore(after) : null);
+
+    private string? Scoped(string? key) => DocumentFold<TDocument>.StoredKey(key, _event.Scope, TenantEvents.ReservedOf(projected));
 
     private T? Run<T>(Func<T?> call) where T : class
     {
