@@ -1,10 +1,10 @@
 namespace Daybook.Core.Log;
 
-/// <summary>Numbers the commands that a repartitioning places. All records of one command get the same number.</summary>
+/// <summary>Numbers the records that a repartitioning places. Each <see cref="CommandPart"/> gets its own number, so that the order by
+/// record equals the order by command.</summary>
 /// <param name="to">The new journals.</param>
 internal sealed class CopyNumbers(TargetJournal[] to)
 {
-    private SequenceNumber _copied;
     private (SequenceNumber Number, int Partition) _last;
     private SequenceNumber _now = SequenceNumber.First;
 
@@ -20,9 +20,14 @@ internal sealed class CopyNumbers(TargetJournal[] to)
             HasMissedCommand |= number < _last.Number || (number == _last.Number && partition < _last.Partition);
             _last = (number, partition);
         }
-        if (!number.IsStored || number != _copied)
-            Next();
-        _copied = from.MayHaveCopies ? number : default;
+        Next();
+    }
+
+    /// <summary>Begins a part of the current command.</summary>
+    public void NextIn(TargetJournal journal)
+    {
+        _now = _now.Plus(1);
+        journal.Number = _now;
     }
 
     /// <summary>Begins another command.</summary>

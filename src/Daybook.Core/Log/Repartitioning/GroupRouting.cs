@@ -3,24 +3,18 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Finds the new partitions of the event groups of a record, and writes each group there as the next of its stream.</summary>
+/// <summary>Finds the new partitions of the event groups of a record, and prepares their streams there.</summary>
 /// <param name="journals">The new journals, by partition.</param>
 /// <param name="map">The new partitions.</param>
 internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
 {
     private const int MostMissing = 50_000;
 
-    private readonly List<(PartitionId Partition, StreamHead Head, long Last)> _groups = [];
-    private readonly List<PartitionId> _partitions = [];
     private readonly TruncatedTimes _truncated = new();
     private long _number;
-    private int[]? _ranks;
 
     /// <summary>Whether first events of streams may be missing. Otherwise a stream that lacks some is damaged.</summary>
     public bool IsTruncated { get; set; }
-
-    /// <summary>The partitions that get a group of the record that was routed last.</summary>
-    public IReadOnlyList<PartitionId> Partitions => _partitions;
 
     /// <summary>Looks up streams in their new partitions. Call it before their records are placed.</summary>
     public async ValueTask ResolveAsync(Func<IEnumerable<string>> streams, CancellationToken cancellationToken)
@@ -46,12 +40,11 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
     /// <summary>Finds out where the groups of a record go. The parts of a command get ranks, which keep its events in order.</summary>
     /// <param name="groups">The groups.</param>
     /// <param name="firstRank">The rank of the first event, unless the record has ranks; null if it has the whole command.</param>
-    /// <returns>The number of events.</returns>
-    public int Route(EventGroups groups, int? firstRank = null)
+    /// <param name="branch">See <see cref="RoutedGroup.Branch"/>.</param>
+    public List<RoutedGroup> Route(EventGroups groups, int? firstRank, HeldBranch? branch = null)
     {
         var events = 0;
-        _groups.Clear();
-        _partitions.Clear();
+        var routed = new List<RoutedGroup>();
         while (groups.Left > 0)
         {
             var group = groups.Next();
@@ -60,54 +53,19 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
                 throw new DaybookException(ErrorCode.Corrupted,
                     $"A record has events of stream '{head.Name}' from version {group.FirstVersion}, but the preceding events end at " +
                     $"{head.Version}. Run 'daybook doctor'.");
-            var partition = map.Of(group.Stream);
-            _groups.Add((partition, head, group.LastVersion));
-            if (!_partitions.Contains(partition))
-                _partitions.Add(partition);
+            routed.Add(new(map.Of(group.Stream), head, group.Count, group.HasExpired) { Branch = branch, Index = routed.Count });
             events += group.Count;
         }
-        _ranks = groups.RanksOf(events);
-        if (journals[0].IsNumbered && (firstRank is not null || _partitions.Count > 1))
-            _ranks ??= [.. Enumerable.Range(firstRank ?? 0, events)];
-        return events;
-    }
-
-    /// <summary>How many groups a partition gets.</summary>
-    public int CountIn(PartitionId partition)
-    {
-        var count = 0;
-        foreach (var group in _groups)
-            count += group.Partition == partition ? 1 : 0;
-        return count;
-    }
-
-    /// <summary>Writes the groups that a partition gets into the record that was begun there.</summary>
-    public void Write(RecordEncoder encoder, EventGroups groups, PartitionId partition)
-    {
-        var again = groups;
-        foreach (var (target, head, _) in _groups)
+        var ranks = groups.RanksOf(events);
+        if (journals[0].IsNumbered && (firstRank is not null || routed.Exists(each => each.Partition != routed[0].Partition)))
+            ranks ??= [.. Enumerable.Range(firstRank ?? 0, events)];
+        var first = 0;
+        foreach (var each in routed)
         {
-            var group = groups.Next();
-            if (target == partition)
-                journals[partition.Value].WriteGroup(head, group.Count, group.Events, group.HasExpired);
+            each.Ranks = ranks?[first..(first + each.Count)];
+            first += each.Count;
         }
-        for (int i = 0, first = 0; _ranks is not null && i < _groups.Count; i++)
-        {
-            var count = again.Next().Count;
-            if (_groups[i].Partition == partition)
-                EventRanks.Write(encoder, _ranks.AsSpan(first, count));
-            first += count;
-        }
-    }
-
-    /// <summary>Advances a partition's streams to the record that makes their groups visible.</summary>
-    public void Advance(PartitionId partition, Location at, RecordedCommand command)
-    {
-        foreach (var (target, head, last) in _groups)
-        {
-            if (target == partition)
-                head.Advance(last, at, command.Ticks);
-        }
+        return routed;
     }
 
     /// <summary>Copies a snapshot to its stream's partition.</summary>

@@ -72,7 +72,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
             var transaction = new TransactionId(from, epoch, ++_number);
             Numbers.Next();
             if (!TimerSearch.IsNeeded(record))
-                Commit(transaction, record, entry.Features);
+                CommitAll(transaction, record, entry.Features);
             else if (search.StreamOf(record) is { } stream)
                 CommitTo(stream, transaction, record, entry.Features);
             else
@@ -85,7 +85,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     {
         Numbers.Next();
         if (KeptOutcome.Read(kept) is { IsAccepted: true } record)
-            Accept(from, record, KeptOutcome.FeaturesOf(kept), isRemembered: true);
+            Accept(from, record, KeptOutcome.FeaturesOf(kept), isRemembered: true, [], firstRank: null);
         else
             Remember(from, KeptOutcome.KindOf(kept), KeptOutcome.BodyOf(kept), KeptOutcome.FeaturesOf(kept));
     }
@@ -120,7 +120,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
     {
         await ResolveAsync(ArraySegment<SourceRecord>.Empty, [branch], cancellationToken).ConfigureAwait(false);
         Numbers.Next();
-        Commit(branch, firstRank: null);
+        PartsOf([], [branch], firstRank: null).ForEach(Commit);
     }
 
     private async ValueTask ResolveAsync(
@@ -161,13 +161,13 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
             return;
         var (features, rank) = (from.Entry.Features, FirstRankOf(from, source, branches.Count));
         if (record.IsAccepted)
-            rank += Accept(from, record, features, from.Remembers(record.Command), rank);
+            Accept(from, record, features, from.Remembers(record.Command), branches, rank);
         else if (record.HasOutcome && from.Remembers(record.Command))
             Remember(from, source.Kind, source.Body.Span, features);
         else if (record.IsSnapshot)
             _routing.Keep(source, features);
-        foreach (var branch in branches)
-            rank += Commit(branch, rank);
+        if (!record.IsAccepted && branches.Count > 0)
+            PartsOf([], branches, rank).ForEach(Commit);
         TakeStep(from, source, record);
     }
 
@@ -205,9 +205,9 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
         }
     }
 
-    /// <summary>Places an accepted command, and its events in one old partition.</summary>
-    /// <returns>How many events were routed.</returns>
-    private int Accept(SourceJournal from, in JournalRecord events, EntryFeatures features, bool isRemembered, int? firstRank = null)
+    /// <summary>Places an accepted command, with the branches that it commits.</summary>
+    private void Accept(SourceJournal from, in JournalRecord events, EntryFeatures features, bool isRemembered,
+        IReadOnlyList<HeldBranch> branches, int? firstRank)
     {
         var transaction = events.Step == TransactionStep.None ? new TransactionId(from.Partition, epoch, ++_number) : events.Transaction;
         var participants = events.Participants.Count == 0 ? [] : events.Participants.ToArray();
@@ -216,58 +216,79 @@ internal sealed class RecordPlacement(TargetJournal[] journals, MapChange maps, 
             if (events.Groups.Next().FirstVersion == 1)
                 _wholeOwnStreams.Add(from.Partition);
             _own.Place(from, events, features);
-            return 0;
+            PartsOf([], branches, firstRank).ForEach(Commit);
+            return;
         }
-        var count = _routing.Route(events.Groups, firstRank);
-        var isFirstKnown = _routing.Partitions.Count == 1 && CommandFingerprint.IsOf(CommandFingerprint.Append, events.Command.Fingerprint);
-        var (holders, others) = (_routing.Partitions, _routing.Partitions);
+        var groups = _routing.Route(events.Groups, firstRank);
+        PartitionId[] withEvents = [.. groups.Select(each => each.Partition).Distinct()];
+        var isFirstKnown = withEvents.Length == 1 && CommandFingerprint.IsOf(CommandFingerprint.Append, events.Command.Fingerprint);
+        var holders = withEvents;
+        var others = withEvents;
         if (isRemembered && !isFirstKnown)
             holders = [.. _placed.Claim(from, events.Command).Union(holders)];
         foreach (var participant in participants)
             others = [.. maps.HeirsOf(participant, events.Command).Union(others)];
-        foreach (var partition in holders)
+        var isWhole = holders.Length == 1 && events.Step == TransactionStep.None; // a decision may have branches in its own journal
+        var withoutEvents = holders.Except(withEvents).Select(partition => new CommandPart(partition, null));
+        foreach (var part in withoutEvents.Concat(PartsOf(groups, branches, firstRank)))
         {
-            var journal = journals[partition.Value];
-            var isWhole = holders.Count == 1 && events.Step == TransactionStep.None; // a decision may have branches in its own journal
+            if (part.Branch is not null)
+            {
+                Commit(part);
+                continue;
+            }
+            var journal = journals[part.Partition.Value];
+            Numbers.NextIn(journal);
             var (at, encoder) = journal.Begin(isWhole ? RecordKind.Events : RecordKind.Decision, features);
             if (!isWhole)
-                RecordBodies.BeginDecision(encoder, transaction, Without(partition, others));
-            EventsRecord.Write(encoder, events.Command, events.ResultVersion, _routing.CountIn(partition));
-            _routing.Write(encoder, events.Groups, partition);
+                RecordBodies.BeginDecision(encoder, transaction, Without(part.Partition, others));
+            EventsRecord.Write(encoder, events.Command, events.ResultVersion, part.Groups);
+            part.Write(journal, encoder, events.Groups);
             journal.Complete();
-            _routing.Advance(partition, at, events.Command);
+            part.Advance(at, events.Command);
             journal.Remember(events.Command, at, isIndexed: isRemembered);
             if (!isWhole)
                 journal.Forget(transaction);
         }
-        return count;
     }
 
-    private static PartitionId[] Without(PartitionId partition, IReadOnlyList<PartitionId> others) =>
-        others.Count == 1 && others[0] == partition ? [] : [.. others.Where(other => other != partition)];
+    private static PartitionId[] Without(PartitionId partition, PartitionId[] others) =>
+        others.Length == 1 && others[0] == partition ? [] : [.. others.Where(other => other != partition)];
 
-    /// <summary>Places the events of a participant, once they are committed.</summary>
-    private int Commit(HeldBranch branch, int? firstRank)
+    /// <summary>Adds the groups of committed branches to those of their decision, and divides all of them.</summary>
+    private List<CommandPart> PartsOf(List<RoutedGroup> groups, IReadOnlyList<HeldBranch> branches, int? firstRank)
     {
-        var prepared = branch.Read();
-        return Commit(prepared.Transaction, prepared, branch.Features, firstRank, branch.Places = []);
-    }
-
-    private int Commit(
-        TransactionId transaction, in JournalRecord prepared, EntryFeatures features, int? firstRank = null, List<Position>? places = null)
-    {
-        var count = _routing.Route(prepared.Groups, firstRank);
-        foreach (var partition in _routing.Partitions)
+        foreach (var branch in branches)
         {
-            var journal = journals[partition.Value];
-            places?.Add(new Position(partition, journal.Next));
-            var (at, encoder) = journal.Begin(RecordKind.Prepared, features);
-            RecordBodies.WritePrepared(encoder, transaction, prepared.Command, _routing.CountIn(partition));
-            _routing.Write(encoder, prepared.Groups, partition);
-            journal.Complete();
-            _routing.Advance(partition, journal.Resolve(transaction, at), prepared.Command);
+            branch.Places = [];
+            groups.AddRange(_routing.Route(branch.Read().Groups, firstRank + groups.Sum(each => each.Count), branch));
         }
-        return count;
+        return CommandPart.Of(groups);
+    }
+
+    private void CommitAll(TransactionId transaction, in JournalRecord record, EntryFeatures features)
+    {
+        foreach (var part in CommandPart.Of(_routing.Route(record.Groups, firstRank: null)))
+            Commit(part, transaction, record, features);
+    }
+
+    /// <summary>Places events of a participant, once they are committed.</summary>
+    private void Commit(CommandPart part)
+    {
+        var prepared = part.Branch!.Read();
+        part.Branch.Places!.Add(new Position(part.Partition, journals[part.Partition.Value].Next));
+        Commit(part, prepared.Transaction, prepared, part.Branch.Features);
+    }
+
+    private void Commit(CommandPart part, TransactionId transaction, in JournalRecord prepared, EntryFeatures features)
+    {
+        var journal = journals[part.Partition.Value];
+        Numbers.NextIn(journal);
+        var (at, encoder) = journal.Begin(RecordKind.Prepared, features);
+        RecordBodies.WritePrepared(encoder, transaction, prepared.Command, part.Groups);
+        part.Write(journal, encoder, prepared.Groups);
+        journal.Complete();
+        part.Advance(journal.Resolve(transaction, at), prepared.Command);
     }
 
     /// <summary>Places the only group of a record at the same version of another stream.</summary>

@@ -6,7 +6,7 @@ namespace Daybook.Core.Consumers;
 /// <summary>
 /// Merges the records that re-partitioning placed. Their branches name one transaction, but not each other, and a journal may have several
 /// of them in any order. So a census says when a transaction is complete, and it is delivered once all earlier events of its streams are.
-/// All branches of a command have the same number. Below level 0.5.0 they are taken by time, which keeps them close together.
+/// The branches of a command have adjacent numbers. Below level 0.5.0 they are taken by time, which keeps them close together.
 /// </summary>
 /// <param name="lanes">The journals.</param>
 /// <param name="output">Gets the units.</param>
