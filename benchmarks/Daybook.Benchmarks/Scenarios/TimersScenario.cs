@@ -89,6 +89,7 @@ internal sealed class TimersScenario : IScenario
     }
 
     /// <summary>Counts the deposits that timers send.</summary>
+    [Authorizes(false)]
     private sealed class SentDeposits : ICommandBehavior
     {
         private long _count;

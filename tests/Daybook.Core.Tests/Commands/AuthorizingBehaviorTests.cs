@@ -76,7 +76,9 @@ public sealed class AuthorizingBehaviorTests : IDisposable
         Assert.DoesNotContain(_log.Lines, AsksForDeclaration);
     }
 
-    private static bool AsksForDeclaration(string line) => line.Contains("[Authorizes]", StringComparison.Ordinal);
+    /// <summary>Leaves out the warning that every undeclared behavior gets at startup.</summary>
+    private static bool AsksForDeclaration(string line) =>
+        line.Contains("[Authorizes]", StringComparison.Ordinal) && !line.Contains("has to guess", StringComparison.Ordinal);
 
     private async Task<Outcome> RetryAsync<TBehavior>(object failure, Action<DaybookBuilder>? addLater = null)
         where TBehavior : Limit

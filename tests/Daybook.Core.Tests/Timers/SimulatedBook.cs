@@ -65,6 +65,7 @@ internal sealed class SimulatedBook
 }
 
 /// <summary>A behavior that does what the test says.</summary>
+[Authorizes(false)]
 internal sealed class Gate : ICommandBehavior
 {
     /// <summary>Returns the reason for a rejection, or null to let the command pass.</summary>

@@ -102,6 +102,7 @@ internal sealed class NoteOutlet(Witness witness) : Outlet(projected => projecte
     protected override ValueTask ReleaseAsync(PartitionId partition, Epoch epoch) => default;
 }
 
+[Authorizes(false)]
 internal sealed class RingBehavior(Witness witness) : ICommandBehavior
 {
     public async ValueTask<Outcome> HandleAsync(

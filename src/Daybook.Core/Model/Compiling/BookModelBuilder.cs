@@ -111,6 +111,8 @@ internal sealed class BookModelBuilder
         if (new BehaviorRole(behavior).AuthorizedFormerly)
             Warnings.Add($"Version 0.2.0 takes the behavior '{behavior}' for authorization because of its name, but this version does " +
                 "not. Mark it with [Authorizes] if a retry must not get past its failures, and otherwise with [Authorizes(false)].");
+        else if (new BehaviorRole(behavior).Guess is { } guess)
+            Warnings.AddGuess(guess);
     }
 
     /// <summary>Adds a class that prepares commands.</summary>
