@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Core.Log;
 
 namespace Daybook.Messaging;
 
@@ -32,6 +33,10 @@ public static class MessageHeaders
     /// </summary>
     /// <remarks>Events that are stored in one record have the same offset.</remarks>
     public const string Offset = "daybook-offset";
+
+    /// <summary>The header with the event's place in the book's order by record. Sort its values as ordinal strings.</summary>
+    /// <remarks>It equals the events table's <c>sequence</c> column. Events from before level 0.5.0 do not have it.</remarks>
+    public const string Sequence = "daybook-sequence";
 
     /// <summary>The header with the name of the event's stream.</summary>
     public const string Stream = "daybook-stream";
@@ -92,6 +97,7 @@ public static class MessageHeaders
             new(Command, metadata.CommandId.ToString()),
             new(Transaction, metadata.CommandId.ToString()),
         ];
+        Add(Sequence, OrderKey.TextOf(recorded));
         Add(TransactionEvents, transactionEvents?.ToString(CultureInfo.InvariantCulture));
         Add(Causation, metadata.CausationId);
         Add(Correlation, metadata.CorrelationId);

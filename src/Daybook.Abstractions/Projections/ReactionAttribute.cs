@@ -24,7 +24,9 @@ public sealed class ReactionAttribute(string name) : Attribute
     /// Whether the reaction handles events one at a time, in a single order across all partitions. Default false: partitions run in
     /// parallel.
     /// </summary>
-    /// <remarks>If true, an event that is retried or parked holds back all later ones.</remarks>
+    /// <remarks>
+    /// If true, a command's events come together and as they were emitted. An event that is retried or parked holds back all later ones.
+    /// </remarks>
     public bool InOrder { get; init; }
 }
 

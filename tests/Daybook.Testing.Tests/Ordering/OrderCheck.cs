@@ -36,7 +36,7 @@ internal sealed class OrderCheck(SimulatedCluster cluster, bool isSpread)
 
         Expect(await ShownAsync().ConfigureAwait(false) == (Chain.Of(commands), Chain.Of(records)), "a projection differs from a read");
         Expect(_followed.Select(each => each.Deserialize()).SequenceEqual(records), "a subscriber differs from a read");
-        Expect(heard.Distinct().SequenceEqual(records), "a reaction differs from a read");
+        Expect(heard.Distinct().SequenceEqual(commands), "a reaction differs from a read");
         Expect(published.Distinct().SequenceEqual(records), "an outlet differs from a read");
         CheckHistory(commands);
     }

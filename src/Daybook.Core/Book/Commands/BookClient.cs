@@ -77,7 +77,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var reader = new BookReader(transactions, models);
         var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time)
         {
-            IsObserved = observedAs is not null, Jobs = jobs,
+            IsObserved = observedAs is not null, Jobs = jobs, Edition = () => models.Now.Edition,
         };
         var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
         var replies = new WaitedReplies(partitions, waits ?? ReplySetup.None, scheduler, time, () => models.Objects.Logger);

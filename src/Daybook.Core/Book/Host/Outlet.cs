@@ -18,6 +18,7 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
 {
     private readonly EventAudience _published = EventAudience.Of(selector.Method) with { Probe = new(each => selector(each) is not null) };
     private ProjectionRunnerContext? _context;
+    private int _mergedPartitions;
 
     /// <summary>The id of the book; known before the first partition is claimed.</summary>
     protected Guid BookId { get; private set; }
@@ -41,10 +42,11 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
     {
         builder.HasOutlets = true;
         return builder.AddSideEffects(name, kind, start, (id, checkpoints, parts) =>
-            new Publishing(create(id, builder.Options.Partitions, parts.Scheduler, parts.Time), id, start, checkpoints, parts.Scheduler)
-            {
-                InOrder = inOrder,
-            });
+        {
+            var outlet = create(id, builder.Options.Partitions, parts.Scheduler, parts.Time);
+            outlet._mergedPartitions = inOrder ? builder.Options.Partitions : 0;
+            return new Publishing(outlet, id, start, checkpoints, parts.Scheduler) { InOrder = inOrder };
+        });
     }
 
     /// <summary>For an event of a batch, how many events readers get of its whole command; null if its record does not tell.</summary>
@@ -63,7 +65,8 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
     /// <summary>Whether an event may be published. Batches also contain the engine's own events: earlier releases published those, so the
     /// last message at a broker may be one.</summary>
     protected bool MayPublish(ProjectedEvent projected, ProjectionId outlet) =>
-        _published.MayGet(projected.Recorded) && _published.Admit(projected, outlet.Name, _context!.Logger) is not null;
+        _published.MayGet(projected.Recorded) && !EngineEvents.IsEarlyErasure(projected.Recorded, _mergedPartitions)
+        && _published.Admit(projected, outlet.Name, _context!.Logger) is not null;
 
     /// <summary>Claims a partition at the destination, after the sink has accepted the epoch.</summary>
     /// <returns>The last message there; null if there is none.</returns>

@@ -112,8 +112,15 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     public ValueTask<SequenceNumber> FinishedAsync(
         PartitionId partition, TurnCall call, SequenceBound bound, CancellationToken cancellationToken) =>
-        ((SetOf(call.Effect).Host?.CurrentOf(call.Effect) as SideEffect)?.Turns.GetValueOrDefault(partition)
-            ?? throw call.NotRunning(partition)).FinishedAsync(call, bound, cancellationToken);
+        TurnsOf(call.Effect, partition).FinishedAsync(call, bound, cancellationToken);
+
+    public ValueTask<int?> DeliverAsync(PartitionId partition, BranchCall call, CancellationToken cancellationToken) =>
+        (TurnsOf(call.Reaction, partition).Requests ?? throw EffectTurns.NotRunning(call.Reaction, partition))
+            .AnswerAsync(call, cancellationToken);
+
+    private EffectTurns TurnsOf(string effect, PartitionId partition) =>
+        (SetOf(effect).Host?.CurrentOf(effect) as SideEffect)?.Turns.GetValueOrDefault(partition)
+            ?? throw EffectTurns.NotRunning(effect, partition);
 
     public void Retry(string projection, PartitionId partition)
     {

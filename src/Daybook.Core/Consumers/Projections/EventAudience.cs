@@ -63,6 +63,12 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
         : Named == Timers.Named ? static () => s_timers
         : null;
 
+    /// <summary>How many partitions it gets in one order; 0 if they come independently.</summary>
+    private int MergedPartitions { get; init; }
+
+    /// <summary>This audience for a consumer that follows the book's order, and so gets each erasure once.</summary>
+    public EventAudience InOrderOf(int partitions) => this with { MergedPartitions = partitions };
+
     /// <summary>The audience of a projection that a host runs.</summary>
     public static EventAudience In(ProjectionRunnerContext context, string projection) =>
         context.Audiences.GetValueOrDefault(projection, Default) with { Versions = () => context.Decoder.Versions };
@@ -138,5 +144,6 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
                 "the application's events need no declaration.");
 
     private bool Selects(RecordedEvent recorded) =>
-        Declared?.Includes(recorded, Versions()) != false && !(SkipsHistory && !GetsNamedOnly && recorded.Metadata.Size.IsHistory);
+        Declared?.Includes(recorded, Versions()) != false && !(SkipsHistory && !GetsNamedOnly && recorded.Metadata.Size.IsHistory)
+        && !EngineEvents.IsEarlyErasure(recorded, MergedPartitions);
 }

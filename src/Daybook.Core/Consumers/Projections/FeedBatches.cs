@@ -86,6 +86,16 @@ internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed, TailRead
         _lease?.Dispose();
     }
 
+    /// <summary>Reads and decodes one record apart from the batches.</summary>
+    protected async ValueTask<DecodedBatch> FetchRecordAsync(JournalOffset offset, Func<RecordedEvent, bool> skips, CancellationToken stop)
+    {
+        var batch = Audience.Narrow(await ReadFeedAsync(offset, new ReadLimit(Records: 1, Bytes: 1), null, stop).ConfigureAwait(false));
+        var record = new FeedBatch(offset, offset.Plus(1), [.. batch.Events.Where(each => each.Position.Offset == offset)]);
+        await _context.Decoder.PrepareAsync(record.Events, stop).ConfigureAwait(false);
+        return Sifted(BatchDecoder.Decode(
+            record, feed.Head, _consumer.Name, _context.Decoder, each => skips(each) || _machine.Skips(each), StaysUndecoded));
+    }
+
     /// <returns>Null if the runner must start again.</returns>
     [Unsupervised("The runner's next read gets what is read ahead.")]
     private async ValueTask<DecodedBatch?> ReadAtAsync(JournalOffset from, CancellationToken wait, CancellationToken stop)

@@ -67,6 +67,27 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
         await WaitForRoomAsync(batch.Next, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="Deliverer.MayConcernAsync"/>
+    public ValueTask<bool> MayConcernAsync(ProjectedEvent projected) => deliverer.MayConcernAsync(projected);
+
+    /// <summary>Delivers an event of a record that was not taken yet, without moving the progress. The window must be empty.</summary>
+    public async ValueTask DeliverAheadAsync(ProjectedEvent projected)
+    {
+        await run.Context.Scheduler.YieldAsync().ConfigureAwait(false);
+        run.Stopping.ThrowIfCancellationRequested();
+        run.Ending.ThrowIfCancellationRequested();
+        run.Progress.NoteEffect(projected.Recorded.Position.Offset);
+        try
+        {
+            await deliverer.DeliverAsync(projected, hasWaited: true).ConfigureAwait(false);
+        }
+        catch (Exception) when (run.Ending.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(run.Ending);
+        }
+        run.Job.Progress.Heartbeat();
+    }
+
     public override async ValueTask DisposeAsync()
     {
         await run.WaitForAsync(() => Volatile.Read(ref _running) == 0, CancellationToken.None).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Projections;
 
 namespace Daybook.Reactions;
@@ -8,12 +9,13 @@ namespace Daybook.Reactions;
 /// The batches of a side effect on one partition. Applying a batch hands it over, so the runner's checkpoint only says where to read.
 /// The run's <see cref="EffectProgress"/> says what is finished.
 /// </summary>
-internal sealed class EffectBatches : FeedBatches
+internal sealed class EffectBatches : FeedBatches, IEffectCursor
 {
     private readonly EffectRun _run;
     private readonly PartitionEffect _effect;
     private bool _hasBegun;
     private EffectTurns? _turns;
+    private CommandTurns? _commands;
 
     public EffectBatches(RunnerSetup setup, SideEffect effect, IEventFeed feed, TailReader? tail)
         : base(setup, feed, tail)
@@ -25,13 +27,29 @@ internal sealed class EffectBatches : FeedBatches
     }
 
     /// <summary>The other partitions; null outside a book.</summary>
-    public AtomicSource? Journals { get; init; }
+    public AtomicSource? Journals
+    {
+        get;
+        init
+        {
+            field = value;
+            if (value is not null && IsReactionInOrder)
+                Audience = Audience.InOrderOf(value.Count);
+        }
+    }
 
     public override RunnerStatus Status => _run.Status;
 
     public override long Behind => Feed.Head.Value - _run.Progress.Checkpoint.Value;
 
     public override (JournalOffset Checkpoint, int Skipped)? Finished => _run.Progress.Finished;
+
+    JournalOffset IEffectCursor.Next => Next;
+
+    private bool IsReactionInOrder => _run.Effect.InOrder && _effect is ReactionWindow;
+
+    private ProjectionOrder View =>
+        IsReactionInOrder && CommandTurns.IsAllowed(_run) ? ProjectionOrder.ByCommand : ProjectionOrder.ByRecord;
 
     private bool IsOff => _run.Context.Book?.Switch is { IsOff: true };
 
@@ -41,7 +59,7 @@ internal sealed class EffectBatches : FeedBatches
         IsOff ? null : act is RunnerAct.Start or RunnerAct.Wait ? "claiming the partition" : Behind > 0 ? "handling events" : null;
 
     public override ProjectionStatus Describe(ProjectionStatus status) =>
-        Explain(_run.Effect.InOrder ? status with { Order = ProjectionOrder.ByRecord } : status);
+        Explain(_run.Effect.InOrder ? status with { Order = View } : status);
 
     private ProjectionStatus Explain(ProjectionStatus status) => status.State switch
     {
@@ -102,6 +120,11 @@ internal sealed class EffectBatches : FeedBatches
             _hasBegun = true;
         }
         Next = await _effect.ResumeAsync(stop).ConfigureAwait(false);
+        if (_turns is { Requests: null } && Journals!.Count > 1 && _effect is ReactionWindow window && Feed is PartitionFeed owned)
+        {
+            _turns.Requests = new BranchRequests(_run, new CommitSearch(_run, owned, Journals.Owners));
+            _commands = new CommandTurns(_run, owned, _turns, this, new EarlyBranches(_run, this, window));
+        }
         return new RunnerInput.Started(new OffsetCheckpoint(Next), Next >= Feed.Head);
     }
 
@@ -130,7 +153,9 @@ internal sealed class EffectBatches : FeedBatches
 
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
-        if (_turns is null)
+        if (_commands is not null)
+            await _commands.TakeAsync(Last.Events, until.Sum, stop).ConfigureAwait(false);
+        else if (_turns is null)
             await HandOverAsync(BatchDecoder.Before(Last.Events, until.Sum), until.Sum, stop).ConfigureAwait(false);
         while (_turns is not null && Next < until.Sum)
             await TakeTurnAsync(_turns, until.Sum, stop).ConfigureAwait(false);
@@ -147,7 +172,27 @@ internal sealed class EffectBatches : FeedBatches
 
     public override void Close() => _run.Effect.NoteStarted(Feed.Partition);
 
-    private async ValueTask HandOverAsync(IReadOnlyList<ProjectedEvent> events, JournalOffset next, CancellationToken stop)
+    public async ValueTask<List<ProjectedEvent>> ReadRecordAsync(JournalOffset offset, CancellationToken stop)
+    {
+        if (offset < Last.Next && Last.Poison is null)
+            return Last.Events[BatchDecoder.CountBefore(Last.Events, offset)..BatchDecoder.CountBefore(Last.Events, offset.Plus(1))];
+        var skipped = new HashSet<(StreamId, StreamVersion)>();
+        while (true)
+        {
+            var decoded = await FetchRecordAsync(offset, each => skipped.Contains((each.Stream, each.Version)), stop).ConfigureAwait(false);
+            if (decoded.Poison is null)
+            {
+                if (_run.Failures.Clear(_commands!, offset.Plus(1)))
+                    _run.Changed();
+                return decoded.Events;
+            }
+            var failure = _run.Failures.Add(_commands!, decoded.Poison, offset);
+            if (await _run.Failures.WaitAsync(failure).ConfigureAwait(false) == Resumption.Skipped)
+                skipped.Add((failure.Recorded!.Stream, failure.Recorded.Version));
+        }
+    }
+
+    public async ValueTask HandOverAsync(IReadOnlyList<ProjectedEvent> events, JournalOffset next, CancellationToken stop)
     {
         var batch = new ProjectionBatch(Feed.Partition, Epoch, Next, next, events);
         await ConsumerThreads.CallAsync(_run.Context.Scheduler, () => _effect.TakeAsync(batch, stop)).ConfigureAwait(false);
@@ -159,7 +204,9 @@ internal sealed class EffectBatches : FeedBatches
     {
         var events = Last.Events;
         var (first, end) = (BatchDecoder.CountBefore(events, Next), BatchDecoder.CountBefore(events, until));
-        var through = first < end ? await turns.WaitAsync(events[first].Recorded, stop).ConfigureAwait(false) : default;
+        SequenceNumber through;
+        using (Job.SuspendWatch()) // the partition whose turn it is reports what is stuck
+            through = first < end ? await turns.WaitAsync(events[first].Recorded.Sequence, stop).ConfigureAwait(false) : default;
         var later = events.FindIndex(first, end - first, each => each.Recorded.Sequence > through);
         await HandOverAsync(events[first..(later < 0 ? end : later)], later < 0 ? until : events[later].Recorded.Position.Offset, stop)
             .ConfigureAwait(false);

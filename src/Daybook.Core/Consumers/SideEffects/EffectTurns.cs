@@ -1,6 +1,6 @@
+using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
-using Daybook.Jobs;
 using Daybook.Projections;
 
 namespace Daybook.Reactions;
@@ -14,18 +14,23 @@ internal sealed class EffectTurns(EffectRun run, AtomicSource journals)
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
     private readonly SequenceNumber[] _finished = new SequenceNumber[journals.Count];
-    private volatile RecordedEvent? _next;
+    private volatile StrongBox<SequenceNumber>? _next;
 
-    /// <summary>Waits until all partitions have finished what precedes an event. Earlier events of this one must be finished.</summary>
+    /// <summary>Null for an outlet, and until a reaction has started.</summary>
+    public BranchRequests? Requests { get; set; }
+
+    public static DaybookException NotRunning(string effect, PartitionId partition) =>
+        new(ErrorCode.Unavailable, $"'{effect}' does not run in order on partition {partition} yet; try again.");
+
+    /// <summary>Waits until all partitions have finished what precedes a record. Earlier events of this one must be finished.</summary>
     /// <returns>The last place that may be delivered without another wait.</returns>
-    public async ValueTask<SequenceNumber> WaitAsync(RecordedEvent next, CancellationToken stop)
+    public async Task<SequenceNumber> WaitAsync(SequenceNumber next, CancellationToken stop)
     {
-        _next = next;
+        _next = new(next);
         run.Wake();
         _finished[run.Feed.Partition.Value] = SequenceNumber.MaxValue;
-        using var unwatched = Job.SuspendWatch(); // the partition whose turn it is reports what is stuck
-        await Task.WhenAll(journals.Partitions.Where(each => _finished[each.Value] < next.Sequence)
-            .Select(each => AskAsync(each, next.Sequence, stop))).ConfigureAwait(false);
+        await Task.WhenAll(journals.Partitions.Where(each => _finished[each.Value] < next)
+            .Select(each => AskAsync(each, next, stop))).ConfigureAwait(false);
         return _finished.Min();
     }
 
@@ -40,26 +45,33 @@ internal sealed class EffectTurns(EffectRun run, AtomicSource journals)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw call.NotRunning(run.Feed.Partition);
+            throw NotRunning(call.Effect, run.Feed.Partition);
         }
 
         SequenceNumber Finished() => run.Progress.Checkpoint >= bound.End ? bound.Through
-            : _next?.Sequence.Plus(call.Asker.Value < run.Feed.Partition.Value ? 0 : -1) ?? default;
+            : _next?.Value.Plus(call.Asker.Value < run.Feed.Partition.Value ? 0 : -1) ?? default;
     }
 
-    private async Task AskAsync(PartitionId other, SequenceNumber place, CancellationToken stop)
+    /// <summary>Sends a request to another partition until it is answered.</summary>
+    public async Task<T> InsistAsync<T>(Func<RpcRequest<T>> request, CancellationToken stop)
     {
-        var (scheduler, call) = (run.Context.Scheduler, new TurnCall(run.Effect.Id.Name, run.Feed.Partition, place));
-        while (_finished[other.Value] < place)
+        var scheduler = run.Context.Scheduler;
+        while (true)
         {
             try
             {
-                _finished[other.Value] = await journals.Owners.QueryAsync(new TurnRpc(other, call), stop).ConfigureAwait(false);
+                return await journals.Owners.QueryAsync(request(), stop).ConfigureAwait(false);
             }
             catch (DaybookException) // that partition is moving, has failed, or has an owner with an earlier release
             {
                 await scheduler.DelayAsync(s_pause, scheduler.RunningClock(run.Context.Time), stop).ConfigureAwait(false);
             }
         }
+    }
+
+    private async Task AskAsync(PartitionId other, SequenceNumber place, CancellationToken stop)
+    {
+        var call = new TurnCall(run.Effect.Id.Name, run.Feed.Partition, place);
+        _finished[other.Value] = await InsistAsync(() => new TurnRpc(other, call), stop).ConfigureAwait(false);
     }
 }

@@ -32,6 +32,9 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
         }
     }
 
+    /// <inheritdoc cref="ProgressState.Ahead"/>
+    public IReadOnlyList<HandledRecord> Ahead { get; private set; } = [];
+
     /// <summary>Whether the book lacks progress that must not wait for long.</summary>
     public bool IsUrgent
     {
@@ -62,6 +65,7 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
             if (state.IsTentative || _next <= state.Next || _next > takenOverAt)
                 (_next, _published) = (state.Next, state.Published);
             (_epoch, _recorded, _afterEffects, _isTentative) = (epoch, state.Next, _next, state.IsTentative);
+            Ahead = state.Ahead ?? [];
         }
 
         ProgressState Claim(ProgressState? found) => found switch
@@ -144,6 +148,16 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
             cancellationToken).ConfigureAwait(false);
         lock (_lock)
             _recorded = _epoch == due.Epoch && due.Next > _recorded ? due.Next : _recorded;
+    }
+
+    /// <summary>Writes that a record after the progress is handled, unless a later owner has written.</summary>
+    public async ValueTask AddAheadAsync(HandledRecord handled, Epoch epoch, CancellationToken cancellationToken)
+    {
+        var next = Current.Next;
+        var state = await ChangeAsync(
+            found => (found?.Advance(next, null, epoch, book.Now) ?? ProgressState.StartingAt(next, epoch, book.Now)).With(handled, epoch),
+            cancellationToken).ConfigureAwait(false);
+        Ahead = state.Ahead ?? [];
     }
 
     private async ValueTask ImportAsync(JournalOffset cached, Epoch epoch, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Consumers;
@@ -103,6 +104,13 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
     {
         lock (_lock)
             _ordered = [.. held];
+    }
+
+    /// <summary>Whether the event in hand is a copy of a notice that the loop gets later, as it has all partitions in order.</summary>
+    public bool IsEarlyCopy(int partitions)
+    {
+        lock (_lock)
+            return _ordered.Length == partitions && !_inHand!.IsReplay && EngineEvents.IsEarlyErasure(_delivery!.Recorded, partitions);
     }
 
     /// <summary>Call it when a partition may no longer be in the way of the others.</summary>

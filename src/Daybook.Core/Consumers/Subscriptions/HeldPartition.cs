@@ -236,10 +236,10 @@ internal sealed class HeldPartition : IAsyncDisposable
     private async Task PauseEventAsync(TimeSpan pause, bool isReplay)
     {
         if (!isReplay)
-            Turn.IsRetrying = true;
+            Turn.MayBePassed = !_context.NackHoldsAllEvents;
         await PauseAsync(pause).ConfigureAwait(false);
         if (!isReplay)
-            Turn.IsRetrying = false;
+            Turn.MayBePassed = false;
     }
 
     private Task PauseAsync(TimeSpan pause) => _context.Scheduler.DelayAsync(pause, _context.Time, Lost);

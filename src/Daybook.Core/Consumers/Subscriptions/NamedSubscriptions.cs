@@ -16,6 +16,9 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
     /// <summary>The book's supervisor; null in a client of silos.</summary>
     public JobSupervisor? Jobs { get; init; }
 
+    /// <summary>Returns the book's edition, which plugins can change.</summary>
+    public required Func<Edition> Edition { get; init; }
+
     /// <summary>Shares a subscription with all others of its name for as long as it is enumerated.</summary>
     public async IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
         string name, EventFilter? filter, BookPosition? from, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -34,6 +37,7 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         {
             IsObserved = IsObserved, Parked = new ParkedEvents(record, partitions), Jobs = Jobs ?? new(scheduler, time),
             Closing = feeds.Closing.Token,
+            NackHoldsAllEvents = Edition().NackHoldsAllEvents,
         };
         var first = new SubscriptionState
         {
@@ -49,7 +53,8 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
                 continue;
             if (!await handover.MayDeliverAsync(cancellationToken).ConfigureAwait(false))
                 continue;
-            yield return delivery;
+            if (!handover.IsEarlyCopy(feeds.Map.Count))
+                yield return delivery;
             handover.Settle(); // the loop has asked for the next one
         }
     }

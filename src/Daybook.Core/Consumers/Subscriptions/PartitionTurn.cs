@@ -14,8 +14,8 @@ internal sealed class PartitionTurn(SubscriptionContext context, HeldPartition h
     /// <summary>Runs <see cref="RequestAsync"/>.</summary>
     public Job? Job { get; set; }
 
-    /// <summary>While an event waits for its next attempt, the other partitions continue.</summary>
-    public bool IsRetrying
+    /// <summary>Without the edition, the other partitions continue while an event waits for its next attempt.</summary>
+    public bool MayBePassed
     {
         get => Volatile.Read(ref field);
         set
@@ -29,7 +29,7 @@ internal sealed class PartitionTurn(SubscriptionContext context, HeldPartition h
     public bool IsPast(SequenceNumber place)
     {
         lock (_lock)
-            return IsRetrying || (_bound.Through >= place && held.Place.Next >= _bound.End);
+            return MayBePassed || (_bound.Through >= place && held.Place.Next >= _bound.End);
     }
 
     /// <summary>Asks for a bound, and wakes the handover when it has arrived.</summary>

@@ -9,6 +9,9 @@ internal readonly record struct OrderKey(SequenceNumber Sequence, Position Recor
 {
     public static OrderKey Of(RecordedEvent recorded) => new(recorded.Sequence, recorded.Position);
 
+    /// <summary>The text for an event; null if its record has no stored number.</summary>
+    public static string? TextOf(RecordedEvent recorded) => recorded.Sequence.IsStored ? Of(recorded).ToString(recorded.Rank) : null;
+
     /// <summary>The number that a text begins with; the default value if it is not the text of a key.</summary>
     public static SequenceNumber SequenceIn(ReadOnlySpan<char> text) =>
         Read(ref text) is >= 0 and <= int.MaxValue and var era && Read(ref text) is >= 0 and var ticks ? new((int)era, ticks) : default;

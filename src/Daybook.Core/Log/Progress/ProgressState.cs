@@ -22,6 +22,11 @@ internal sealed record ProgressState
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PublishedMessage? Published { get; init; }
 
+    /// <summary>The records from <see cref="Next"/> on that a reaction has handled in the order by command. Ignoring the list only repeats
+    /// their events. It is written from level 0.6.0 on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<HandledRecord>? Ahead { get; init; }
+
     /// <summary>Whether the sink was not asked yet. If it has a checkpoint, the reaction is older than this record and continues
     /// there.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -60,13 +65,19 @@ internal sealed record ProgressState
             Epoch = epoch.Value,
             History = ProgressHistory.Thin([.. History, ProgressHistory.Point(now, next)]),
             Published = published,
+            Ahead = Ahead?.Where(each => each.Offset >= next.Value).ToArray() is [_, ..] left ? left : null,
         };
+
+    /// <summary>Adds a record to <see cref="Ahead"/>. Returns this instance if it is there, or if a later owner has written.</summary>
+    public ProgressState With(HandledRecord handled, Epoch epoch) => epoch.Value < Epoch || Ahead?.Contains(handled) == true
+        ? this
+        : this with { Epoch = epoch.Value, Ahead = [.. Ahead ?? [], handled] };
 
     /// <summary>The progress that was recorded before a time, or the start if there is none.</summary>
     /// <param name="time">The time.</param>
     /// <param name="now">A time by which all of it had been recorded; null if none is known.</param>
     public ProgressState Before(DateTimeOffset time, DateTimeOffset? now = null) =>
-        this with { History = ProgressHistory.Before(History, time, now ?? DateTimeOffset.MaxValue), Published = null };
+        this with { History = ProgressHistory.Before(History, time, now ?? DateTimeOffset.MaxValue), Published = null, Ahead = null };
 
     /// <summary>The progress that was recorded before it passed an offset.</summary>
     public ProgressState UpTo(JournalOffset end) =>
@@ -75,13 +86,18 @@ internal sealed record ProgressState
 
     /// <summary>Limits the progress to the records that a journal has.</summary>
     public ProgressState Within(JournalOffset start, JournalOffset end) =>
-        this with { History = ProgressHistory.Within(History, start, end), Published = null, AbandonedAt = null };
+        this with { History = ProgressHistory.Within(History, start, end), Published = null, AbandonedAt = null, Ahead = null };
 }
 
 /// <summary>A message that an outlet has published.</summary>
 /// <param name="Offset">The journal record of its event.</param>
 /// <param name="Id">Its id.</param>
 internal readonly record struct PublishedMessage(long Offset, Guid Id);
+
+/// <summary>A journal record whose events a reaction has handled.</summary>
+/// <param name="Offset">Its offset.</param>
+/// <param name="Command">The id of its command. If the journal loses its end, another command gets the offset.</param>
+internal readonly record struct HandledRecord(long Offset, Guid Command);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ProgressState))]

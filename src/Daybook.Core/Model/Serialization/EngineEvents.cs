@@ -43,6 +43,11 @@ internal static class EngineEvents
     public static bool IsNotice(RecordedEvent recorded) =>
         IsPartitionStream(recorded.Stream) && (recorded.Type == Redacted || !Has(recorded.Type));
 
+    /// <summary>Whether an event is a copy of an erasure's notice that a consumer in the book's order leaves out. Such a consumer gets the
+    /// copy of the last partition, which is written after all others.</summary>
+    public static bool IsEarlyErasure(RecordedEvent recorded, int partitions) =>
+        recorded.Position.Partition.Value < partitions - 1 && recorded.Type == Forgotten && IsPartitionStream(recorded.Stream);
+
     /// <summary>Whether a stored name in UTF-8 is that of a notice whose metadata names the tenant that has caused it.</summary>
     public static bool IsScopedNotice(ReadOnlySpan<byte> type) => Ascii.Equals(type, Forgotten);
 

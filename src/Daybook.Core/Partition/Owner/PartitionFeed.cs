@@ -40,6 +40,9 @@ internal sealed class PartitionFeed(
 
     public JournalOffset Head => new(Volatile.Read(ref _head));
 
+    /// <summary>The first record that was not truncated.</summary>
+    public JournalOffset Start => reader.Manifest.Start;
+
     /// <summary>Shared by all who read this feed, because a projection can get another runner under the same owner.</summary>
     public CheckpointBounds Bounds => _bounds ?? Interlocked.CompareExchange(ref _bounds, new(this, _journal, scheduler), null) ?? _bounds;
 

@@ -167,6 +167,7 @@ internal sealed class PartitionServer(
         RpcKind.Events => EventsRpc.Read(ref decoder),
         RpcKind.Atomic => AtomicRpc.Read(ref decoder),
         RpcKind.Turn => TurnRpc.Read(ref decoder),
+        RpcKind.Branch => BranchRpc.Read(ref decoder),
         RpcKind.OrderedBuild => OrderedBuildRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),
         RpcKind.Truncation => TruncationQuery.Read(ref decoder),

@@ -89,6 +89,7 @@ internal class AtomicBatches : BatchSource
         _reader = new AtomicReader(merge, _writer.Projection.Name, _heads, Skips, _context)
         {
             Documents = new(_writer, _context.HolderOf(_writer.Projection.Name)),
+            IsInOrder = rules.Parked.Count == 0 && at.Mark is not { HasLeft: true },
         };
         return new RunnerInput.Started(at, _heads.AreReachedBy(at), skipped.Sum());
     }

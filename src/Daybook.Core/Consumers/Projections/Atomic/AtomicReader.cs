@@ -29,6 +29,9 @@ internal sealed class AtomicReader(
 
     public required DocumentMemory Documents { get; init; }
 
+    /// <summary>False if a partition may be behind the others.</summary>
+    public required bool IsInOrder { init => _audience = value ? _audience.InOrderOf(merge.Position.Partitions) : _audience; }
+
     /// <inheritdoc cref="BatchSource.WasCut"/>
     public bool WasCut { get; private set; }
 

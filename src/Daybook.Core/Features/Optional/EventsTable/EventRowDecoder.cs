@@ -38,7 +38,7 @@ internal sealed class EventRowDecoder(CurrentModel models) : IEventDecoder
             CausationId = metadata.CausationId is { } causation ? Storable(causation) : null,
             Tags = recorded.Tags is { } tags ? JsonOf(tags) : null,
             Body = bodies.Of(recorded),
-            Sequence = recorded.Sequence.IsStored ? OrderKey.Of(recorded).ToString(recorded.Rank) : null,
+            Sequence = OrderKey.TextOf(recorded),
             Omitted = bodies.OmittedOf(recorded.Type),
             PreparedIn = metadata.Origin.PreparedIn,
         };

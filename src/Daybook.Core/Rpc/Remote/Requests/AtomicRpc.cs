@@ -29,6 +29,9 @@ internal interface IAtomicProjections
     /// <inheritdoc cref="TurnRpc"/>
     ValueTask<SequenceNumber> FinishedAsync(PartitionId partition, TurnCall call, SequenceBound bound, CancellationToken cancellationToken);
 
+    /// <inheritdoc cref="BranchRpc"/>
+    ValueTask<int?> DeliverAsync(PartitionId partition, BranchCall call, CancellationToken cancellationToken);
+
     /// <inheritdoc cref="OrderedBuildRpc"/>
     ValueTask<ProjectionStatus?> CarryOutAsync(BuildCall call, CancellationToken cancellationToken);
 

@@ -34,6 +34,7 @@ internal enum RpcKind : byte
     LastRemoval = 34,
     Barrier = 35,
     Introduction = 36,
+    Branch = 37,
     AsOf = 41,
     DatedRecords = 42,
     Query = 47,

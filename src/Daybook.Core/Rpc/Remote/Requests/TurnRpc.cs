@@ -7,11 +7,7 @@ namespace Daybook.Core.Rpc;
 /// <param name="Effect">The name of the side effect.</param>
 /// <param name="Asker">The event's partition.</param>
 /// <param name="Place">Its place in the order.</param>
-internal sealed record TurnCall(string Effect, PartitionId Asker, SequenceNumber Place)
-{
-    public DaybookException NotRunning(PartitionId partition) =>
-        new(ErrorCode.Unavailable, $"'{Effect}' does not run in order on partition {partition} yet; try again.");
-}
+internal sealed record TurnCall(string Effect, PartitionId Asker, SequenceNumber Place);
 
 /// <summary>Waits until a side effect has finished a partition's events before a <see cref="TurnCall"/>. The response is the last place
 /// that the asker may deliver without asking again.</summary>

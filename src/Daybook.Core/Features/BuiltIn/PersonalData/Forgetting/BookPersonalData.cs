@@ -34,8 +34,12 @@ internal sealed class BookPersonalData(CheckedBook book, IEventStore streams, IR
             await book.Scheduler.DelayAsync(ForgottenSubjects.Bound, book.Time, cancellationToken).ConfigureAwait(false);
         try
         {
-            var partitions = book.All.Select(partition => RecordAsync(partition, forgotten, cancellationToken));
-            return new ForgottenSubject(subject, forgotten.ForgottenAt!.Value, await Task.WhenAll(partitions).ConfigureAwait(false));
+            // Ordered consumers get only the last partition's copy, so it must follow the subject's events in all partitions.
+            PartitionId[] partitions = [.. book.All];
+            var others = await Task.WhenAll(partitions[..^1].Select(partition => RecordAsync(partition, forgotten, cancellationToken)))
+                .ConfigureAwait(false);
+            var last = await RecordAsync(partitions[^1], forgotten, cancellationToken).ConfigureAwait(false);
+            return new ForgottenSubject(subject, forgotten.ForgottenAt!.Value, [.. others, last]);
         }
         catch (DaybookException e)
         {
