@@ -25,6 +25,8 @@ internal sealed class TimerHosting : BookFeature
                 models, () => book.ReadModels.Opened().Sink, (table, token) => engine.Upgrade.TimersStartingAsync(book, table, token));
             parts.Owned.Add(recovery.Attach);
             parts.Services.Add<ICutRecovery>(recovery);
+            parts.Services.Add<IPendingTimers>(new TimerLookup(
+                book.Client.Partitions, () => book.ReadModels.Opened().Sink, book.Scheduler.RunningClock(book.Time), engine.Plan.Logger));
             return;
         }
         var unsent = new UnsentTimers(engine.Storage, engine.Services, engine.Plan.Account, engine.Plan.Logger);

@@ -20,7 +20,6 @@ public sealed class CollidingKeyTests
         ["typed timer"] = Decision.On(new BuyerId(2)).Emit(s_paid).On(new BuyerId(2)).Cancel("reminder"),
         ["both fold"] = Decision.On(2).Emit(s_paid),
         ["no chain"] = Decision.On(2).Emit(new Stocked()).On(2).Emit(s_paid),
-        ["timer"] = Decision.On(2).Cancel("reminder"),
         ["one tag"] = Decision.On(2).Emit(new Met(2, 77)),
         ["chain after tags"] = Decision.On(2).Emit(new Met(2, 2)).And(s_paid),
         ["typed id against event"] = Decision.On(new BuyerId(2)).Emit(new Stocked()),
@@ -39,7 +38,7 @@ public sealed class CollidingKeyTests
     });
 
     [Theory]
-    [InlineData("both fold", "On<Shop>(key)"), InlineData("no chain", "On<Buyer>(key)"), InlineData("timer", "a timer is ambiguous")]
+    [InlineData("both fold", "On<Shop>(key)"), InlineData("no chain", "On<Buyer>(key)")]
     [InlineData("one tag", "ambiguous"), InlineData("chain after tags", "ambiguous"), InlineData("typed id against event", "ambiguous")]
     [InlineData("typed id of another", "the ShopId '3', which"), InlineData("state of another", "the Shop '3', which")]
     public Task Key_that_selects_no_aggregate_fails_the_command(string decision, string text) => EachAsync(decision, async (book, send) =>

@@ -46,6 +46,12 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>The aggregates that it names by several properties each, and by how many.</summary>
     public abstract IEnumerable<(AggregateModel Aggregate, int Properties)> JoinedKeys { get; }
 
+    /// <summary>The pairs of different aggregates that it always names by the same key, in both orders.</summary>
+    public abstract IReadOnlyList<(AggregateModel One, AggregateModel Other)> Twins { get; }
+
+    /// <summary>Whether one of its aggregates has <see cref="AggregateModel.Twins"/>; set when the model is built.</summary>
+    public bool TakesTwin { get; set; }
+
     /// <summary>What its handler returns beside the events (<see cref="Decision{TResult}"/>); null for nothing.</summary>
     public ResultForm? Result { get; init; }
 
@@ -60,6 +66,8 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
 
     /// <inheritdoc cref="ParameterSlot{TCommand}.HasKeysLike"/>
     public abstract bool HasKeysLike(object key, AggregateModel aggregate);
+
+    public bool AreTwins(AggregateModel one, AggregateModel other) => Twins.Contains((one, other));
 
     /// <summary>The fingerprint of one of its commands.</summary>
     public abstract ulong FingerprintOfAny(object command);
@@ -112,6 +120,8 @@ internal sealed class CommandBinding<TCommand>(
 
     public override IEnumerable<(AggregateModel Aggregate, int Properties)> JoinedKeys =>
         _slots.OfType<KeyedSlot<TCommand>>().Select(slot => slot.JoinedKey).OfType<(AggregateModel, int)>();
+
+    public override IReadOnlyList<(AggregateModel One, AggregateModel Other)> Twins => field ??= FindTwins();
 
     /// <summary>Whether its commands need neither a preparation before they are decided, nor a result read afterwards.</summary>
     public bool IsPlain => _prepared is null && Result is null;
@@ -224,6 +234,22 @@ internal sealed class CommandBinding<TCommand>(
 
     /// <summary>The handler was left behind, since it did not return in time.</summary>
     public void HasHung() => _guard?.Failed("It did not return in time.");
+
+    private List<(AggregateModel, AggregateModel)> FindTwins()
+    {
+        List<(AggregateModel, AggregateModel)> twins = [];
+        foreach (var first in _slots)
+        {
+            foreach (var second in _slots)
+            {
+                if (first?.KeySource is not { } one || second?.KeySource is not { } other)
+                    continue;
+                if (one.Source == other.Source && one.Aggregate != other.Aggregate)
+                    twins.Add((one.Aggregate, other.Aggregate));
+            }
+        }
+        return twins;
+    }
 
     // Apart from its caller, where the captured variables would cost every command an object.
     private CommandBinding<TCommand> BoundTo(TCommand command, CommandOptions options) =>

@@ -25,6 +25,8 @@ internal sealed class FixedSlot<TCommand> : ParameterSlot<TCommand>
         model.KeyUses.Add(() => new($"{typeof(TCommand).Name} [FixedKey]", KeyForm.OfConstant(key)));
     }
 
+    public override (AggregateModel Aggregate, string Source)? KeySource => (_target.Model, $"'{_target.Key}'");
+
     /// <summary>A fixed key is declared as text, so it can stand for any plain value, and for the aggregate's typed ids.</summary>
     public override bool HasKeysLike(object key, AggregateModel aggregate) => aggregate == _target.Model
         && (!KeyTypes.IsTypedId(key) || aggregate.KeyTypes.Exists(types => KeyTypes.Match(types, key)));

@@ -12,6 +12,8 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <summary>The name of the property, or those of several.</summary>
     public string Property => property;
 
+    public sealed override (AggregateModel Aggregate, string Source)? KeySource => _aggregate is null ? null : (_aggregate, property);
+
     public sealed override bool HasKeysLike(object key, AggregateModel aggregate) =>
         aggregate == _aggregate && KeyTypes.Match(_keyTypes, key);
 

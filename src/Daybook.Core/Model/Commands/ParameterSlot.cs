@@ -16,6 +16,9 @@ internal abstract class ParameterSlot<TCommand>
     /// <summary>Makes the argument of a parameter that <see cref="LooksUp"/> aggregates.</summary>
     public virtual object? Bind(AggregateLookup lookup) => null;
 
+    /// <summary>Its aggregate, and a text that is equal for parameters that always have the same key; null if it names none.</summary>
+    public virtual (AggregateModel Aggregate, string Source)? KeySource => null;
+
     /// <summary>Whether it names such aggregates by keys of this key's type.</summary>
     public virtual bool HasKeysLike(object key, AggregateModel aggregate) => false;
 

@@ -13,6 +13,9 @@ internal readonly record struct Target(StreamId Stream, AggregateModel Model, bo
     /// <summary>True when no command names it: its handler looks it up, or an event belongs to it by a tag.</summary>
     public bool IsTag { get; init; }
 
+    /// <summary>True when it is locked only because it may hold a timer of one of its <see cref="AggregateModel.Twins"/>.</summary>
+    public bool IsTwin { get; init; }
+
     /// <summary>How its key is spelled in the name of its stream.</summary>
     public KeyNaming Naming { get => (KeyNaming)_naming; init => _naming = (byte)value; }
 

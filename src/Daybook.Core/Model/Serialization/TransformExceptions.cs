@@ -1,7 +1,7 @@
 namespace Daybook.Core.Model;
 
-/// <summary>An <see cref="IValueTransform"/> needs something that is not in memory, such as a key. A caller that can wait loads it and
-/// tries again.</summary>
+/// <summary>An <see cref="IValueTransform"/> or a decision needs something that is not in memory, such as a key. A caller that can wait
+/// loads it and tries again.</summary>
 internal abstract class LoadNeededException(string message) : DaybookException(ErrorCode.Unavailable, message)
 {
     /// <summary>Loads what several attempts have missed, with as few requests as possible.</summary>

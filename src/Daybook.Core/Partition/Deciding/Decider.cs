@@ -16,7 +16,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     /// <summary>Tags and unique values need a few rounds after the last lookup.</summary>
     private const int MaxRounds = AggregateLookup.MaxSteps + 8;
 
-    private readonly DecisionPlan _plan = new(context.Model.ChecksFolds, context.Naming);
+    private readonly DecisionPlan _plan = new(context.Model.ChecksFolds, context.Naming, context.Timers);
     private readonly AggregateLookup _lookup = new(context.Naming);
     private long _recorded;
     private long _crossing;
@@ -58,6 +58,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     /// <remarks><c>isShared</c> says that other members of a batch may change the states between two calls.</remarks>
     public Verdict Decide(WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, bool isShared = false)
     {
+        request.TimerCandidates = null;
         if (request.NeedsState && Absent(targets, states) is { } absent)
             return Verdict.Rejected(NotFound(absent));
         var lookup = request.HasLookups ? _lookup.Begin(targets, states, LimitOf(request)) : null;

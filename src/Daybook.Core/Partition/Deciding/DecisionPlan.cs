@@ -16,18 +16,24 @@ internal sealed class DecisionPlan
     private readonly HashSet<StreamId> _needed = [];
     private readonly EventRouting _routing;
     private readonly EventFolder _folder;
+    private readonly IPendingTimers? _pending;
+    private AmbiguousTimers? _timers;
     private DecisionDraft? _draft;
     private bool _isConstrained;
     private bool _isWholeGuess;
 
-    public DecisionPlan(bool checksFolds, BookNaming naming) =>
-        (_routing, _folder) = (new EventRouting(naming, Missing), new EventFolder(checksFolds));
+    public DecisionPlan(bool checksFolds, BookNaming naming, IPendingTimers? pending)
+    {
+        _routing = new EventRouting(naming, Missing);
+        _folder = new EventFolder(checksFolds);
+        _pending = pending;
+    }
 
     /// <summary>The aggregates that the last decision needs and that were not locked.</summary>
     public List<Target> Missing { get; } = [];
 
     /// <inheritdoc cref="DecisionDraft.Consulted"/>
-    public int Consulted => _draft?.Consulted ?? 0;
+    public int Consulted => (_draft?.Consulted ?? 0) + (_timers?.Twins.Count ?? 0);
 
     /// <summary>Whether the last decision may have changed one of the states that it was given; see <see cref="SpentStates"/>.</summary>
     public bool HasFoldedInPlace { get; private set; }
@@ -43,6 +49,7 @@ internal sealed class DecisionPlan
         Array.Clear(_fewEvents);
         _routing.Clear();
         Missing.Clear();
+        _timers = null;
         (_draft, _isConstrained, _isWholeGuess, HasFoldedInPlace) = (null, false, false, false);
     }
 
@@ -59,11 +66,13 @@ internal sealed class DecisionPlan
     {
         Clear();
         decision?.CopyTo(_emissions);
-        if (lookup is null && targets.Length == 1 && targets[0].Model.Router?.Concerns(_emissions) != true)
+        var mayShareTimers = MayShareTimers(request);
+        if (lookup is null && targets.Length == 1 && !mayShareTimers && targets[0].Model.Router?.Concerns(_emissions) != true)
             MakeOne(targets[0], states[0], request.Binding);
-        else if (Route(request, targets, lookup) is var routed && Missing.Count == 0)
+        else if (Route(request, targets, states, lookup) is var routed && Missing.Count == 0
+            && TryResolveTimers(request, routed!, targets, states, mayShareTimers))
             MakeAll(routed!, targets, states);
-        else if (guesses && decision is not null && routed is not null)
+        else if (guesses && decision is not null && routed is not null && !mayShareTimers && _routing.TimerKeys.Count == 0)
             Guess(routed, targets, states);
         if (_isConstrained && Missing.Count == 0 && ApplyConstraints(targets, states) is { } rejection)
             return Verdict.Rejected(rejection);
@@ -79,6 +88,7 @@ internal sealed class DecisionPlan
         _needed.Clear();
         _needed.UnionWith(_draft?.Read ?? Enumerable.Empty<StreamId>());
         _needed.UnionWith(lookup?.Used ?? Enumerable.Empty<StreamId>());
+        _needed.UnionWith(_timers?.Twins ?? Enumerable.Empty<StreamId>());
         foreach (var target in Missing)
             _needed.Add(target.Stream);
         for (var i = 0; i < targets.Length && !targets[i].IsTag; i++)
@@ -91,14 +101,29 @@ internal sealed class DecisionPlan
         return _needed;
     }
 
+    private bool MayShareTimers(WriteRequest request) => _pending is not null && request.Binding is { TakesTwin: true }
+        && _emissions.Exists(static each => AmbiguousTimers.NameOf(each.Event) is not null);
+
+    /// <returns>False if more aggregates must be locked first.</returns>
+    private bool TryResolveTimers(
+        WriteRequest request, List<RoutedEvent> routed, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, bool mayShare)
+    {
+        if (_pending is null || (!mayShare && _routing.TimerKeys.Count == 0))
+            return true;
+        _timers = new(_pending, request, targets.ToArray(), states.ToArray());
+        _timers.Resolve(routed, _routing.TimerKeys, Missing);
+        return Missing.Count == 0;
+    }
+
     /// <returns>Null if the decision rests on a guess, and cannot be carried out.</returns>
-    private List<RoutedEvent>? Route(WriteRequest request, ReadOnlySpan<Target> targets, AggregateLookup? lookup)
+    private List<RoutedEvent>? Route(
+        WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, AggregateLookup? lookup)
     {
         if (lookup is not null)
             Missing.AddRange(lookup.Missing);
         try
         {
-            var routed = _routing.Route(_emissions, targets, targets[..request.Named], request.Binding, lookup);
+            var routed = _routing.Route(_emissions, targets, states, targets[..request.Named], request.Binding, lookup);
             if (lookup is not { IsVoid: true } || Missing.Count <= lookup.Limit)
                 return routed;
         }

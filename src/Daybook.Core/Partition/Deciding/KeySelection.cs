@@ -9,6 +9,9 @@ internal sealed class KeySelection
     private List<int> _selected = [];
     private List<int> _previous = [];
 
+    /// <summary>If the last event is a timer whose key can mean aggregates of several types, their indexes; otherwise null.</summary>
+    public int[]? TimerCandidates { get; private set; }
+
     /// <summary>Call it for the events of a decision in their order.</summary>
     /// <param name="emission">An event with a key.</param>
     /// <param name="named">The aggregates that the command names.</param>
@@ -20,6 +23,7 @@ internal sealed class KeySelection
     {
         (_previous, _selected) = (_selected, _previous);
         _selected.Clear();
+        TimerCandidates = null;
         var text = emission.Key is StreamId ? null : KeyText.Of(emission.Key);
         var candidates = index?.Candidates(emission.Key!, text);
         for (var next = 0; next < (candidates?.Count ?? named.Length); next++)
@@ -102,6 +106,8 @@ internal sealed class KeySelection
             return;
         Prefer(all, static each => each.Folds);
         Prefer(all, static each => each.HasKeyType);
+        if (type is null && all.Exists(each => each.Target.Model != all[0].Target.Model))
+            TimerCandidates = [.. all.Select(static each => each.Index).Order()];
         if (emission.IsChained)
             Prefer(all, each => _previous.Contains(each.Index));
         if (all.TrueForAll(each => each.Target.Model == all[0].Target.Model)) // a preview name can stand for several keys

@@ -41,6 +41,9 @@ internal sealed class PartitionContext
     /// <summary>Decides which streams may be used.</summary>
     public StreamGate Gate { get; init; } = StreamGate.Open;
 
+    /// <summary>Null if the book sends no timers.</summary>
+    public IPendingTimers? Timers { get; init; }
+
     public HandlerWatch Watch { get; }
 
     public PartitionState State { get; }
@@ -104,7 +107,7 @@ internal sealed class PartitionContext
             State.Streams.Changes.Add(loaded.Head);
     }
 
-    /// <summary>Asks for what the transform needs to store the values of a command.</summary>
+    /// <summary>Asks for what a command needs before it is decided again.</summary>
     public void Load(WriteRequest request, LoadNeededException missing)
     {
         AwaitingLoad.Add(request);

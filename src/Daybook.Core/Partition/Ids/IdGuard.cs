@@ -51,7 +51,7 @@ internal sealed class IdGuard(PartitionIds ids, BatchQueue batches)
     /// <returns>True if the command needs a search because of it.</returns>
     public bool NeedsSearchToCreate(WriteRequest request, in Target target, long version)
     {
-        if (!_directory.IsSpread || version > 0 || target.Required || request.Clearance is not null)
+        if (!_directory.IsSpread || version > 0 || target.Required || target.IsTwin || request.Clearance is not null)
             return false;
         request.NeedsClearance = true;
         return NeedsSearch(request);

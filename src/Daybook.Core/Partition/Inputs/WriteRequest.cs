@@ -89,6 +89,12 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>Its receipt as the <see cref="IValueTransform"/> prepared it for this attempt; null if it has not.</summary>
     public string? SealedReceipt { get => _extras?.SealedReceipt; set => ExtrasFor(value)?.SealedReceipt = value; }
 
+    /// <summary>The <see cref="CandidatesHeader"/> of its last decision; null for none.</summary>
+    public string? TimerCandidates { get => _extras?.TimerCandidates; set => ExtrasFor(value)?.TimerCandidates = value; }
+
+    /// <summary>Null unless a decision has needed pending timers. It outlasts an attempt.</summary>
+    public LoadedTimers? LoadedTimers { get => _extras?.LoadedTimers; set => ExtrasFor(value)?.LoadedTimers = value; }
+
     /// <summary>Null unless the current attempt has added aggregates.</summary>
     public Widening? Widened { get => _extras?.Widening; private set => ExtrasFor(value)?.Widening = value; }
 
@@ -175,6 +181,9 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
 
     /// <summary>The options as they are recorded, after the <see cref="IValueTransform"/>.</summary>
     public CommandOptions RecordedOptions =>
+        TimerCandidates is { } candidates ? SealedOptions.With(CandidatesHeader.Name, candidates) : SealedOptions;
+
+    private CommandOptions SealedOptions =>
         Options.Headers is not null && Command is { } command && First.Model.Codec is { Transforms: true } codec
             ? codec.Transform.ToRecord(command, Options)
             : Options;
@@ -191,5 +200,9 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
         public IdClearance? Clearance { get; set; }
 
         public string? SealedReceipt { get; set; }
+
+        public string? TimerCandidates { get; set; }
+
+        public LoadedTimers? LoadedTimers { get; set; }
     }
 }

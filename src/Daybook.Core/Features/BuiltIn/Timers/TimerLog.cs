@@ -21,4 +21,9 @@ internal static partial class TimerLog
 
     [LoggerMessage(1115, LogLevel.Warning, "Partition {Partition} may have pending timers, but AddTimers() was not called: {Reason}")]
     public static partial void TimersUnknown(this ILogger logger, PartitionId partition, string reason);
+
+    [LoggerMessage(1118, LogLevel.Warning,
+        "{Command} sets or cancels a timer of {State}, and the {Other} with the same key has a timer of that name, which is {Result}. " +
+        "Name the state of each timer")]
+    public static partial void TimerAmbiguous(this ILogger logger, string command, string state, string other, string result);
 }

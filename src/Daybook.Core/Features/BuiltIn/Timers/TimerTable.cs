@@ -57,7 +57,10 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
         string.Create(CultureInfo.InvariantCulture, $"{QueueOf(partition)}{timer.At.UtcTicks:D19}/{timer.Timer:N}/{timer.Version}");
 
     /// <summary>The timer that has a name in the stream of an event.</summary>
-    public static Guid TimerOf(RecordedEvent recorded, string name) => NameBasedId.Of("daybook.timer", recorded.Stream.Value, name);
+    public static Guid TimerOf(RecordedEvent recorded, string name) => TimerOf(recorded.Stream, name);
+
+    /// <summary>The timer that has a name in a stream.</summary>
+    public static Guid TimerOf(StreamId stream, string name) => NameBasedId.Of("daybook.timer", stream.Value, name);
 
     /// <summary>The id of the command that an event schedules.</summary>
     public static Guid CommandIdOf(RecordedEvent recorded) => IdempotencyId.Of(Name, recorded).ToCommandId().Value;
@@ -67,6 +70,8 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
         var (id, from) = (CommandIdOf(recorded), recorded.Metadata);
         var options = reserved.ScopeOf(recorded)
             .Qualify(new CommandOptions { Tenant = from.Tenant, Headers = CommandChain.AfterTimer(from, scheduled.At) });
+        if (from.Headers?.GetValueOrDefault(CandidatesHeader.Name) is { } candidates)
+            options = options.With(CandidatesHeader.Name, candidates);
         return new StoredCommand(id, scheduled.Command, scheduled.Body, from.CommandId.ToString(), from.CorrelationId, options.Tenant,
             options.Headers);
     }

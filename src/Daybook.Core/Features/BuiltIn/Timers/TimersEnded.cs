@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Daybook.Core.Model;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Features;
 
@@ -28,7 +29,7 @@ internal sealed record EndedTimer(Guid Timer, DateTimeOffset At, long Version) :
 /// <param name="CausationId">The command whose decision scheduled it.</param>
 /// <param name="CorrelationId">That of the same command.</param>
 /// <param name="Tenant">That of the same command.</param>
-/// <param name="Headers">What it is sent with beside that; null for nothing.</param>
+/// <param name="Headers">What it is sent with beside that, and the timer's <see cref="CandidatesHeader"/>; null for nothing.</param>
 internal sealed record StoredCommand(
     Guid Id, string Type, [property: JsonConverter(typeof(CommandBodyConverter))] byte[] Body, string CausationId, string? CorrelationId,
     string? Tenant,
@@ -40,7 +41,8 @@ internal sealed record StoredCommand(
     /// <summary>Sends it. The same timer always sends the same id.</summary>
     public ValueTask<Outcome> SendAsync(IDaybook book, CancellationToken cancellationToken)
     {
-        var options = new CommandOptions { CausationId = CausationId, CorrelationId = CorrelationId, Tenant = Tenant, Headers = Headers };
+        var headers = CandidatesHeader.Remove(Headers);
+        var options = new CommandOptions { CausationId = CausationId, CorrelationId = CorrelationId, Tenant = Tenant, Headers = headers };
         return book.SendAsync(
             Type, ShapeStamp.OrFirst(Body), new CommandId(Id), TenantScope.Of(options).Qualify(options), cancellationToken);
     }

@@ -37,6 +37,23 @@ internal sealed class TimersFeature : IModelFeature
         codec.Schedule = model.HasTimers ? scheduled => Store(scheduled, commands) : Refuse;
         foreach (var aggregate in model.Aggregates)
             aggregate.TrailingEvents = model.HasTimers ? EngineEvents.OfTimers : null;
+        if (model.HasTimers)
+            LinkTwins(model);
+    }
+
+    private static void LinkTwins(BookModelBuilder model)
+    {
+        foreach (var binding in model.Bindings.Where(binding => !binding.Edition.RefusesAmbiguousTimers && binding.Twins.Count > 0))
+        {
+            foreach (var (one, other) in binding.Twins.Where(pair => !pair.One.Twins.Contains(pair.Other)))
+                one.Twins.Add(other);
+            var states = string.Join(" and ", binding.Twins.Select(pair => pair.One.StateType.Name).Distinct());
+            model.Warnings.AddGuess(new($"{binding.CommandType}",
+                $"its handler takes {states} under one key, so a timer that it sets or cancels by that key can belong to any of them",
+                $"Name the aggregate of each timer with On<TState>(key), and then set {Edition.Setting}"));
+        }
+        foreach (var binding in model.Bindings)
+            binding.TakesTwin = binding.Aggregates.Any(aggregate => aggregate.Twins.Count > 0);
     }
 
     /// <exception cref="DaybookException">No handler takes the command (<see cref="ErrorCode.UnknownType"/>), or it cannot be stored
