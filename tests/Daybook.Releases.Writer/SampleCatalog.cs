@@ -60,6 +60,10 @@ internal static class SampleCatalog
         ["outboxes-postgres"] = (folder, postgres) => new Queued.OutboxesSample(folder) { Postgres = postgres },
         ["several-subjects"] = (folder, _) => new Outcomes.SeveralSubjectsSample(folder),
         ["shared-ids"] = (folder, _) => new Outcomes.SharedIdsSample(folder),
+        ["timer-keys"] = (folder, _) => new TimerKeys.TimerKeysSample(folder),
+#endif
+#if !BEFORE_0_5_0
+        ["order"] = (folder, _) => new Ordering.OrderSample(folder),
 #endif
     };
 

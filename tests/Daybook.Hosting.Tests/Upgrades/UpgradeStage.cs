@@ -97,10 +97,8 @@ internal sealed class UpgradeStage : IAsyncDisposable
             && body.GetProperty("shown").GetProperty(member).GetInt32() == body.GetProperty("read").GetProperty(member).GetInt32(),
         $"the read model had the {member} of a read")));
 
-    /// <param name="hasOrderedBuild">Release 0.4.0 opens its sink beside its store, and may stop at such a build first.</param>
-    public Task OldReleaseIsRefusedAsync(bool hasOrderedBuild = false) => IsRefusedAsync(Old,
-        $@"(\({ErrorCode.NewerFormat}\)|cannot take ownership of the book): The book was upgraded to level {Release.Today}"
-        + (hasOrderedBuild ? "|projection chain v1 .* was written with Atomic = true" : ""));
+    public Task OldReleaseIsRefusedAsync() => IsRefusedAsync(Old,
+        $@"(\({ErrorCode.NewerFormat}\)|cannot take ownership of the book): The book was upgraded to level {Release.Today}");
 
     public async ValueTask DisposeAsync()
     {

@@ -113,7 +113,7 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
         await stage.Deployment.StopAsync(await stage.Deployment.AddAsync(stage.New));
 
         Assert.Equal((Release.Today, 0), await stage.Tool.StatusAsync());
-        await stage.OldReleaseIsRefusedAsync(hasOrderedBuild: true);
+        await stage.OldReleaseIsRefusedAsync();
     }
 
     /// <summary>Replaces the forwarding replica and then the owner. In between, one release forwards to the other.</summary>

@@ -22,6 +22,7 @@ public sealed class StoredBookTests
         Assert.Contains("0.2.0", Fixture.Releases);
         Assert.Contains("0.3.0", Fixture.Releases);
         Assert.Contains("0.4.0", Fixture.Releases);
+        Assert.Contains("0.5.0", Fixture.Releases);
         foreach (var release in Fixture.Releases.OrderBy(name => Version.Parse(name.Split('-')[0])).ThenByDescending(name => name.Length))
         {
             Assert.All(expected, name => Assert.True(IsRecorded(release, name), $"{release} lacks '{name}'."));
