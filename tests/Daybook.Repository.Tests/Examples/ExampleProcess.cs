@@ -11,7 +11,7 @@ internal sealed class ExampleProcess(string manual, ExampleAssemblies assemblies
     private static readonly string s_tests = Path.ChangeExtension(typeof(ExampleProcess).Assembly.Location, null);
 
     /// <summary>These classes are compiled with each program, so that they use its version of Daybook.</summary>
-    private static readonly string[] s_support = [nameof(ExampleEnding), nameof(ExampleResults)];
+    internal string[] Support { get; init; } = [nameof(ExampleEnding), nameof(ExampleResults)];
 
     /// <summary>When a page's program counts as hung. Some simulate 1,000 seeds, which takes minutes on a busy machine.</summary>
     internal static TimeSpan Limit => 10 * Wait.Limit;
@@ -40,7 +40,7 @@ internal sealed class ExampleProcess(string manual, ExampleAssemblies assemblies
         assemblies.LinkInto(binaries);
         File.Copy($"{s_tests}.deps.json", binaries["Snippets.deps.json"]); // the runtime looks for assemblies next to this file
         using var file = File.Create(binaries["Snippets.dll"]);
-        var support = s_support.Select(name =>
+        var support = Support.Select(name =>
             PageCode.Parse($"using Orleans.Hosting; using Xunit; {Repository.Read($"tests/Daybook.Repository.Tests/Examples/{name}.cs")}"));
         return [.. PageCode.Errors(assemblies.Compile(code, hasSilos).AddSyntaxTrees(support).Emit(file).Diagnostics)];
     }

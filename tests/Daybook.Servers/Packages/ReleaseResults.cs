@@ -12,6 +12,8 @@ public sealed class ReleaseResults(Release release, string file)
 
     private readonly string _path = Checkout.PathOf("tests", "Releases", release.Name, file);
 
+    private string NotRecorded => $"{_path} has no results for it. Run this test with DAYBOOK_RECORD=1, and commit the file.";
+
     /// <summary>Whether the file lacks a program, and <c>DAYBOOK_RECORD=1</c> asks to add it. Existing sections never change.</summary>
     public bool MustRecord(string program) => Environment.GetEnvironmentVariable("DAYBOOK_RECORD") == "1" && !Read().ContainsKey(program);
 
@@ -32,7 +34,7 @@ public sealed class ReleaseResults(Release release, string file)
     {
         ArgumentNullException.ThrowIfNull(results);
         if (!Read().TryGetValue(program, out var expected))
-            return [$"{_path} has no results for it. Run this test with DAYBOOK_RECORD=1, and commit the file."];
+            return [NotRecorded];
         foreach (var change in KnownChange.All.Where(change => change.Release == release.Name && change.Program == program))
         {
             if (expected.IndexOf(change.Was) is not (>= 0 and var line))
@@ -47,6 +49,10 @@ public sealed class ReleaseResults(Release release, string file)
                select $"was '{pair.Was}', is '{pair.Is}'",
         ];
     }
+
+    /// <summary>The recorded lines of a program that it no longer gives.</summary>
+    public IReadOnlyList<string> MissingFrom(string program, IReadOnlyList<string> results) =>
+        Read().TryGetValue(program, out var expected) ? [.. expected.Except(results)] : [NotRecorded];
 
     private SortedDictionary<string, List<string>> Read()
     {
