@@ -24,7 +24,8 @@ public sealed class AtomicTests
         using var fixture = new Fixture(release, name);
         var checkpoints = ((AtomicSample)fixture.Sample).Checkpoints;
         Assert.Equal(fixture.Sample.Steps.Count(), checkpoints.Count);
-        Assert.Contains(checkpoints, each => each.Position.Contains('.', StringComparison.Ordinal)); // it holds a record back
+        if (Version.Parse(release) < new Version(0, 5, 0)) // in the book's order, the sample's commands do not overlap
+            Assert.Contains(checkpoints, each => each.Position.Contains('.', StringComparison.Ordinal)); // it holds a record back
         await using var book = await fixture.Sample.OpenAsync();
 
         foreach (var (index, (_, position)) in checkpoints.Index())

@@ -10,6 +10,7 @@ namespace Daybook.Releases.Tests.Books;
 public sealed class BatchTests
 {
     private const int FrameBytes = 32;
+    private const int CountOffset = 24;
     private const byte BatchFormat = 8;
     private const byte FeaturesFormat = 10;
     private const byte BatchFeature = 16;
@@ -63,8 +64,12 @@ public sealed class BatchTests
     private static List<byte> KindsIn(ReadOnlySpan<byte> entry)
     {
         var kinds = new List<byte>();
-        for (var rest = entry[FrameBytes..]; !rest.IsEmpty; rest = rest[(sizeof(int) + BinaryPrimitives.ReadInt32LittleEndian(rest))..])
+        var rest = entry[FrameBytes..];
+        while (kinds.Count < BinaryPrimitives.ReadInt32LittleEndian(entry[CountOffset..])) // sequence numbers may follow the records
+        {
             kinds.Add(rest[sizeof(int)]);
+            rest = rest[(sizeof(int) + BinaryPrimitives.ReadInt32LittleEndian(rest))..];
+        }
         return kinds;
     }
 }
