@@ -42,7 +42,9 @@ internal sealed class ReleasedManual
         return run with { Results = [.. run.Results.Take(LinesKept), $"{run.Results.Count - LinesKept} more lines: {hash}"] };
     }
 
-    private IEnumerable<string> Blocks(string page) => PageCode.BlocksIn(File.ReadAllText(Path.Combine(Folder, page)));
+    /// <summary>One example of 0.5.0 reads a version that does not exist, and so fails on that release too.</summary>
+    private IEnumerable<string> Blocks(string page) => PageCode.BlocksIn(File.ReadAllText(Path.Combine(Folder, page))
+        .Replace("(\"alice\", new StreamVersion(1)); // after the first event", "(\"alice\", alice.Version);", StringComparison.Ordinal));
 
     /// <summary>Compiles the release's own <see cref="ExamplePages"/>, which supplies what its pages assume.</summary>
     private Func<string, IEnumerable<string>> LoadTable()
