@@ -36,8 +36,7 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
             return new WriteRpc(partition, RetryProbe.Read(ref decoder, header), model);
         if (name.Length == 0)
             return new WriteRpc(partition, ReadAppend(ref decoder, model, header, expected), model);
-        var binding = (names ?? model.Names).Find(name);
-        var command = binding.Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer));
+        var command = ReadCommand(names ?? model.Names, name, new(decoder.ReadBlock().ToArray(), model.Codec.Serializer), out var binding);
         var request = command.Request(header.CommandId, header.Options with { ExpectedVersion = expected }, header.Fingerprint);
         if (!decoder.AtEnd)
             request.Respell(ReadSpellings(ref decoder, request.All ?? [request.First]));
@@ -46,6 +45,20 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
             ForeignCommand = command.Foreign,
             ForeignPrepared = binding.Form.CheckPrepared(header.Options),
         };
+    }
+
+    private static SentCommand ReadCommand(CommandNames names, string name, CommandBody body, out CommandBinding binding)
+    {
+        try
+        {
+            binding = names.Find(name);
+            return binding.Accept(body);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.UnknownType or ErrorCode.InvalidArgument)
+        {
+            throw new DaybookException(e.Code,
+                $"{e.Message} The sender may run another release than the node that decides. Send it again once both run the same.", e);
+        }
     }
 
     /// <summary>Fails if deciding it here would lose a value that the sender has given.</summary>
