@@ -34,6 +34,10 @@ public sealed partial class KeyChangeTests
     [InlineData(typeof(Seats.NamedExtras), typeof(Seats.Extras), "Both changes the text")]
     [InlineData(typeof(string), typeof(Seats.Upper), "has become \" AB \"")]
     [InlineData(typeof(Seats.Dashed), typeof(Seats.Compact), "has become \"0a1b2c3d4e5f")]
+    [InlineData(typeof(Seats.InHall), typeof(Seats.SwappedInHall), "has become (integer Number, integer Row)")]
+    [InlineData(typeof(Seats.Wrapped), typeof(Seats.Swapped), "has become (integer Number, integer Row)")]
+    [InlineData(typeof(string), typeof(Seats.Code), "has become \"ABCDEFAB\"")]
+    [InlineData(typeof(Seats.Night), typeof(Seats.ShortNight), "has become \"8-010203\"")]
     public async Task Key_that_can_get_another_text_is_refused_until_it_is_accepted(Type before, Type after, string cause)
     {
         await OpenAsync(Selling(before));
@@ -52,6 +56,7 @@ public sealed partial class KeyChangeTests
     [InlineData(typeof(Seats.Zone), typeof(Seats.MoreZones))]
     [InlineData(typeof(Seats.Zone), typeof(Seats.FewerZones))]
     [InlineData(typeof(Seats.Extras), typeof(Seats.MoreExtras))]
+    [InlineData(typeof(Seats.Zone), typeof(Seats.OtherZones))]
     public async Task Key_that_keeps_its_text_is_deployed_and_rolled_back_without_a_warning(Type before, Type after)
     {
         foreach (var key in new[] { before, after, before, after })
@@ -85,6 +90,22 @@ public sealed partial class KeyChangeTests
         await OpenAsync(Selling(typeof(string)));
         await OpenAsync(Selling(typeof(string)).AddHandlers(typeof(Seats.Giving<Guid>)));
         await RefuseThenAcceptAsync(() => Selling(typeof(Guid)).AddHandlers(typeof(Seats.Giving<string>)), "Guid has become string");
+    }
+
+    [Fact]
+    public async Task Command_that_is_replaced_by_one_with_a_new_form_is_refused_even_if_another_keeps_the_old_form()
+    {
+        await OpenAsync(Selling(typeof(Seats.Place)).AddHandlers(typeof(Seats.RowFirst)));
+        await RefuseThenAcceptAsync(() => Selling(typeof(Seats.Place)).AddHandlers(typeof(Seats.Giving<Guid>)), "has become Guid");
+    }
+
+    [Fact]
+    public async Task Command_can_be_added_after_a_rollback()
+    {
+        foreach (var key in new[] { typeof(int), typeof(string), typeof(int) })
+            await OpenAsync(Selling(key));
+        var log = await OpenAsync(Selling(typeof(int)).AddHandlers(typeof(Seats.Giving<int>)));
+        Assert.Contains(log, line => line.StartsWith("Warning: This release may not find data", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -11,6 +11,8 @@ internal static class Seats
 
     public enum FewerZones { Circle }
 
+    public enum OtherZones { Stalls, Box = 2 }
+
     public enum RenamedZone { Stalls, Balcony }
 
     [Flags] public enum Extras { Aisle = 1, Table = 2 }
@@ -32,6 +34,27 @@ internal static class Seats
     public sealed record Pair<T>(int Show, T Seat);
 
     public readonly record struct Id<T>(T Value);
+
+    public sealed record InHall(string Hall, (int Row, int Number) Seat);
+
+    public sealed record SwappedInHall(string Hall, (int Number, int Row) Seat);
+
+    public sealed record Wrapped((int Row, int Number) Seat);
+
+    public sealed record Code(string Value)
+    {
+        public string Value { get; } = Value.Length == 8 ? Value.ToUpperInvariant() : throw new FormatException();
+    }
+
+    public sealed record Night(int Seat, DateOnly Day) : IFormattable
+    {
+        public string ToString(string? format, IFormatProvider? formatProvider) => string.Create(formatProvider, $"{Seat}-{Day:yyyyMMdd}");
+    }
+
+    public sealed record ShortNight(int Seat, DateOnly Day) : IFormattable
+    {
+        public string ToString(string? format, IFormatProvider? formatProvider) => string.Create(formatProvider, $"{Seat}-{Day:yyMMdd}");
+    }
 
     public sealed record Upper(string Value)
     {

@@ -40,6 +40,10 @@ internal sealed class KeyCheck(ModelShapes model, StoredStreams? streams)
         .Select((stored, age) => new KeyComparison(isLatest: age == 0).ChangeOf(KeyShape.Parse(stored), keys.Uses))
         .FirstOrDefault(change => change is not null);
 
+    /// <summary>Whether it returns to the forms of an earlier release, and differs from that one only by its commands.</summary>
+    private static bool FollowsRollback(KeyShape keys, List<RecordedShape> history) =>
+        !keys.HasFormsOf(history[^1]) && history.Exists(earlier => keys.HasFormsOf(earlier) && ChangeOf(keys, [earlier]) is null);
+
     private void CheckRollback(KeyShape keys, List<RecordedShape> later)
     {
         if (later.FindLast(each => each.Supersedes is not null) is not { } accepted)
@@ -57,6 +61,8 @@ internal sealed class KeyCheck(ModelShapes model, StoredStreams? streams)
             Additions.Add(keys.ToRecord(Supersession.Accepted));
         else if (await IsUnusedAsync(keys, cancellationToken).ConfigureAwait(false))
             Additions.Add(keys.ToRecord(Supersession.Unused));
+        else if (FollowsRollback(keys, history))
+            Warnings.Add(keys.Explain(change));
         else if (keys.Kind == StoredKind.Grains) // the silos of one cluster may have different grains
             Warnings.Add(keys.Explain(change));
         else

@@ -9,7 +9,8 @@ internal sealed class KeyComparison(bool isLatest)
     /// <returns>A sentence that describes the change; null if there is none.</returns>
     public string? ChangeOf(KeyUse[] stored, KeyUse[] code)
     {
-        return Within(use => use.Site) ?? Within(use => use.Form.Kind == KeyForm.Constant ? KeyForm.Constant : "");
+        return Within(use => use.Site) ?? Within(use => use.Form.Kind == KeyForm.Constant ? KeyForm.Constant : "")
+            ?? (isLatest ? AtRenamedSites(stored, code) : null);
 
         string? Within(Func<KeyUse, string> scope)
         {
@@ -17,6 +18,17 @@ internal sealed class KeyComparison(bool isLatest)
             return code.GroupBy(scope).Select(now => Replacement([.. before[now.Key]], [.. now]))
                 .FirstOrDefault(found => found is not null);
         }
+    }
+
+    /// <summary>A site that is gone may have been renamed to one with a new form, while other sites keep the old form.</summary>
+    private string? AtRenamedSites(KeyUse[] stored, KeyUse[] code)
+    {
+        var unknown = OnlyIn(code, stored).Where(now => Array.TrueForAll(stored, old => Difference(old.Form, now.Form) is not null));
+        var gone = OnlyIn(stored, code).Where(old => OnlyIn(code, stored).All(now => Difference(old.Form, now.Form) is not null));
+        return Replacement([.. gone], [.. unknown]);
+
+        static IEnumerable<KeyUse> OnlyIn(KeyUse[] uses, KeyUse[] others) =>
+            uses.Where(use => use.Form.Kind != KeyForm.Constant && !Array.Exists(others, other => other.Site == use.Site));
     }
 
     private string? Replacement(List<KeyUse> stored, List<KeyUse> code)
@@ -65,7 +77,7 @@ internal sealed class KeyComparison(bool isLatest)
     private static string? EnumDifference(SortedDictionary<string, long> stored, SortedDictionary<string, long> code, bool isFlags)
     {
         var added = code.Keys.Except(stored.Keys).ToList();
-        if (added.Count > 0 && stored.Keys.Except(code.Keys).FirstOrDefault() is { } removed)
+        if (added.Count > 0 && stored.Keys.Except(code.Keys).FirstOrDefault(name => code.ContainsValue(stored[name])) is { } removed)
             return $"the enum member {removed} is gone, and {added[0]} is new";
         if (!isFlags)
             return null;

@@ -45,10 +45,10 @@ internal static class KeyForms
         return KeyText.FormatOf(type).Members switch
         {
             null => new(KeyForm.Composite), // the generator of an earlier release has registered it
-            [var only] => OfWrapper(type, Of(only.Type)),
+            [var only] => OfWrapper(type, Of(only.Type, type, only.Name)),
             var all => new(KeyForm.Composite)
             {
-                Parts = [.. all.Select(each => Of(each.Type) with { Member = isTuple ? null : each.Name })],
+                Parts = [.. all.Select(each => Of(each.Type, type, each.Name) with { Member = isTuple ? null : each.Name })],
             },
         };
     }

@@ -9,6 +9,9 @@ namespace Daybook.Core.Model;
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal static class KeySamples
 {
+    /// <summary>A type that rejects all the usual texts is tried with each length of this one.</summary>
+    private const string Letters = "aBcDeFaBcDeFaBcDeFaBcDeFaBcDeFaBcDeF";
+
     /// <summary>They have no letter i, whose case depends on the culture.</summary>
     private static readonly string[] s_texts = ["Ab-12", " Ab ", "Ab@example.org", "EUR", "12"];
 
@@ -20,7 +23,7 @@ internal static class KeySamples
         var parameters = constructor.GetParameters();
         var byName = parameters.OrderBy(each => each.Name, StringComparer.OrdinalIgnoreCase).ToList();
         var samples = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        for (var number = 0; number < s_texts.Length; number++)
+        for (var number = 0; number < s_texts.Length + (samples.Count == 0 ? Letters.Length : 0); number++)
         {
             var values = Array.ConvertAll(parameters, each => ValueOf(each.ParameterType, number + byName.IndexOf(each)));
             if (TextOf(constructor, values) is { } text && text == TextOf(constructor, values))
@@ -51,7 +54,11 @@ internal static class KeySamples
     private static object? ValueOf(Type type, int number)
     {
         if (type == typeof(string))
-            return s_texts[number % s_texts.Length];
+            return number < s_texts.Length ? s_texts[number] : Letters[..Math.Min(number - s_texts.Length + 1, Letters.Length)];
+        var time = new DateTime(2001, 2, 3, 16, 5, 6, DateTimeKind.Utc).AddDays(number);
+        object[] times = [time, new DateTimeOffset(time), DateOnly.FromDateTime(time), TimeOnly.FromDateTime(time)];
+        if (Array.Find(times, each => each.GetType() == type) is { } found)
+            return found;
         if (type == typeof(Guid))
             return new Guid(0x0a1b2c3d + number, 0x4e5f, 0x4a6b, 0x8c, 0x7d, 0x9e, 0x0f, 0x1a, 0x2b, 0x3c, 0x4d);
         var isInteger = !type.IsEnum && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.UInt64;

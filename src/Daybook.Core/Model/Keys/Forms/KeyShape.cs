@@ -18,8 +18,7 @@ internal sealed class KeyShape(StoredKind kind, string name, IEnumerable<KeyUse>
     public string Text => field ??= JsonSerializer.Serialize(Uses, KeyFormJson.Default.KeyUseArray);
 
     /// <summary>The id for <c>AcceptShape</c>. It leaves out the sites, so that a new command does not change it.</summary>
-    public string AcceptedId =>
-        TypeShape.IdOf(string.Concat(Uses.Select(use => use.Form.ToJson()).Distinct().Order(StringComparer.Ordinal)));
+    public string AcceptedId => IdOf(Uses);
 
     /// <summary>The last sentence of a message about a change.</summary>
     public string Acceptance =>
@@ -38,6 +37,9 @@ internal sealed class KeyShape(StoredKind kind, string name, IEnumerable<KeyUse>
             : throw new DaybookException(ErrorCode.Corrupted,
                 $"The recorded keys of '{recorded.Name}' are damaged. Restore the book from a backup.");
     }
+
+    /// <summary>Whether a record has the same forms, at whichever sites.</summary>
+    public bool HasFormsOf(RecordedShape recorded) => IdOf(Parse(recorded)) == AcceptedId;
 
     public RecordedShape ToRecord(Supersession? supersedes = null) =>
         new(kind, name, TypeShape.IdOf(Text), Text) { Supersedes = supersedes };
@@ -63,6 +65,9 @@ internal sealed class KeyShape(StoredKind kind, string name, IEnumerable<KeyUse>
         };
         return $"{Describe(change)} {remedy} {Acceptance}";
     }
+
+    private static string IdOf(KeyUse[] all) =>
+        TypeShape.IdOf(string.Concat(all.Select(use => use.Form.ToJson()).Distinct().Order(StringComparer.Ordinal)));
 
     private static string TextOf(KeyUse use) => $"{use.Site} {use.Form.ToJson()}";
 }
