@@ -76,7 +76,7 @@ public sealed class LevelFiveBytesTests
         RpcRequest[] requests =
         [
             new IdSurveyRpc(to, [new(s_id, 5, other)]), new RecordedCommandRpc(to, s_id, 5), new BoundRpc(to, new(2, 9)),
-            new OrderedBuildRpc(to, new(new("a", 2), 4, AtomicOrder.Status, new(other, new(7)))),
+            new OrderedBuildRpc(to, new(new("a", 2), 4, RunnerCommand.Status, new(other, new(7)))),
             new TurnRpc(to, new("a", other, new(2, 9))), new BarrierRpc(to, "a"),
         ];
 

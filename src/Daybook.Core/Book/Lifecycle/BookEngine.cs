@@ -18,7 +18,7 @@ internal sealed class BookEngine
     private readonly BookClosing _closing = new();
     private readonly BookAgreement _agreement;
     private readonly MessageCodec _codec;
-    private readonly AtomicSource _atomic;
+    private readonly OrderedSource _atomic;
 
     /// <param name="plan">What the book is started with.</param>
     /// <param name="open">One attempt to open its stores.</param>
@@ -41,7 +41,7 @@ internal sealed class BookEngine
         var readModels = Parts.Own(new ReadModels(
             plan.ReadModels with { Site = Site with { Vacancies = new(scheduler) }, Jobs = plan.Jobs, Memory = plan.Account },
             _readiness, _closing, time, plan.Logging));
-        _atomic = new AtomicSource(options.Partitions);
+        _atomic = new OrderedSource(options.Partitions);
         Projections = Parts.Own(
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
         Services = NewServices(new HeadMemory(Plan.Memory, Plan.Scheduler));
@@ -210,7 +210,7 @@ internal sealed class BookEngine
 
     private DeployWatch NewDeploys(ReadModels models)
     {
-        var ledgers = new AtomicSource(Plan.Options.Partitions) { Stored = Feeds };
+        var ledgers = new OrderedSource(Plan.Options.Partitions) { Stored = Feeds };
         ledgers.Connect(Client.Transactions with { Source = () => new JournalSteps(Local, Feeds, Client.Partitions) }, Local, Router);
         return new DeployWatch(models, Progress, Storage, Feeds, ledgers, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
     }

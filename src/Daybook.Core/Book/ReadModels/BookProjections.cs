@@ -14,7 +14,7 @@ namespace Daybook;
 /// <param name="partitions">How many partitions the book has.</param>
 /// <param name="closing">Ends all waits.</param>
 internal sealed class BookProjections(ProjectionSet own, BookProgress progress, int partitions, BookClosing closing)
-    : IProjections, IAtomicProjections, IAsyncDisposable
+    : IProjections, IRunningBuilds, IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private ImmutableArray<ProjectionSet> _sets = [own];
@@ -70,7 +70,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
             {
                 var host = await SetOf(projection).OpenedAsync(position.Partition, token).ConfigureAwait(false);
                 if (host.Atomic.Contains(projection))
-                    await SendAsync(AtomicOrder.Wait, projection, position, token).ConfigureAwait(false);
+                    await SendAsync(RunnerCommand.Wait, projection, position, token).ConfigureAwait(false);
                 else
                     await host.WaitForAsync(projection, position, token).ConfigureAwait(false);
             },
@@ -82,23 +82,23 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     public bool IsAtomic(string projection) => SetOf(projection).Host?.Atomic.Contains(projection) == true;
 
-    public async ValueTask SendAsync(AtomicOrder order, string projection, Position position, CancellationToken cancellationToken) =>
-        await Owners.QueryAsync(new AtomicRpc(AtomicSource.Lead, order, projection, position), cancellationToken).ConfigureAwait(false);
+    public async ValueTask SendAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken) =>
+        await Owners.QueryAsync(new AtomicRpc(OrderedSource.Lead, command, projection, position), cancellationToken).ConfigureAwait(false);
 
-    public ValueTask CarryOutAsync(AtomicOrder order, string projection, Position position, CancellationToken cancellationToken) =>
+    public ValueTask CarryOutAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken) =>
         closing.EndsAsync(
             async token =>
             {
-                var host = await SetOf(projection).OpenedAsync(AtomicSource.Lead, token).ConfigureAwait(false);
-                if (order == AtomicOrder.Wait)
+                var host = await SetOf(projection).OpenedAsync(OrderedSource.Lead, token).ConfigureAwait(false);
+                if (command == RunnerCommand.Wait)
                     await host.WaitForAsync(projection, position, token).ConfigureAwait(false);
-                else if (order == AtomicOrder.Settle)
+                else if (command == RunnerCommand.Settle)
                     await host.SettleAsync(projection, position, token).ConfigureAwait(false);
-                else if (order == AtomicOrder.Accept)
+                else if (command == RunnerCommand.Accept)
                     await host.AcceptIncompleteAsync(projection, position.Partition, token).ConfigureAwait(false);
-                else if (order == AtomicOrder.AcceptOrder)
+                else if (command == RunnerCommand.AcceptOrder)
                     await host.AcceptOrderAsync(projection, token).ConfigureAwait(false);
-                else if (order == AtomicOrder.Skip)
+                else if (command == RunnerCommand.Skip)
                     host.Skip(projection, position);
                 else
                     host.Retry(projection, position.Partition);
@@ -107,7 +107,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     public async ValueTask<ProjectionStatus?> CarryOutAsync(BuildCall call, CancellationToken cancellationToken) =>
         SetOf(call.Projection.Name).Host is { } host
-            ? await closing.EndsAsync(host.Orders.CarryOutAsync, call, cancellationToken).ConfigureAwait(false)
+            ? await closing.EndsAsync(host.CarryOutAsync, call, cancellationToken).ConfigureAwait(false)
             : null;
 
     public ValueTask<SequenceNumber> FinishedAsync(
@@ -154,7 +154,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
         RequestCheck.Partition(partition, partitions);
         var host = SetOf(projection).Models.Opened().Host;
         if (host.Atomic.Contains(projection))
-            await SendAsync(AtomicOrder.Accept, projection, new Position(partition, default), cancellationToken).ConfigureAwait(false);
+            await SendAsync(RunnerCommand.Accept, projection, new Position(partition, default), cancellationToken).ConfigureAwait(false);
         else
             await host.AcceptIncompleteAsync(projection, partition, cancellationToken).ConfigureAwait(false);
     }
@@ -163,7 +163,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     {
         ArgumentNullException.ThrowIfNull(projection);
         cancellationToken.ThrowIfCancellationRequested();
-        await SendAsync(AtomicOrder.AcceptOrder, projection, default, cancellationToken).ConfigureAwait(false);
+        await SendAsync(RunnerCommand.AcceptOrder, projection, default, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>
@@ -209,7 +209,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     /// <inheritdoc cref="ProjectionHost.SettleAsync"/>
     public ValueTask SettleAsync(string projection, Position last, CancellationToken cancellationToken) => IsAtomic(projection)
-        ? SendAsync(AtomicOrder.Settle, projection, last, cancellationToken)
+        ? SendAsync(RunnerCommand.Settle, projection, last, cancellationToken)
         : SetOf(projection).Models.Opened().Host.SettleAsync(projection, last, cancellationToken);
 
     /// <summary>Runs further projections from now on.</summary>

@@ -19,7 +19,7 @@ namespace Daybook;
 /// <param name="time">The clock.</param>
 /// <param name="logger">Where to log.</param>
 internal sealed class DeployWatch(
-    ReadModels models, BookProgress progress, Opening<StoredBook> storage, BookFeeds feeds, AtomicSource source, TimeProvider time,
+    ReadModels models, BookProgress progress, Opening<StoredBook> storage, BookFeeds feeds, OrderedSource source, TimeProvider time,
     ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);

@@ -1,12 +1,23 @@
+using System.Collections.Concurrent;
+using Daybook.Coordination;
 using Daybook.Core.Rpc;
+using Daybook.Projections;
 
 namespace Daybook;
 
 /// <summary>Waits for projections, in whichever process they run.</summary>
 /// <param name="partitions">Reaches the owners.</param>
 /// <param name="models">The read models of this process; null in a client without any.</param>
-internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? models)
+/// <param name="time">The clock.</param>
+internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? models, TimeProvider time)
 {
+    private const int MostDeclined = 1024;
+
+    private static readonly TimeSpan s_askAgain = TimeSpan.FromSeconds(5);
+
+    // When the lead last declined to wait for a whole command, by projection.
+    private readonly ConcurrentDictionary<string, long> _declined = new();
+
     public async Task ForPositionAsync(string projection, Position position, CancellationToken cancellationToken)
     {
         var stored = models is not null && (uint)position.Partition.Value < (uint)partitions.Map.Count
@@ -30,10 +41,11 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
         }
     }
 
-    /// <summary>Waits for all sides of a command. The waits begin together, so that one round of writes can end them all.</summary>
+    /// <summary>Waits for all sides of a command. A build by command needs only the outcome's position. For any other, the waits on
+    /// the command's partitions begin together, so that one round of writes can end them all.</summary>
     public async Task ForCommandAsync(string projection, Outcome.Accepted accepted, long? sinceRound, CancellationToken cancellationToken)
     {
-        if (await LocalWaits.TryWholeAsync(models, projection, accepted.Position, sinceRound, cancellationToken).ConfigureAwait(false))
+        if (await TryWaitOnceAsync(projection, accepted.Position, sinceRound, cancellationToken).ConfigureAwait(false))
             return;
         IReadOnlyList<Position> positions;
         try
@@ -45,12 +57,9 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
         {
             positions = await EndsAsync(cancellationToken).ConfigureAwait(false);
         }
-        if (LocalWaits.HostOf(models, projection, positions) is { } host
-            && await LocalWaits.TryAsync(host, projection, positions, sinceRound, models!.Closing, cancellationToken).ConfigureAwait(false))
-            return;
         var waits = new Task[positions.Count];
         for (var i = 0; i < waits.Length; i++)
-            waits[i] = ForPositionAsync(projection, positions[i], cancellationToken);
+            waits[i] = ForSideAsync(projection, positions[i], sinceRound, cancellationToken);
         await Task.WhenAll(waits).ConfigureAwait(false);
     }
 
@@ -69,6 +78,79 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
             participant, await partitions.ResolvedAsync(participant, transaction.Id, cancellationToken).ConfigureAwait(false))))
             .ConfigureAwait(false);
         return [accepted.Position, .. others];
+    }
+
+    /// <returns>False if the caller must wait for each partition, which also gives the right error after a failure.</returns>
+    private async ValueTask<bool> TryWaitOnceAsync(string projection, Position outcome, long? sinceRound, CancellationToken token)
+    {
+        var opened = models?.Opening.Value;
+        var isOtherConsumer = projection.Contains(':', StringComparison.Ordinal);
+        if (isOtherConsumer || (models is not null && opened is null))
+            return false;
+        try
+        {
+            if (opened?.Gates.GetValueOrDefault(projection) is not { } gate)
+                return await TryAskLeadAsync(new(projection, BuildCall.Current), outcome, token).ConfigureAwait(false);
+            var survey = gate.IsShared ? await gate.Sampler!.RecentAsync(StoredWait.Recent, token).ConfigureAwait(false) : null;
+            if (survey is { IsBorrowing: true })
+                return false;
+            if (await opened.Host.TryWaitForCommandAsync(projection, outcome, sinceRound, token).ConfigureAwait(false))
+                return true;
+            var isDeploying = survey is { HasRival: true } or { IsAnnounced: false }
+                || models!.Plan.Site.Vacancies?.Has(projection) == true;
+            return !isDeploying && !opened.Host.Owns(OrderedSource.Lead) && opened.Host.MayRunByCommand(projection)
+                && await TryAskLeadAsync(gate.Projection, outcome, token).ConfigureAwait(false);
+        }
+        catch (DaybookException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>After the lead has declined, only one wait in a while asks it again. The others do not depend on its partition.</summary>
+    private async ValueTask<bool> TryAskLeadAsync(ProjectionId projection, Position outcome, CancellationToken token)
+    {
+        if (models?.Plan.Site.Level() is { } level && level < BookLevels.V05)
+            return false;
+        var name = projection.Name;
+        var hasDeclined = _declined.TryGetValue(name, out var last);
+        if (hasDeclined && (time.GetElapsedTime(last) < s_askAgain || !_declined.TryUpdate(name, time.GetTimestamp(), last)))
+            return false;
+        var call = new BuildCall(projection, BuildCall.Current, RunnerCommand.Wait, outcome);
+        try
+        {
+            if (await partitions.QueryAsync(new OrderedBuildRpc(OrderedSource.Lead, call), token).ConfigureAwait(false) is not null)
+            {
+                if (hasDeclined)
+                    _declined.TryRemove(name, out _);
+                return true;
+            }
+        }
+        catch (DaybookException e) when (!e.IsTransient)
+        {
+            // The lead may run a release without this request.
+        }
+        if (_declined.Count < MostDeclined) // the names come from callers
+            _declined[name] = time.GetTimestamp();
+        return false;
+    }
+
+    /// <summary>An owner that reads its own version first waits at its runner, where a round may have confirmed the record.</summary>
+    private async Task ForSideAsync(string projection, Position position, long? sinceRound, CancellationToken token)
+    {
+        var opened = models?.Opening.Value;
+        var readsOwnVersion = opened?.Gates.GetValueOrDefault(projection) is { } gate
+            && (!gate.IsShared || gate.Sampler!.Within(StoredWait.Recent) is { IsBorrowing: false });
+        if (readsOwnVersion && opened!.Host.Owns(position.Partition))
+        {
+            using var either = models!.Closing.Link(token);
+            var wait = opened.Host.ShownHereAsync(projection, position, sinceRound, either.Token);
+            await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            token.ThrowIfCancellationRequested();
+            if (wait.IsCompletedSuccessfully && opened.Host.Owns(position.Partition))
+                return;
+        }
+        await ForPositionAsync(projection, position, token).ConfigureAwait(false);
     }
 
     /// <summary>A transaction is truncated only after it has ended, so the ends of all journals cover it.</summary>

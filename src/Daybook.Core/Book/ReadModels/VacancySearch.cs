@@ -35,13 +35,13 @@ internal sealed class VacancySearch(OpenProjections opened, IReadOnlyList<Projec
         foreach (var (name, survey) in surveys)
         {
             // All checkpoints of an ordered build have the epoch of the lead partition, which says nothing about the other owners.
-            if (opened.Host.Orders.OfCurrent(name) is { IsOrdered: false } order && context.Source.IsSequenced
+            if (opened.Host.OrderOf(name) is { IsOrdered: false } order && context.Source.IsSequenced
                 && away.Exists(each => survey.OwnOn(each) is not null && !survey.IsClaimedBy(each, ManifestOf(each).Now.Epoch)))
                 await order.ReadAsync(context.Source.Count, cancellationToken).ConfigureAwait(false);
         }
         var unclaimed = (from name in surveys.Keys
                          from partition in away
-                         where partition == AtomicSource.Lead || !opened.Host.HasOneRunner(name)
+                         where partition == OrderedSource.Lead || !opened.Host.HasOneRunner(name)
                          where !surveys[name].IsClaimedBy(partition, ManifestOf(partition).Now.Epoch)
                          select (Name: name, Partition: partition)).ToList();
         var before = _epochs;

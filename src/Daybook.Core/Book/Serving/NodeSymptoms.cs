@@ -42,7 +42,7 @@ internal sealed class NodeSymptoms(PartitionRouter router, Candidacy candidacy, 
     /// <summary>A node that writes nothing to its read models would not notice that it has lost them, and its queries would fail.</summary>
     private bool IsSinkUntried()
     {
-        if (++_rounds % RoundsPerTry != 0 || projections.Models.Opening.Value is not { Host.Orders.HasRemoteLead: true })
+        if (++_rounds % RoundsPerTry != 0 || projections.Models.Opening.Value is not { Host.HasRemoteLead: true })
             return false;
         var records = router.Owners.Sum(owner => owner.Feed.Head.Value);
         return Interlocked.Exchange(ref _records, records) != records;

@@ -17,10 +17,10 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     /// <summary>Where the book notes read models that lack events; null outside a book.</summary>
     internal IncompleteRecord? Incomplete { get; init; }
 
-    /// <summary>What atomic projections read; null outside a book.</summary>
-    internal AtomicSource? Source { get; init; }
+    /// <summary>What ordered builds read; null outside a book.</summary>
+    internal OrderedSource? Source { get; init; }
 
-    internal BuildOrders? Orders { get; init; }
+    internal required Func<IProjectionWriter, BuildHandle> HandleOf { get; init; }
 
     /// <summary>Is cancelled when the feed's owner is gone.</summary>
     internal CancellationToken Ownership { get; init; }
@@ -29,13 +29,13 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     internal async ValueTask RunAsync(IReadOnlyCollection<ProjectionBuild> wanted, Func<Random> random)
     {
         var before = _builds;
-        var after = wanted.Where(w => !w.IsAtomic || Partition == AtomicSource.Lead).Select(
+        var after = wanted.Where(w => !w.IsAtomic || Partition == OrderedSource.Lead).Select(
             w => before.FirstOrDefault(b => b.IsOf(w))?.As(w)
                 ?? new AttachedBuild(w, JobOf(w, random())) { Replaces = before.Any(b => b.IsReplacedBy(w)) });
         _builds = [.. after];
         foreach (var added in _builds.Where(b => !before.Any(b.IsSame)))
         {
-            added.Job.Start(Partition, Ownership);
+            added.Job.Start(Ownership);
             if (added.Replaces)
                 TellListeners(added.Projection);
         }
@@ -52,7 +52,19 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     private RunnerJob JobOf(ProjectionBuild build, Random random)
     {
         var report = ReportOf(build);
-        return new(build, current => RunnerOf(current, report, random), context) { Order = report };
+        return new(build, HandleOf(build.Writer), new RunnerSite(feed, Source, context, SetupOf, Alone)) { Order = report };
+
+        RunnerSetup SetupOf(ProjectionBuild run, bool readsAll, Func<CancellationToken, ValueTask> beforeClaim)
+        {
+            var isWatched = run.Feed is null && run.Writer is not SideEffect;
+            return new(run, Partition, context, random)
+            {
+                Guard = isWatched ? GuardOf(run.Writer, readsAll ? Source!.Partitions : [Partition]) : null,
+                Completeness = isWatched ? CompletenessOf(run.Writer) : null,
+                Order = report,
+                BeforeClaim = beforeClaim,
+            };
+        }
     }
 
     private OrderReport? ReportOf(ProjectionBuild build) =>
@@ -61,29 +73,9 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
             ? new(rule, build.Writer, Source, Incomplete)
             : null;
 
-    private IProjectionRunner RunnerOf(ProjectionBuild build, OrderReport? report, Random random)
-    {
-        if (build.Writer is SideEffect effect)
-            return new ProjectionRunner(
-                new EffectBatches(new RunnerSetup(build, Partition, context, random), effect, feed, _tail.Join()) { Journals = Source });
-        if (Source is { Count: > 1 } && Orders?.Of(build.Writer) is { } order)
-            return new OrderedRunner(build, new OrderSite((PartitionFeed)feed, Source, order, context, SetupOf, Alone));
-        var only = SetupOf(build, build.IsAtomic, static _ => default);
-        return build.IsAtomic ? new ProjectionRunner(new AtomicBatches(only, (PartitionFeed)feed, Source!)) : Alone(only);
-
-        RunnerSetup SetupOf(ProjectionBuild run, bool readsAll, Func<CancellationToken, ValueTask> beforeClaim)
-        {
-            var guard = run.Feed is null ? GuardOf(run.Writer, readsAll ? Source!.Partitions : [Partition]) : null;
-            var completeness = run.Feed is null ? CompletenessOf(run.Writer) : null;
-            return new(run, Partition, context, random)
-            {
-                Guard = guard, Completeness = completeness, Order = report, BeforeClaim = beforeClaim,
-            };
-        }
-    }
-
-    private ProjectionRunner Alone(RunnerSetup setup) =>
-        new(new PartitionBatches(setup, feed, setup.Build.Feed is null && !setup.IsMirror ? _tail.Join() : null));
+    private BatchSource Alone(RunnerSetup setup) => setup.Writer is SideEffect effect
+        ? new EffectBatches(setup, effect, feed, _tail.Join()) { Journals = Source }
+        : new PartitionBatches(setup, feed, setup.Build.Feed is null && !setup.IsMirror ? _tail.Join() : null);
 
     private CheckpointGuard? GuardOf(IProjectionWriter writer, IEnumerable<PartitionId> partitions) =>
         context.Watch is { } watch
@@ -126,7 +118,12 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
     /// <summary>Whether it reads the partition's own feed, and so may be shown one day.</summary>
     internal bool IsWhole => build.Feed is null;
 
-    internal IProjectionRunner Runner => job.Runner;
+    /// <summary>Null if the lead partition's runner applies this partition too.</summary>
+    internal ProjectionRunner? Runner => job.Role.Runner;
+
+    internal BuildHandle Handle => job.Handle;
+
+    internal bool HasCaughtUp => Handle.HasCaughtUp(job);
 
     internal RunnerJob Job => job;
 
@@ -134,12 +131,15 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
     internal bool Replaces { get; init; }
 
     /// <summary>Whether it has not yet restored what readers saw before the sink lost it.</summary>
-    internal bool IsRefilling => (Replaces && !Runner.HasCaughtUp) || Runner.Status.Checkpoint < Runner.Guard?.Highest;
+    internal bool IsRefilling => (Replaces && !HasCaughtUp) || (Runner is { } runner && runner.Status.Checkpoint < runner.Guard?.Highest);
 
     internal IEnumerable<ProjectionStatus> Statuses => job.Statuses.Select(Describe);
 
-    /// <inheritdoc cref="OrderedRunner.Runs"/>
-    internal IEnumerable<ProjectionStatus> Runs => Runner is not OrderedRunner ordered ? Statuses : ordered.Runs.Select(Describe);
+    /// <inheritdoc cref="RunnerJob.Runs"/>
+    internal IEnumerable<ProjectionStatus> Runs => job.Runs.Select(Describe);
+
+    internal Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
+        Handle.WaitAsync(job, position, untilReleased: false, cancellationToken);
 
     internal bool IsOf(ProjectionBuild other) => ReferenceEquals(build.Writer, other.Writer);
 

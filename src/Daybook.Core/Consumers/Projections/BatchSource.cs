@@ -43,6 +43,9 @@ internal abstract class BatchSource(RunnerSetup setup)
     public virtual string AttemptsKeyOn(PartitionId partition) =>
         AttemptsState.KeyOf(setup.Writer.Projection, setup.Writer.Build, partition);
 
+    /// <summary>The offset that the guard must have confirmed for a record; null if the record is known not to be applied.</summary>
+    public virtual JournalOffset? GuardedOffsetOf(Position position) => position.Offset;
+
     /// <summary>Adds what only the source knows to a status.</summary>
     public virtual ProjectionStatus Describe(ProjectionStatus status) => status;
 

@@ -22,7 +22,7 @@ public sealed partial class ProjectionHost
 
     /// <summary>The projections that are restoring what their sink has lost.</summary>
     internal IEnumerable<ProjectionId> Refilling =>
-        OwnedBuilds.Where(b => b.IsCurrent && b.Runner.Guard is not null && b.IsRefilling).Select(b => b.Projection).Distinct();
+        OwnedBuilds.Where(b => b.IsCurrent && b.Runner?.Guard is not null && b.IsRefilling).Select(b => b.Projection).Distinct();
 
     private IEnumerable<AttachedBuild> OwnedBuilds => _attached.Values.Where(a => Owns(a.Partition)).SelectMany(a => a.Builds);
 
@@ -32,7 +32,7 @@ public sealed partial class ProjectionHost
     internal bool Owns(PartitionId partition) => OwnedFeed(partition) is not null;
 
     /// <summary>Whether one runner is known to apply all partitions of a projection's current build.</summary>
-    internal bool HasOneRunner(string projection) => Atomic.Contains(projection) || Orders.OfCurrent(projection) is { IsOrdered: true };
+    internal bool HasOneRunner(string projection) => Atomic.Contains(projection) || OrderOf(projection) is { IsOrdered: true };
 
     /// <inheritdoc cref="HostedBuilds.CurrentOf"/>
     internal IProjectionWriter? CurrentOf(string projection) => _builds.CurrentOf(projection);
@@ -59,7 +59,7 @@ public sealed partial class ProjectionHost
     /// <summary>The rows of <see cref="Status"/> for one projection and partition.</summary>
     internal IEnumerable<ProjectionStatus> StatusOf(ProjectionId projection, PartitionId partition)
     {
-        var runsOn = Atomic.Contains(projection.Name) ? AtomicSource.Lead : partition;
+        var runsOn = Atomic.Contains(projection.Name) ? OrderedSource.Lead : partition;
         var builds = StandIns.Find(projection.Name, runsOn) ?? _attached.GetValueOrDefault(runsOn)?.Builds ?? [];
         return builds.Where(b => b.Projection == projection).SelectMany(b => b.Statuses).Where(status => status.Partition == partition)
             .OrderBy(status => status.Build);
@@ -68,14 +68,14 @@ public sealed partial class ProjectionHost
     /// <summary>Runs one projection on a partition that another process owns, until this one attaches the partition.</summary>
     /// <returns>False if this process owns it, or the host was stopped.</returns>
     internal async ValueTask<bool> StandInAsync(
-        string projection, PartitionFeed feed, IncompleteRecord incomplete, AtomicSource source, CancellationToken cancellationToken)
+        string projection, PartitionFeed feed, IncompleteRecord incomplete, OrderedSource source, CancellationToken cancellationToken)
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_stopped || Owns(feed.Partition))
             return false;
         var attached = new AttachedPartition(feed, _context)
         {
-            Incomplete = incomplete, Source = source, Orders = Orders,
+            Incomplete = incomplete, Source = source, HandleOf = HandleOf,
         };
         await StandIns.AddAsync(projection, attached, NewRandom).ConfigureAwait(false);
         WatchSink(attached);
@@ -89,16 +89,12 @@ public sealed partial class ProjectionHost
         await StandIns.RemoveAsync((name, on) => name == projection && on == partition).ConfigureAwait(false);
     }
 
-    /// <summary>Waits at the runners in this process, whether they are the owner's or stand-ins. A batch that was written after
-    /// <paramref name="sinceRound"/> has checked the sink during the caller's call, which saves a query.</summary>
+    /// <summary>Waits at the runners in this process, whether they are the owner's or stand-ins.</summary>
     internal Task ShownHereAsync(string projection, Position position, long? sinceRound, CancellationToken cancellationToken)
     {
         try
         {
-            var builds = FindAny(projection, position.Partition);
-            return sinceRound is { } round && builds is [var only] && only.Runner.HasConfirmed(position, round)
-                ? Task.CompletedTask
-                : BuildWaits.ShownAsync(builds, position, cancellationToken);
+            return BuildWaits.ShownAsync(FindAny(projection, position.Partition), position, sinceRound, cancellationToken);
         }
         catch (DaybookException e)
         {
@@ -108,7 +104,7 @@ public sealed partial class ProjectionHost
 
     /// <summary>Finds stand-ins too. <see cref="WaitForAsync"/> must not: its callers expect the owner.</summary>
     private AttachedBuild[] FindAny(string projection, PartitionId partition) =>
-        StandIns.Find(projection, Atomic.Contains(projection) ? AtomicSource.Lead : partition) ?? Find(projection, partition);
+        StandIns.Find(projection, Atomic.Contains(projection) ? OrderedSource.Lead : partition) ?? Find(projection, partition);
 
     private PartitionFeed? OwnedFeed(PartitionId partition) => _owned.TryGetValue(partition, out var feed) && !feed.IsStopped ? feed : null;
 

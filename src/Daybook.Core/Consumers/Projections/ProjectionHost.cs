@@ -51,8 +51,6 @@ public sealed partial class ProjectionHost(
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<ProjectionStatus> Runs => StatusBy(static build => build.Runs);
 
-    internal BuildOrders Orders => field ?? Interlocked.CompareExchange(ref field, new(_builds, _context), null) ?? field;
-
     private List<ProjectionStatus> StatusBy(Func<AttachedBuild, IEnumerable<ProjectionStatus>> of) =>
     [
         .. StandIns.Statuses.Concat(_attached.Values.SelectMany(a => a.Builds).SelectMany(of))
@@ -122,21 +120,18 @@ public sealed partial class ProjectionHost(
     /// <inheritdoc/>
     public async ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default)
     {
-        var runners = FindAny(projection, partition).Where(b => b.IsWhole).Select(b => b.Runner).ToList();
-        if (runners.Exists(runner => runner.Completeness is null))
+        var builds = Array.FindAll(FindAny(projection, partition), b => b.IsWhole);
+        if (Array.Exists(builds, b => b.Job.Role.Setup.Completeness is null))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{projection}' is not a read model of the application, so it cannot be accepted as incomplete.");
-        foreach (var runner in runners)
-        {
-            await runner.Completeness!.AcceptAsync(cancellationToken).ConfigureAwait(false);
-            runner.ResumeAfterTruncation();
-        }
+        foreach (var build in builds)
+            await build.Handle.AcceptIncompleteAsync(build.Job, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     public async ValueTask AcceptOrderAsync(string projection, CancellationToken cancellationToken = default)
     {
-        if (Array.Find(FindAny(projection, AtomicSource.Lead), b => b.IsCurrent) is not { Job.Order: { } order } build)
+        if (Array.Find(FindAny(projection, OrderedSource.Lead), b => b.IsCurrent) is not { Job.Order: { } order } build)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{projection}' is not a read model of the application, so it has no order to accept.");
         var stored = await _context.Book!.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
@@ -171,7 +166,7 @@ public sealed partial class ProjectionHost(
 
     /// <summary>Attaches a partition of a book, which records the read models that lack events.</summary>
     internal async ValueTask AttachAsync(
-        IEventFeed feed, IncompleteRecord? incomplete, AtomicSource? source, CancellationToken ownership,
+        IEventFeed feed, IncompleteRecord? incomplete, OrderedSource? source, CancellationToken ownership,
         CancellationToken cancellationToken)
     {
         if (source is null && Atomic.Count > 0)
@@ -184,7 +179,7 @@ public sealed partial class ProjectionHost(
         await RemoveAsync(feed.Partition).ConfigureAwait(false);
         var attached = new AttachedPartition(feed, _context)
         {
-            Incomplete = incomplete, Source = source, Orders = Orders, Ownership = ownership,
+            Incomplete = incomplete, Source = source, HandleOf = HandleOf, Ownership = ownership,
         };
         _attached[feed.Partition] = attached;
         await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
@@ -214,19 +209,19 @@ public sealed partial class ProjectionHost(
     }
 
     private IEnumerable<(CheckpointGuard Guard, ProjectionState State)> Guarded() =>
-        _attached.Values.SelectMany(a => a.Builds).Concat(StandIns.Builds).Select(b => (b.Runner.Guard, b.Runner))
-            .Where(each => each.Guard is not null).Select(each => (each.Guard!, each.Runner.Status.State));
+        _attached.Values.SelectMany(a => a.Builds).Concat(StandIns.Builds).Select(b => b.Runner)
+            .Where(runner => runner?.Guard is not null).Select(runner => (runner!.Guard!, runner.Status.State));
 
     private void WatchSink(AttachedPartition attached)
     {
-        if (attached.Builds.Any(b => b.Runner.Guard is not null))
+        if (attached.Builds.Any(b => b.Runner?.Guard is not null))
             _context.Watch!.Start(_context.Jobs, Guarded);
     }
 
     private AttachedBuild[] Find(string projection, PartitionId partition)
     {
         _builds.Require(projection);
-        partition = Atomic.Contains(projection) ? AtomicSource.Lead : partition;
+        partition = Atomic.Contains(projection) ? OrderedSource.Lead : partition;
         var builds = Array.FindAll(_attached.GetValueOrDefault(partition)?.Builds ?? [], b => b.Projection.Name == projection);
         if (builds.Length == 0 && _stopped)
             throw Stopped("none can be resumed or waited for");
@@ -242,7 +237,7 @@ public sealed partial class ProjectionHost(
         var parked = Array.FindAll(builds,
             b => b.Statuses.Any(s => s.State == ProjectionState.Parked && (skip is null || s.ParkedAt?.Position == skip)));
         foreach (var build in parked.DefaultIfEmpty(builds[0]))
-            build.Runner.Resume(skip);
+            build.Handle.Resume(build.Job, build.Job.Partition, skip);
     }
 
     private static DaybookException Stopped(string what, Exception? cause = null) =>

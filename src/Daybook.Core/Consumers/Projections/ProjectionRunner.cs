@@ -6,7 +6,7 @@ namespace Daybook.Projections;
 /// Drives a build of a projection or a side effect: carries out the steps of <see cref="RunnerMachine"/>, one at a time. Its
 /// <see cref="BatchSource"/> reads and stores the batches, and other threads reach it through a <see cref="RunnerStatus"/>.
 /// </summary>
-internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
+internal sealed class ProjectionRunner(BatchSource source)
 {
     private readonly RunnerSetup _setup = source.Setup;
     private readonly RunnerStatus _status = source.Status;
@@ -19,6 +19,9 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
 
     /// <summary>Null for anything but a read model of the application in a book.</summary>
     public Completeness? Completeness => _setup.Completeness;
+
+    /// <summary>Null unless it runs all partitions of a build.</summary>
+    public OrderedBatches? Merged => source as OrderedBatches;
 
     public ProjectionStatus Status => _status.Current;
 
@@ -39,6 +42,10 @@ internal sealed class ProjectionRunner(BatchSource source) : IProjectionRunner
     /// <paramref name="untilReleased"/>, the runner must also be able to start again without that record and all before it.</summary>
     public Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
         source.WaitAsync(position, untilReleased, cancellationToken);
+
+    /// <inheritdoc cref="CheckpointGuard.HasConfirmed"/>
+    public bool HasConfirmed(Position position, long sinceRound) =>
+        source.GuardedOffsetOf(position) is { } offset && Guard?.HasConfirmed(offset, sinceRound) == true;
 
     /// <summary>Retries what is parked, or skips the event at a position.</summary>
     public void Resume(Position? skip) => source.Resume(skip);

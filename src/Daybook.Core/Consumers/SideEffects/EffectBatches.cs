@@ -27,7 +27,7 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
     }
 
     /// <summary>The other partitions; null outside a book.</summary>
-    public AtomicSource? Journals
+    public OrderedSource? Journals
     {
         get;
         init

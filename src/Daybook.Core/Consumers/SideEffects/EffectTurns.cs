@@ -9,7 +9,7 @@ namespace Daybook.Reactions;
 /// Makes the partitions of a side effect take turns in the book's order. Each keeps its own runner, progress and dead letters, and asks the
 /// others before it delivers an event. The least event of all never waits, so there is no cycle.
 /// </summary>
-internal sealed class EffectTurns(EffectRun run, AtomicSource journals)
+internal sealed class EffectTurns(EffectRun run, OrderedSource journals)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 

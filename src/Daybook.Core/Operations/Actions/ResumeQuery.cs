@@ -31,9 +31,9 @@ internal sealed class ResumeQuery(string projection, PartitionId partition, Jour
 
     public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
-        var (order, position) = (skip is null ? AtomicOrder.Retry : AtomicOrder.Skip, new Position(Partition, skip ?? default));
-        if (owner.Projections is IAtomicProjections atomic && atomic.IsAtomic(projection))
-            await atomic.SendAsync(order, projection, position, cancellationToken).ConfigureAwait(false);
+        var (command, position) = (skip is null ? RunnerCommand.Retry : RunnerCommand.Skip, new Position(Partition, skip ?? default));
+        if (owner.Projections is IRunningBuilds atomic && atomic.IsAtomic(projection))
+            await atomic.SendAsync(command, projection, position, cancellationToken).ConfigureAwait(false);
         else if (skip is not null)
             owner.Projections.Skip(projection, position);
         else

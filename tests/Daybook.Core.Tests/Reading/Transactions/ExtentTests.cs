@@ -13,7 +13,7 @@ public sealed class ExtentTests
     {
         var ledgers = new FaultyLedgerStore(new MemoryLedgerStore());
         await using var book = await Books.OpenAsync(ledgers, new MemoryCoordinator(), o => o.Partitions = 1);
-        var source = new AtomicSource(1);
+        var source = new OrderedSource(1);
         source.Connect(book.Client.Transactions, book.Client.Partitions, router: null);
         await book.Send(new Open("a", 100));
         ledgers.HoldAcknowledgements();

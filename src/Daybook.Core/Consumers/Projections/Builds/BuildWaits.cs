@@ -10,17 +10,24 @@ internal static class BuildWaits
     /// </summary>
     internal static Task ShownAsync(AttachedBuild[] builds, Position position, CancellationToken cancellationToken) =>
         builds is [{ IsCurrent: true } only]
-            ? only.Job.WaitForAsync(position, cancellationToken)
+            ? only.WaitForAsync(position, cancellationToken)
             : ShownByAllAsync(builds, position, cancellationToken);
+
+    /// <summary>The same, but a batch that was written after <paramref name="sinceRound"/> has checked the sink during the caller's call,
+    /// which saves a query.</summary>
+    internal static Task ShownAsync(AttachedBuild[] builds, Position position, long? sinceRound, CancellationToken cancellationToken) =>
+        sinceRound is { } round && builds is [var only] && only.Handle.RunnerOf(only.Job)?.HasConfirmed(position, round) == true
+            ? Task.CompletedTask
+            : ShownAsync(builds, position, cancellationToken);
 
     private static Task ShownByAllAsync(AttachedBuild[] builds, Position position, CancellationToken cancellationToken)
     {
-        var waits = builds.Where(b => b.IsCurrent || (b.IsWhole && b.Runner.HasCaughtUp))
-            .Select(b => b.IsCurrent ? b.Job.WaitForAsync(position, cancellationToken)
-                : UnlessHaltedAsync(b.Job, position, cancellationToken)).ToArray();
+        var waits = builds.Where(b => b.IsCurrent || (b.IsWhole && b.HasCaughtUp))
+            .Select(b => b.IsCurrent ? b.WaitForAsync(position, cancellationToken)
+                : UnlessHaltedAsync(b, position, cancellationToken)).ToArray();
         return waits.Length switch
         {
-            0 => builds[0].Job.WaitForAsync(position, cancellationToken),
+            0 => builds[0].WaitForAsync(position, cancellationToken),
             1 => waits[0],
             _ => Task.WhenAll(waits),
         };
@@ -31,25 +38,27 @@ internal static class BuildWaits
     internal static async Task SettledAsync(AttachedBuild[] builds, ProjectionBuild build, Position position,
         CancellationToken cancellationToken)
     {
-        var runner = builds.FirstOrDefault(b => b.IsOf(build))?.Runner;
-        int? rollbacks;
+        var job = builds.FirstOrDefault(b => b.IsOf(build))?.Job;
+        (CheckpointGuard?, int) rollbacks;
         do
         {
             await AppliedAsync().ConfigureAwait(false);
-            rollbacks = runner?.Rollbacks;
+            rollbacks = Rollbacks();
             await build.Writer.FlushAsync(cancellationToken).ConfigureAwait(false);
             await AppliedAsync().ConfigureAwait(false);
         }
-        while (rollbacks != runner?.Rollbacks);
+        while (rollbacks != Rollbacks());
 
-        Task AppliedAsync() => runner?.WaitAsync(position, untilReleased: true, cancellationToken) ?? Task.CompletedTask;
+        (CheckpointGuard?, int) Rollbacks() => job?.Handle.RunnerOf(job)?.Guard is { } guard ? (guard, guard.Rollbacks) : default;
+
+        Task AppliedAsync() => job?.Handle.WaitAsync(job, position, untilReleased: true, cancellationToken) ?? Task.CompletedTask;
     }
 
-    private static async Task UnlessHaltedAsync(RunnerJob runner, Position position, CancellationToken cancellationToken)
+    private static async Task UnlessHaltedAsync(AttachedBuild build, Position position, CancellationToken cancellationToken)
     {
         try
         {
-            await runner.WaitForAsync(position, cancellationToken).ConfigureAwait(false);
+            await build.WaitForAsync(position, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException)
         {

@@ -81,7 +81,7 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
 
     /// <summary>The owner of any partition answers for an ordered build, but only the lead partition gets a stand-in.</summary>
     private PartitionId RunnerOf(Position position) => IsAtomic || (host.HasOneRunner(projection.Name) && !host.Owns(position.Partition)
-        && site.Vacancies?.Has(projection.Name, AtomicSource.Lead) == true) ? AtomicSource.Lead : position.Partition;
+        && site.Vacancies?.Has(projection.Name, OrderedSource.Lead) == true) ? OrderedSource.Lead : position.Partition;
 
     /// <summary>Whether some process runs what readers of the version see, or this one is about to.</summary>
     private bool HasRunner(VersionSurvey survey, PartitionId partition) =>

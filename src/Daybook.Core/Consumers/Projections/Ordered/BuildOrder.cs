@@ -3,7 +3,7 @@ using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
-/// <summary>What the partitions of one process share about a build: whether it follows the book's order, and its runner if that is here.
+/// <summary>Whether a build follows the book's order. Its sink decides that at the first claim, so that processes cannot disagree.
 /// Safe for many threads.</summary>
 /// <param name="writer">The build, whose sink stores the choice.</param>
 /// <param name="context">What it shares with other builds.</param>
@@ -12,10 +12,9 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
 {
     private readonly AsyncLock _choosing = new(context.Scheduler);
     private readonly Signal _changed = new(context.Scheduler);
-    private volatile OrderedRunner? _lead;
     private volatile bool _isOrdered;
     private volatile bool _isClaimed;
-    private bool _hasChosen;
+    private volatile bool _hasChosen;
 
     /// <summary>False too while that is not known.</summary>
     public bool IsOrdered => _isOrdered;
@@ -23,16 +22,8 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
     /// <summary>Whether a runner in this process has checked the checkpoints against the journals.</summary>
     public bool IsClaimed => _isClaimed;
 
-    /// <summary>The runner that writes the ordered build; null if it is in another process, or in none.</summary>
-    public OrderedRunner? Lead
-    {
-        get => _lead is { IsLeading: true } lead ? lead : null;
-        set
-        {
-            _lead = value;
-            _changed.Raise();
-        }
-    }
+    /// <summary>Whether the sink has said that the build runs by partition.</summary>
+    public bool IsByPartition => _hasChosen && !_isOrdered;
 
     public OrderRule Rule { get; } = context.Audiences[writer.Projection.Name].Order!;
 
@@ -40,10 +31,10 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
     public ProjectionOrder Wanted => Rule.Wanted;
 
     /// <summary>Asks the sink, before a claim. A sink that has lost the build gets the earlier choice again.</summary>
-    public async ValueTask ChooseAsync(PartitionFeed feed, AtomicSource source, CancellationToken cancellationToken)
+    public async ValueTask ChooseAsync(PartitionFeed feed, OrderedSource source, CancellationToken cancellationToken)
     {
         using var turn = await _choosing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (_isOrdered && feed.Partition != AtomicSource.Lead)
+        if (_isOrdered && feed.Partition != OrderedSource.Lead)
             return;
         if (Rule is { IsRequired: true, WantsMerge: true } && !source.IsSequenced)
             throw Rule.LevelRefusal();
@@ -56,14 +47,14 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
 
     /// <summary>Reads the stored checkpoint, for a process without the runner.</summary>
     /// <returns>Null if the build does not follow the order, or has not started.</returns>
-    public async ValueTask<AtomicCheckpoint?> ReadAsync(int partitions, CancellationToken cancellationToken)
+    public async ValueTask<OrderedCheckpoint?> ReadAsync(int partitions, CancellationToken cancellationToken)
     {
         using var turn = await _choosing.EnterAsync(cancellationToken).ConfigureAwait(false);
         var text = await ((IAtomicWriter)writer).ReadPositionAsync(cancellationToken).ConfigureAwait(false);
         _hasChosen &= _isOrdered == IOrderedWriter.IsOrdered(text);
         _isOrdered = IOrderedWriter.IsOrdered(text);
         _changed.Raise();
-        return _isOrdered ? AtomicCheckpoint.Parse(text, partitions) : null;
+        return _isOrdered ? OrderedCheckpoint.Parse(text, partitions) : null;
     }
 
     /// <summary>The view of a build without a batch. A shadow ends at the checkpoints of the current build, and those separate

@@ -9,7 +9,7 @@ namespace Daybook.Projections;
 /// <param name="writer">The build.</param>
 /// <param name="source">The journals.</param>
 /// <param name="record">The record of the partition whose runner has this report.</param>
-internal sealed class OrderReport(OrderRule rule, IProjectionWriter writer, AtomicSource source, IncompleteRecord record)
+internal sealed class OrderReport(OrderRule rule, IProjectionWriter writer, OrderedSource source, IncompleteRecord record)
 {
     // False until the record was read, so that an accepted build is not reported during its start.
     private volatile bool _isUnaccepted;
@@ -60,7 +60,7 @@ internal sealed class OrderReport(OrderRule rule, IProjectionWriter writer, Atom
     }
 
     private bool LacksOrder(ProjectionStatus status) =>
-        source.Count > 1 && status.Partition == AtomicSource.Lead && !rule.IsMetBy(status.Order, status.HasLeftOrder);
+        source.Count > 1 && status.Partition == OrderedSource.Lead && !rule.IsMetBy(status.Order, status.HasLeftOrder);
 
     private string? ReasonOf(ProjectionStatus status)
     {

@@ -1,64 +1,159 @@
+using System.Diagnostics.CodeAnalysis;
+using Daybook.Core.Common;
 using Daybook.Core.Consumers;
 using Daybook.Core.Partition;
 
 namespace Daybook.Projections;
 
 /// <summary>
-/// The batches of a build that follows the book's order. Unless it stops as a whole, it parks only the partition of a failing event.
-/// The others then continue by record, and the build has left the order.
+/// The batches of a build that follows the book's order: all journals merged, as long as the lead partition is owned here. At an event
+/// that fails, it stops as a whole. With <see cref="ParkedPartitions"/>, the other partitions continue by record instead.
 /// </summary>
-internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, AtomicSource source, BuildOrder order, ParkedPartitions parked)
-    : AtomicBatches(setup, lead, source)
+[SuppressMessage("Design", "CA1001", Justification = "The runner ends it, which disposes what it holds.")]
+internal sealed class OrderedBatches : BatchSource
 {
-    private readonly AtomicSource _source = source;
-    private volatile OrderMark? _mark;
+    private readonly IAtomicWriter _writer;
+    private readonly PartitionFeed _lead;
+    private readonly OrderedSource _source;
+    private readonly ProjectionRunnerContext _context;
+    private readonly BuildLimit? _limit;
+    private readonly OrderedHeads _heads;
+    private readonly OrderedStatus _status;
+    private readonly BuildOrder? _order;
+    private readonly ParkedPartitions? _parked;
+    private volatile OrderedReader? _reader;
+    private volatile MergedBatch? _batch;
     private bool _seeksCommit; // a participant's event has failed, and parks at the record that commits it
-    private bool _deviates;
+    private bool _deviates; // it reads by record, to pass a parked partition or to find that commit
 
-    public override IEnumerable<PartitionId> Partitions => base.Partitions.Except(Heads.Parked);
+    /// <param name="setup">What is run.</param>
+    /// <param name="lead">The feed of the partition whose owner runs it.</param>
+    /// <param name="source">The journals.</param>
+    /// <param name="order">Chooses the view. Null for an atomic projection, which runs by command and stores no view.</param>
+    /// <param name="parked">Null if the build stops as a whole.</param>
+    internal OrderedBatches(RunnerSetup setup, PartitionFeed lead, OrderedSource source, BuildOrder? order, ParkedPartitions? parked)
+        : base(setup)
+    {
+        _writer = (IAtomicWriter)setup.Writer;
+        _lead = lead;
+        _source = source;
+        _context = setup.Context;
+        _order = order;
+        _parked = parked;
+        _limit = setup.Build.Feed is { } bound ? new BuildLimit(bound, source.Partitions, lead.Epoch) : null;
+        _heads = new OrderedHeads(source, _limit);
+        Status = new RunnerStatus(this, lead) { Progress = () => _status!.Changes };
+        _status = new OrderedStatus(Status, source, _heads, _context) { Rule = order?.Rule, Parked = parked };
+    }
 
-    public override bool HasBatch => Behind > 0;
+    public override RunnerStatus Status { get; }
 
-    public override IReadOnlyList<ProjectedEvent>? Passable => _deviates || Batch?.Decoded.Poison is not null ? null : base.Passable;
+    public override Epoch Epoch => _lead.Epoch;
 
-    public override IEnumerable<ProjectionStatus> Statuses => Shown.Of(base.Partitions, Stall).Select(WithOrder);
+    public override IEnumerable<PartitionId> Partitions => _source.Partitions.Except(_heads.Parked);
+
+    public override bool HasBatch => SharesRounds && Behind > 0;
+
+    public override long Behind => Math.Max(_heads.Behind(_batch?.Next ?? _status.Checkpoint), HasRemoteInput ? 1 : 0);
+
+    private bool HasRemoteInput => _source.IsSpread && _reader is { HasInput: true };
+
+    public override long Unapplied => _heads.Behind(Status.Passed as OrderedCheckpoint ?? _status.Checkpoint);
+
+    public override bool WasCut => _reader is { WasCut: true };
+
+    public override IReadOnlyList<ProjectedEvent>? Passable =>
+        !_deviates && _batch is { LacksEvents: false, Decoded: { Skipped.Count: 0, Poison: null } decoded } ? decoded.Events : null;
+
+    public override IEnumerable<ProjectionStatus> Statuses => _status.OfPartitions(Stall);
 
     /// <summary>Whether a command is shown as a whole as soon as its own record is.</summary>
-    public bool HasWholeCommands => _mark is { View: ProjectionOrder.ByCommand };
+    public bool HasWholeCommands => _order is null || _status.Mark is { View: ProjectionOrder.ByCommand };
 
-    protected override Func<RecordedEvent, bool> Skips => order.Rule.StopsAsAWhole ? base.Skips : parked.CopySkips();
+    private bool SharesRounds => !_writer.IsAtomic;
 
-    public ProjectionStatus StatusOf(PartitionId partition) => WithOrder(Shown.Of([partition], Stall).Single());
+    private TransactionWait? Stall => _limit is null ? _reader?.Stall : null;
 
-    public JournalOffset Sum => Shown.Checkpoint.Sum;
+    public ProjectionStatus StatusOf(PartitionId partition) => _status.Of([partition], Stall).Single();
 
-    public bool Covers(Position position) => Shown.Checkpoint.Covers(position);
+    public override JournalOffset? GuardedOffsetOf(Position position) =>
+        _status.Checkpoint is var at && at.Covers(position) ? at.Sum.Plus(-1) : null;
 
     public override Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
-        Shown.WaitAsync(at => at.Covers(position, untilReleased) || ThrowIfParked(position.Partition), cancellationToken);
+        _status.WaitAsync(at => at.Covers(position, untilReleased) || ThrowIfParked(position.Partition), cancellationToken);
 
-    public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop) =>
-        await base.ReadAsync(wait, stop).ConfigureAwait(false) is var input && input is RunnerInput.BatchRead { Poison: not null } read
-        && !order.Rule.StopsAsAWhole
-            ? read with { Poison = null }
-            : input;
+    public override void Resume(Position? skip) => _status.Resume(skip);
 
-    /// <summary>Writes the batch up to the first event that fails. The runner then starts again without that partition.</summary>
+    public override Exception CauseOf(Exception error) => _lead.Stopped ?? error;
+
+    /// <summary>The merge follows the journals from owner to owner, so it would not notice that the lead partition has left.</summary>
+    public override Task RunAsync(Func<CancellationToken, Task> steps, CancellationToken stop) =>
+        _context.Scheduler.RunUntilAsync(steps, _lead.StoppedAsync, stop);
+
+    public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
+    {
+        await ReleaseAsync().ConfigureAwait(false);
+        var claim = new OrderedClaim(Setup, _lead, _source, _heads);
+        var (at, skipped) = await claim.ClaimAsync(stop).ConfigureAwait(false);
+        var rules = await RulesAtAsync(at, stop).ConfigureAwait(false);
+        _status.Skipped = skipped;
+        _heads.Parked = rules.Parked;
+        _status.Checkpoint = at;
+        var ranges = EventAudience.In(_context, _writer.Projection.Name).Ranges;
+        var merge = await claim.OpenAsync(at, rules with { Limit = _limit, Ranges = ranges }, stop).ConfigureAwait(false);
+        _reader = new OrderedReader(merge, _writer.Projection.Name, _heads, _parked?.CopySkips() ?? Setup.Machine.CopySkips(), _context)
+        {
+            Documents = new(_writer, _context.HolderOf(_writer.Projection.Name)),
+            IsInOrder = rules.Parked.Count == 0 && at.Mark is not { HasLeft: true },
+        };
+        return new RunnerInput.Started(at, _heads.AreReachedBy(at), skipped.Sum());
+    }
+
+    public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop)
+    {
+        if (Setup.Guard is not { } guard)
+            await TakeAsync(wait).ConfigureAwait(false);
+        else if (!await guard.WaitAsync(TakeAsync, wait).ConfigureAwait(false))
+            return new RunnerInput.Paused();
+        var (_, decoded, next) = _batch!;
+        // Records of a later owner must not get into the read model before that owner has checked the checkpoint.
+        if (next[_lead.Partition] > _lead.Head)
+            await _lead.WaitForRecordAsync(next[_lead.Partition].Plus(-1), stop).ConfigureAwait(false);
+        if (_lead.Stopped is { } stopped)
+            throw stopped;
+        return new RunnerInput.BatchRead(next, await IsAtEndAsync(next, stop).ConfigureAwait(false), _parked is null ? decoded.Poison : null,
+            failed => (_batch = _batch?.SplitAt(failed, isUpToRecord: false)?.Before)?.Next);
+    }
+
+    public override void PassOver()
+    {
+        _batch = new MergedBatch([], DecodedBatch.Nothing, _batch!.Next);
+        _reader!.Release();
+    }
+
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
-        if (order.Rule.StopsAsAWhole)
-        {
-            await StoreAsync(Batch!, member, stop).ConfigureAwait(false);
-            return new RunnerInput.Applied();
-        }
-        var (batch, poison, record) = (Batch!, Batch!.Decoded.Poison, default(Position));
+        if (_parked is not null)
+            return await ApplyOrParkAsync(_parked, member, stop).ConfigureAwait(false);
+        if (!SharesRounds)
+            member?.Withdraw();
+        await WriteAsync(_batch!, SharesRounds ? member : null, stop).ConfigureAwait(false);
+        return new RunnerInput.Applied();
+    }
+
+    /// <summary>Writes the batch up to the first event that fails. The runner then starts again without that partition.</summary>
+    private async Task<RunnerInput> ApplyOrParkAsync(ParkedPartitions parked, RoundMember? member, CancellationToken stop)
+    {
+        var batch = _batch!;
+        var poison = batch.Decoded.Poison;
+        var record = default(Position);
         for (; ; member = null)
         {
             if (poison is not null)
                 (batch, record) = batch.SplitAt(poison.Recorded, isUpToRecord: true) ?? throw poison;
             try
             {
-                await StoreAsync(batch, member, stop).ConfigureAwait(false);
+                await WriteAsync(batch, member, stop).ConfigureAwait(false);
                 break;
             }
             catch (PoisonEventException earlier)
@@ -66,20 +161,28 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
                 poison = earlier;
             }
         }
+        parked.NotePassed(_status.Checkpoint);
         if (poison is null)
             return new RunnerInput.Applied();
-        if (!Setup.Context.TryExcuse(Setup.Writer.Projection.Name, poison.Recorded, poison))
-            Park(poison, record);
+        if (!_context.TryExcuse(_writer.Projection.Name, poison.Recorded, poison))
+        {
+            _seeksCommit = HasWholeCommands && !_deviates && record != poison.Recorded.Position;
+            if (!_seeksCommit)
+                parked.Add(poison);
+        }
         return new RunnerInput.Paused();
     }
 
-    protected override async ValueTask<MergeRules> RulesAtAsync(AtomicCheckpoint stored, CancellationToken stop)
+    /// <summary>How to merge from a stored checkpoint on.</summary>
+    private async ValueTask<MergeRules> RulesAtAsync(OrderedCheckpoint stored, CancellationToken stop)
     {
-        _mark = stored.Mark ?? new OrderMark(await order.FirstViewAsync(Setup.Build, stop).ConfigureAwait(false));
-        var left = parked.Partitions;
+        if (_order is null)
+            return new MergeRules { IsSequenced = _source.IsSequenced };
+        _status.Mark = stored.Mark ?? new OrderMark(await _order.FirstViewAsync(Setup.Build, stop).ConfigureAwait(false));
+        var left = _parked?.Partitions ?? [];
         _deviates = _seeksCommit || left.Count > 0;
-        order.NoteClaimed();
-        var audience = EventAudience.In(Setup.Context, Setup.Writer.Projection.Name);
+        _order.NoteClaimed();
+        var audience = EventAudience.In(_context, _writer.Projection.Name);
         return new MergeRules
         {
             IsByRecord = _deviates || !HasWholeCommands, IsSequenced = true, Parked = left,
@@ -87,54 +190,70 @@ internal sealed class OrderedBatches(RunnerSetup setup, PartitionFeed lead, Atom
         };
     }
 
-    private void Park(PoisonEventException poison, Position record)
+    private async Task WriteAsync(MergedBatch merged, RoundMember? member, CancellationToken stop)
     {
-        _seeksCommit = HasWholeCommands && !_deviates && record != poison.Recorded.Position;
-        if (!_seeksCommit)
-            parked.Add(poison);
-    }
-
-    private async Task StoreAsync(MergedBatch merged, RoundMember? member, CancellationToken stop)
-    {
-        var leaves = _deviates && !_mark!.HasLeft && merged.Runs.Any(static run => run.HasReleases);
-        var mark = leaves ? new OrderMark(ProjectionOrder.ByRecord, HasLeft: true) : _mark!;
+        if (merged.LacksEvents)
+            await AllowPartsAsync(merged, stop).ConfigureAwait(false);
+        var leaves = _deviates && !_status.Mark!.HasLeft && merged.Runs.Any(static run => run.HasReleases);
         if (leaves && Setup.Order is { } report)
             await report.NoteLeavingAsync(stop).ConfigureAwait(false);
-        var seen = _source.Stored is null ? _source.Router!.Clock.Now : default;
-        await WriteAsync(merged with { Next = new(merged.Next.Position!) { Mark = mark with { Seen = seen } } }, WriteToSinkAsync, stop)
-            .ConfigureAwait(false);
-        parked.NotePassed(Shown.Checkpoint);
-        if (leaves)
-            Setup.Context.Logger.LeftOrder(Setup.Writer.Projection.Label);
-
-        async ValueTask WriteToSinkAsync(AtomicBatch batch)
+        var mark = leaves ? new OrderMark(ProjectionOrder.ByRecord, HasLeft: true) : _status.Mark;
+        var next = mark is null ? merged.Next : new OrderedCheckpoint(merged.Next.Position!)
         {
-            if (mark.View == ProjectionOrder.ByRecord && order.Rule.SplitsBatches)
-                batch = batch with { Whole = batch.Whole with { NeedsSplitting = true } };
-            if (member is null)
-                await ((IAtomicWriter)Setup.Writer).ApplyAsync(batch, stop).ConfigureAwait(false);
-            else
-                await member.ApplyAsync(batch, stop).ConfigureAwait(false);
-            _mark = mark; // before a wait can see the checkpoint
-        }
+            Mark = mark with { Seen = _source.Stored is null ? _source.Router!.Clock.Now : default },
+        };
+        var batch = _status.Checkpoint.To(next, _lead.Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
+        if (mark is { View: ProjectionOrder.ByRecord } && _order!.Rule.SplitsBatches)
+            batch = batch with { Whole = batch.Whole with { NeedsSplitting = true } };
+        using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
+        await ConsumerThreads.CallAsync(
+            _context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop))
+            .ConfigureAwait(false);
+        foreach (var skipped in merged.Decoded.Skipped)
+            _status.Skipped[skipped.Position.Partition.Value]++;
+        _status.Mark = mark; // before a wait can see the checkpoint
+        _status.Checkpoint = next;
+        _batch = null;
+        _reader!.Release();
+        if (leaves)
+            _context.Logger.LeftOrder(_writer.Projection.Label);
     }
 
     private bool ThrowIfParked(PartitionId partition) =>
-        parked.Find(partition) is { } poison ? throw RunnerErrors.Halted(parked.Describe(StatusOf(partition), poison), poison) : false;
+        _parked?.Find(partition) is { } poison ? throw RunnerErrors.Halted(_parked.Describe(StatusOf(partition), poison), poison) : false;
 
-    private ProjectionStatus WithOrder(ProjectionStatus status)
+    private async Task TakeAsync(CancellationToken wait) => _batch = await _reader!.ReadAsync(wait).ConfigureAwait(false);
+
+    /// <summary>The journals may have grown much during a long catch-up.</summary>
+    private async ValueTask<bool> IsAtEndAsync(OrderedCheckpoint next, CancellationToken stop)
     {
-        // The warning is about the whole build, so one partition shows it.
-        if (status.Partition != AtomicSource.Lead
-            && status is { IsIncomplete: true, State: ProjectionState.Starting or ProjectionState.CatchingUp or ProjectionState.Running })
-            status = status with { Code = null, Error = null };
-        status = status with
-        {
-            Order = _mark?.View ?? order.Wanted, HasLeftOrder = _mark is { HasLeft: true },
-            Skipped = Skipped.ElementAtOrDefault(status.Partition.Value),
-        };
-        return status.State != ProjectionState.Stopped && parked.Find(status.Partition) is { } poison
-            ? parked.Describe(status with { Head = Heads.EndOf(status.Partition) }, poison)
-            : status;
+        if (Setup.Machine.State == ProjectionState.Running)
+            return true;
+        if (!_heads.AreReachedBy(next))
+            return false;
+        await _heads.MeasureAsync(stop).ConfigureAwait(false);
+        return _heads.Behind(next) < _context.Options.BatchRecords;
+    }
+
+    /// <summary>Expired events are passed over, as by any projection. A transaction that is split needs an operator's consent.</summary>
+    private async ValueTask AllowPartsAsync(MergedBatch batch, CancellationToken stop)
+    {
+        var completeness = Setup.Completeness;
+        if (_writer.IsAtomic && batch.HasSplit
+            && (completeness is null || !await completeness.IsAcceptedAsync(stop).ConfigureAwait(false)))
+            throw new DaybookException(ErrorCode.Truncated,
+                "A transaction can be applied only in parts, because re-partitioning placed its records too far apart. No event is lost, " +
+                $"but totals would be off until its last part. To allow that, run 'daybook projections accept {_writer.Projection.Name}' " +
+                "or call IProjections.AcceptIncompleteAsync.");
+        if (completeness is not null)
+            await completeness.NoteLossAsync(stop).ConfigureAwait(false);
+    }
+
+    public override async ValueTask ReleaseAsync()
+    {
+        var reader = _reader;
+        (_reader, _batch) = (null, null);
+        if (reader is not null)
+            await reader.DisposeAsync().ConfigureAwait(false);
     }
 }

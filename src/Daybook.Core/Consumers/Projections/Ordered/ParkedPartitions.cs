@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Log;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -10,10 +11,10 @@ namespace Daybook.Projections;
 /// <param name="epoch">The epoch of the owner that runs it.</param>
 /// <param name="context">What it shares with other runners.</param>
 /// <param name="restart">Has the build read all partitions again that are not parked.</param>
-/// <param name="ending">Ends the retries.</param>
-internal sealed class ParkedPartitions(
-    IProjectionWriter writer, Epoch epoch, ProjectionRunnerContext context, Action restart, CancellationToken ending)
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and late retries may still look at it.")]
+internal sealed class ParkedPartitions(IProjectionWriter writer, Epoch epoch, ProjectionRunnerContext context, Action restart)
 {
+    private readonly CancellationTokenSource _ending = new();
     private readonly ConcurrentDictionary<PartitionId, (PoisonEventException Poison, Promise<bool> Resumed)> _parked = new();
     private readonly ConcurrentDictionary<PartitionId, (ParkedRetries Retries, ParkingSpot Spot)> _retried = new();
     private readonly ConcurrentDictionary<(StreamId, StreamVersion), Position> _skips = new();
@@ -50,7 +51,7 @@ internal sealed class ParkedPartitions(
         return true;
     }
 
-    public void NotePassed(AtomicCheckpoint checkpoint)
+    public void NotePassed(OrderedCheckpoint checkpoint)
     {
         foreach (var skip in _skips.Where(each => checkpoint.Covers(each.Value)))
             _skips.TryRemove(skip);
@@ -64,7 +65,11 @@ internal sealed class ParkedPartitions(
     };
 
     /// <inheritdoc cref="ParkedRetries.EndAsync"/>
-    public Task EndAsync() => Task.WhenAll(_retried.Values.Select(each => each.Retries.EndAsync().AsTask()));
+    public async Task EndAsync()
+    {
+        await context.Scheduler.CancelAsync(_ending).ConfigureAwait(false);
+        await Task.WhenAll(_retried.Values.Select(each => each.Retries.EndAsync().AsTask())).ConfigureAwait(false);
+    }
 
     private string TextOf(PoisonEventException poison) => context.Decoder.Redact(poison.Recorded, ExceptionText.Of(poison));
 
@@ -78,7 +83,7 @@ internal sealed class ParkedPartitions(
     {
         var (partition, offset) = poison.Recorded.Position;
         var scope = new AttemptScope(
-            AttemptsState.KeyOf(writer.Projection, writer.Build, partition), epoch, context, () => offset, () => ending);
+            AttemptsState.KeyOf(writer.Projection, writer.Build, partition), epoch, context, () => offset, () => _ending.Token);
         var (retries, before) = _retried.GetValueOrDefault(partition);
         (retries ??= new ParkedRetries(writer.Projection, partition, scope, context.Book)).NoteSurvived(before);
         var (_, spot) = _retried[partition] = (retries, ParkingSpot.Of(offset, poison.Recorded));
@@ -86,6 +91,6 @@ internal sealed class ParkedPartitions(
         {
             if (await job.Progress.IdleUntilAsync(retries.WaitAsync(spot, poison, resumed)).ConfigureAwait(false))
                 Unpark(partition);
-        }, ending);
+        }, _ending.Token);
     }
 }

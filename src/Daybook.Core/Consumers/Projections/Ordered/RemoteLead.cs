@@ -1,51 +1,96 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Rpc;
+using Daybook.Jobs;
 
 namespace Daybook.Projections;
 
 /// <summary>Reaches the runner of an ordered build in another process, on behalf of one partition. If the lead partition's owner has
 /// another version of the projection, a stand-in runs the build, and only the sink tells how far it is. Thread-safe.</summary>
-internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, OrderSite site)
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and late waits may still look at it.")]
+internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, RunnerSite site, BuildHandle handle)
 {
     private static readonly TimeSpan s_busy = TimeSpan.FromMilliseconds(200), s_idle = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentQueue<(AtomicOrder Order, Position? At)> _orders = new();
+    private readonly ConcurrentQueue<(RunnerCommand Command, Position? At)> _commands = new();
     private readonly TimeProvider _time = site.Context.Scheduler.RunningClock(site.Context.Time);
+    private readonly BuildOrder _order = handle.Order!;
+    private readonly OrderedSource _source = site.Source!;
+    private readonly CancellationTokenSource _ended = new();
     private volatile ProjectionStatus? _known;
+    private volatile bool _hasEnded;
+
+    /// <summary>False if the runner can only be in this process, so that nothing is ever sent.</summary>
+    public bool IsSpread => _source.IsSpread;
+
+    public CancellationToken Ended => _ended.Token;
 
     /// <summary>The last status that has arrived, with the journal's end of now.</summary>
-    public ProjectionStatus Status => (_known ?? Unknown) with { Head = site.Feed.Head };
+    public ProjectionStatus Status => (_known ?? Unknown) with { Head = site.Journal.Head };
 
     public bool HasCaughtUp { get; private set; }
 
     private ProjectionStatus Unknown => new()
     {
-        Projection = writer.Projection, Build = writer.Build, Partition = site.Feed.Partition, State = ProjectionState.Starting,
-        Checkpoint = default, Head = default, Order = site.Order.Wanted,
+        Projection = writer.Projection, Build = writer.Build, Partition = site.Journal.Partition, State = ProjectionState.Starting,
+        Checkpoint = default, Head = default, Order = _order.Wanted,
     };
 
-    /// <inheritdoc cref="IProjectionRunner.Resume"/>
+    /// <inheritdoc cref="ProjectionRunner.Resume"/>
     public void Resume(Position? skip)
     {
         if (Status is var status && (status.State != ProjectionState.Parked || (skip is not null && status.ParkedAt?.Position != skip)))
             throw RunnerErrors.Refused(status, skip is null ? "is not parked" : $"is not parked at an event at {skip}");
-        Queue(skip is null ? AtomicOrder.Retry : AtomicOrder.Skip, skip);
+        Queue(skip is null ? RunnerCommand.Retry : RunnerCommand.Skip, skip);
         _known = status with { State = ProjectionState.Starting, Error = null, Code = null, ParkedAt = null };
     }
 
-    public void Queue(AtomicOrder order, Position? at) => _orders.Enqueue((order, at));
+    public void Queue(RunnerCommand command, Position? at) => _commands.Enqueue((command, at));
 
-    /// <summary>Sends the queued orders and keeps the status current, until the token is cancelled.</summary>
-    public async Task FollowAsync(CancellationToken stop)
+    /// <summary>Shows a status as stopped once this process no longer answers for the partition.</summary>
+    public ProjectionStatus Describe(ProjectionStatus status) => !_hasEnded && !site.Journal.IsStopped ? status : status with
+    {
+        State = ProjectionState.Stopped, Error = site.Journal.Stopped?.Message ?? "the host was stopped",
+        Code = site.Journal.Stopped?.Code ?? ErrorCode.Closed, ParkedAt = null, IsOverdue = false,
+    };
+
+    /// <summary>Runs until the partition is lost or the token is cancelled.</summary>
+    public async Task RunAsync(Job job, CancellationToken stop)
+    {
+        job.Progress.Idle();
+        var following = site.Context.Scheduler.RunUntilAsync(FollowAsync, site.Journal.StoppedAsync, stop);
+        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!stop.IsCancellationRequested && !site.Journal.IsStopped)
+            await following.ConfigureAwait(false);
+    }
+
+    public void End()
+    {
+        _hasEnded = true;
+        site.Context.Scheduler.Interrupt(_ended);
+    }
+
+    /// <summary>The owner lists the projection as unchecked until its runner has compared the checkpoints with the journals.</summary>
+    private async Task FollowAsync(CancellationToken stop)
+    {
+        await _order.WaitAsync(() => IsSpread || _order.IsClaimed, stop).ConfigureAwait(false);
+        await site.Journal.Bounds.CheckAsync(writer, default, stop).ConfigureAwait(false);
+        if (IsSpread)
+            await PollAsync(stop).ConfigureAwait(false);
+        await site.Journal.StoppedAsync(stop).ConfigureAwait(false);
+    }
+
+    /// <summary>Sends the queued commands and keeps the status current, until the token is cancelled.</summary>
+    private async Task PollAsync(CancellationToken stop)
     {
         for (var asked = _time.GetTimestamp(); ; await site.Context.Scheduler.DelayAsync(s_busy, _time, stop).ConfigureAwait(false))
         {
             var isSettled = Status is { State: ProjectionState.Running, Lag: 0 } && _time.GetElapsedTime(asked) < s_idle;
-            if (_orders.IsEmpty && (isSettled || site.Order.Lead is not null))
+            if (_commands.IsEmpty && (isSettled || handle.Lead is not null))
                 continue;
-            var (order, at) = _orders.TryPeek(out var queued) ? queued : (AtomicOrder.Status, null);
-            if (await TrySendAsync(order, at, stop).ConfigureAwait(false) && order != AtomicOrder.Status)
-                _orders.TryDequeue(out _);
+            var (command, at) = _commands.TryPeek(out var queued) ? queued : (RunnerCommand.Status, null);
+            if (await TrySendAsync(command, at, stop).ConfigureAwait(false) && command != RunnerCommand.Status)
+                _commands.TryDequeue(out _);
             asked = _time.GetTimestamp();
         }
     }
@@ -55,15 +100,15 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Order
     {
         try
         {
-            var order = untilReleased ? AtomicOrder.Settle : AtomicOrder.Wait;
-            if (_orders.IsEmpty && (await AskAsync(order, position, cancellationToken).ConfigureAwait(false)
+            var command = untilReleased ? RunnerCommand.Settle : RunnerCommand.Wait;
+            if (_commands.IsEmpty && (await AskAsync(command, position, cancellationToken).ConfigureAwait(false)
                 || (await ReadAsync(cancellationToken).ConfigureAwait(false) is { } stored
                     && stored.Covers(position, untilReleased))))
                 return true;
         }
         catch (DaybookException e) when (e.Code == ErrorCode.PoisonEvent)
         {
-            await TrySendAsync(AtomicOrder.Status, null, cancellationToken).ConfigureAwait(false); // the caller may look at it next
+            await TrySendAsync(RunnerCommand.Status, null, cancellationToken).ConfigureAwait(false); // the caller may look at it next
             throw;
         }
         catch (DaybookException e) when (e.IsTransient || e.Code == ErrorCode.Closed)
@@ -75,11 +120,11 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Order
     }
 
     /// <returns>False after an error that may pass.</returns>
-    private async Task<bool> TrySendAsync(AtomicOrder order, Position? at, CancellationToken cancellationToken)
+    private async Task<bool> TrySendAsync(RunnerCommand command, Position? at, CancellationToken cancellationToken)
     {
         try
         {
-            if (!await AskAsync(order, at ?? new(site.Feed.Partition, default), cancellationToken).ConfigureAwait(false))
+            if (!await AskAsync(command, at ?? new(site.Journal.Partition, default), cancellationToken).ConfigureAwait(false))
                 await ReadAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e)
@@ -91,24 +136,25 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Order
     }
 
     /// <returns>False if the owner of the lead partition does not run the build.</returns>
-    private async Task<bool> AskAsync(AtomicOrder order, Position position, CancellationToken cancellationToken)
+    private async Task<bool> AskAsync(RunnerCommand command, Position position, CancellationToken cancellationToken)
     {
-        var request = new OrderedBuildRpc(AtomicSource.Lead, new(writer.Projection, writer.Build, order, position));
-        if (isStandIn || await site.Source.Owners.QueryAsync(request, cancellationToken).ConfigureAwait(false) is not { } status)
+        var request = new OrderedBuildRpc(OrderedSource.Lead, new(writer.Projection, writer.Build, command, position));
+        if (isStandIn || await _source.Owners.QueryAsync(request, cancellationToken).ConfigureAwait(false) is not { } status)
             return false;
         Learn(status);
         return true;
     }
 
-    private async Task<AtomicCheckpoint?> ReadAsync(CancellationToken cancellationToken)
+    private async Task<OrderedCheckpoint?> ReadAsync(CancellationToken cancellationToken)
     {
-        if (await site.Order.ReadAsync(site.Source.Count, cancellationToken).ConfigureAwait(false) is not { } stored)
+        if (await _order.ReadAsync(_source.Count, cancellationToken).ConfigureAwait(false) is not { } stored)
             return null;
-        var at = stored[site.Feed.Partition];
+        var at = stored[site.Journal.Partition];
         Learn(Unknown with
         {
-            Checkpoint = at, State = stored.Mark is not null && at >= site.Feed.TakenOverAt ? ProjectionState.Running : Unknown.State,
-            Order = stored.Mark?.View ?? site.Order.Wanted, HasLeftOrder = stored.Mark is { HasLeft: true },
+            Checkpoint = at,
+            State = stored.Mark is not null && at >= site.Journal.TakenOverAt ? ProjectionState.Running : Unknown.State,
+            Order = stored.Mark?.View ?? _order.Wanted, HasLeftOrder = stored.Mark is { HasLeft: true },
         });
         return stored;
     }

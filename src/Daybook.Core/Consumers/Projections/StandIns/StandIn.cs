@@ -10,7 +10,7 @@ namespace Daybook.Projections;
 /// <param name="Book">Its records and leases.</param>
 /// <param name="Feeds">Opens the ledgers of a partition.</param>
 /// <param name="Source">What atomic projections read. It must not depend on the owners, which may be out of reach.</param>
-internal sealed record StandInContext(ProjectionHost Host, Vacancies Vacancies, StoredBook Book, BookFeeds Feeds, AtomicSource Source);
+internal sealed record StandInContext(ProjectionHost Host, Vacancies Vacancies, StoredBook Book, BookFeeds Feeds, OrderedSource Source);
 
 /// <summary>
 /// Runs one version of a projection on the partitions whose owners do not. A lease picks one of the processes that have the version. It

@@ -5,30 +5,55 @@ namespace Daybook.Projections;
 
 /// <summary>
 /// Runs one consumer on one partition as a job. A runner handles the failures of its consumer itself. After any other exception, a new
-/// runner continues from what is stored.
+/// runner continues from what is stored. So does one after the sink has decided that the build has another view.
 /// </summary>
-internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IProjectionRunner> create, ProjectionRunnerContext context)
-    : IAsyncDisposable
+internal sealed class RunnerJob : IAsyncDisposable
 {
     private const string ProjectionJob = "projection", StandInJob = "stand-in";
 
     private readonly Lock _lock = new();
-    private ProjectionBuild _build = build;
-    private volatile IProjectionRunner _runner = create(build);
+    private readonly RunnerSite _site;
+    private readonly BuildOrder? _order; // null if the view cannot change
+    private ProjectionBuild _build;
+    private volatile RunnerRole _role;
     private CancellationTokenRegistration _ownership;
     private Job? _job;
     private volatile bool _mayRestart = true;
     private bool _isOver;
 
-    public IProjectionRunner Runner => _runner;
+    public RunnerJob(ProjectionBuild build, BuildHandle handle, RunnerSite site)
+    {
+        _build = build;
+        _site = site;
+        _order = site.Source is { Count: > 1 } ? handle.Order : null;
+        Handle = handle;
+        _role = NewRole(null);
+    }
+
+    public BuildHandle Handle { get; }
+
+    public RunnerRole Role => _role;
+
+    public PartitionId Partition => _site.Feed.Partition;
+
+    /// <summary>Whether it runs all partitions, or is the one that has failed to.</summary>
+    public bool IsLeading => _role.Runner?.Merged?.Status.Published is { Code: not ErrorCode.Closed } status && !_site.Journal.IsStopped
+        && !(status.State == ProjectionState.Stopped && _build.IsStandIn);
 
     /// <inheritdoc cref="RunnerSetup.Order"/>
     public OrderReport? Order { get; init; }
 
     /// <summary>The runner cannot report a call that never returns, so that comes from the job's status.</summary>
     public IEnumerable<ProjectionStatus> Statuses => _mayRestart && _job?.Status() is { IsStuck: true, State: JobState.Running } job
-        ? _runner.Statuses.Select(status => AsHung(status, job))
-        : _runner.Statuses;
+        ? Reported.Select(status => AsHung(status, job))
+        : Reported;
+
+    /// <summary>The status on each partition whose events it applies itself.</summary>
+    public IEnumerable<ProjectionStatus> Runs => _order is null ? Statuses : _role.Runner?.Statuses ?? [];
+
+    private IEnumerable<ProjectionStatus> Reported => _order is null ? _role.Runner!.Statuses : [Handle.StatusOf(this)];
+
+    private ProjectionRunnerContext Context => _site.Context;
 
     /// <summary>Whether the caller is a projection's own code, which would wait for itself if it waited for a read model.</summary>
     public static bool IsInsideProjection => Job.Current?.Options.Name is ProjectionJob or StandInJob;
@@ -40,9 +65,8 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
         StuckAfter = TimeSpan.FromTicks(Math.Max(TimeSpan.TicksPerMinute, options.OverdueAfter.Ticks)),
     };
 
-    /// <param name="partition">Where it runs.</param>
     /// <param name="ownership">Takes the job off the list. A former owner's runner has no work, even if it is parked.</param>
-    public void Start(PartitionId partition, CancellationToken ownership)
+    public void Start(CancellationToken ownership)
     {
         var (name, instance) = _build.Writer switch
         {
@@ -50,9 +74,12 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
             var standIn when _build.IsStandIn => (StandInJob, standIn.Projection.Name),
             var writer => (ProjectionJob, _build.IsCurrent ? writer.Projection.Name : $"{writer.Projection.Name} (build {writer.Build})"),
         };
-        _job = context.Jobs.Start(
-            OptionsOf(name, partition, context.Options) with { Instance = instance, HasWork = () => _runner.HasWork }, StepAsync,
-            CancellationToken.None);
+        var options = OptionsOf(name, Partition, Context.Options) with
+        {
+            Instance = instance,
+            HasWork = () => _role.Runner is { HasWork: true },
+        };
+        _job = Context.Jobs.Start(options, StepAsync, CancellationToken.None);
         _ownership = ownership.UnsafeRegister(_ => Disown(), null);
     }
 
@@ -60,22 +87,9 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
     public void Follow(ProjectionBuild changed)
     {
         lock (_lock)
-            _runner.Follow(_build = changed);
-    }
-
-    /// <summary>Like <see cref="ProjectionRunner.WaitAsync"/>, but the wait outlasts a restart.</summary>
-    public async Task WaitForAsync(Position position, CancellationToken cancellationToken)
-    {
-        for (var runner = _runner; ; runner = _runner)
         {
-            try
-            {
-                await runner.WaitAsync(position, untilReleased: false, cancellationToken).ConfigureAwait(false);
-                return;
-            }
-            catch (DaybookException) when (runner != _runner)
-            {
-            }
+            _build = changed;
+            _role.Runner?.Follow(changed);
         }
     }
 
@@ -85,10 +99,10 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
     {
         _mayRestart = false;
         _ownership.Unregister();
-        if (_job is null || await context.TryStopAsync(_job).ConfigureAwait(false))
-            _runner.End(); // it may never have run
+        if (_job is null || await Context.TryStopAsync(_job).ConfigureAwait(false))
+            _role.End(); // it may never have run
         else
-            context.LeaveBehind(_build.Writer.Projection, _runner.Status.Partition);
+            Context.LeaveBehind(_build.Writer.Projection, Partition);
     }
 
     private static ProjectionStatus AsHung(ProjectionStatus status, JobStatus job) =>
@@ -98,38 +112,124 @@ internal sealed class RunnerJob(ProjectionBuild build, Func<ProjectionBuild, IPr
             : status;
 
     /// <summary>A runner that has stopped for good stays in the list while its partition is owned.</summary>
-    private NextRun AfterEnd() => _mayRestart && _runner.Status is { State: ProjectionState.Stopped, Error: { } error }
+    private NextRun AfterEnd() => _mayRestart && Handle.StatusOf(this) is { State: ProjectionState.Stopped, Error: { } error }
         ? NextRun.Blocked(error, Timeout.InfiniteTimeSpan)
         : NextRun.Done;
 
     private void Disown()
     {
         _mayRestart = false;
-        context.Jobs.Remove(_job!);
+        Context.Jobs.Remove(_job!);
     }
 
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
         if (_isOver)
             return AfterEnd();
-        var runner = _runner;
         try
         {
-            await runner.RunAsync(job, cancellationToken).ConfigureAwait(false);
+            await RunRolesAsync(job, cancellationToken).ConfigureAwait(false);
             if (_mayRestart)
                 cancellationToken.ThrowIfCancellationRequested(); // one of its concurrent parts has failed
+            _isOver = true;
             return AfterEnd();
         }
-        catch (Exception) when (_mayRestart)
+        catch (Exception)
         {
-            lock (_lock)
-                _runner = create(_build);
+            _isOver = !_mayRestart;
+            if (!_isOver)
+                ReplaceRole(isPlanned: false);
             throw;
         }
         finally
         {
-            _isOver = runner == _runner;
-            runner.End();
+            if (_isOver)
+                _role.End();
         }
+    }
+
+    private async Task RunRolesAsync(Job job, CancellationToken stop)
+    {
+        try
+        {
+            while (await RunAsync(_role, job, stop).ConfigureAwait(false))
+                ReplaceRole(isPlanned: true);
+        }
+        finally
+        {
+            if (_role.Parked is { } parked)
+                await parked.EndAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>Whether another role follows.</returns>
+    private async Task<bool> RunAsync(RunnerRole role, Job job, CancellationToken stop)
+    {
+        if (role.Runner?.Merged is not null)
+            Handle.Lead = this;
+        await (_order is null ? WorkAsync(stop) : Context.Scheduler.RunUntilAsync(WorkAsync, OverAsync, stop)).ConfigureAwait(false);
+        return role.IsOver && !stop.IsCancellationRequested;
+
+        Task WorkAsync(CancellationToken token) => role.Runner?.RunAsync(job, token) ?? role.Link!.RunAsync(job, token);
+
+        async ValueTask OverAsync(CancellationToken token)
+        {
+            await _order!.WaitAsync(() => role.IsOver || _order.IsOrdered != role.IsOrdered, token).ConfigureAwait(false);
+            role.IsOver = true;
+        }
+    }
+
+    /// <summary>The old role ends last, so that its waits find the new one.</summary>
+    private void ReplaceRole(bool isPlanned)
+    {
+        var old = _role;
+        try
+        {
+            lock (_lock)
+                _role = NewRole(isPlanned ? old : null);
+        }
+        finally
+        {
+            _isOver = old == _role;
+            old.End();
+        }
+    }
+
+    private RunnerRole NewRole(RunnerRole? previous)
+    {
+        var isOrdered = _build.IsAtomic || _order is { IsOrdered: true };
+        var leads = isOrdered && Partition == OrderedSource.Lead;
+        var setup = _site.SetupOf(_build, leads, ChooseAsync);
+        var parked = previous?.Parked;
+        if (leads && _order is { Rule.StopsAsAWhole: false })
+            parked ??= new ParkedPartitions(_build.Writer, _site.Feed.Epoch, Context, Restart);
+        var batches = leads ? new OrderedBatches(setup, _site.Journal, _site.Source!, _order, parked)
+            : isOrdered ? null
+            : _site.Alone(setup);
+        return new RunnerRole
+        {
+            Setup = setup,
+            IsOrdered = isOrdered,
+            Runner = batches is null ? null : new ProjectionRunner(batches),
+            Link = batches is null ? new RemoteLead(_build.Writer, _build.IsStandIn, _site, Handle) : null,
+            Parked = parked,
+            HadCaughtUp = previous is not null && Handle.HasCaughtUp(this),
+        };
+    }
+
+    /// <summary>Precedes each claim, so that the runner reports a sink that fails. A role that does not fit the stored build claims
+    /// nothing, and waits to be replaced.</summary>
+    private async ValueTask ChooseAsync(CancellationToken stop)
+    {
+        if (_order is null)
+            return;
+        await _order.ChooseAsync(_site.Journal, _site.Source!, stop).ConfigureAwait(false);
+        await _order.WaitAsync(() => _order.IsOrdered == _role.IsOrdered, stop).ConfigureAwait(false);
+    }
+
+    private void Restart()
+    {
+        _role.IsOver = true;
+        _order!.Wake();
     }
 }

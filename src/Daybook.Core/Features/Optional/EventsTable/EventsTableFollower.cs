@@ -24,7 +24,7 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
     private readonly ILogger _logger = services.Logging.CreateLogger<ProjectionHost>();
     private readonly JobTurns _background = new(services.Scheduler);
     private readonly ConcurrentDictionary<PartitionId, RevisionTurn> _turns = new();
-    private readonly ConditionalWeakTable<IProjectionRunner, Followed> _followed = [];
+    private readonly ConditionalWeakTable<ProjectionRunner, Followed> _followed = [];
     private bool _hasNoTable;
 
     public IPartitionJob JobOf(PartitionOwner owner) => new FollowingJob(this, owner);
@@ -47,8 +47,8 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
         foreach (var build in host.WholeBuilds(EventsTable.Name, owner.Id))
         {
             var rows = tables.RowsOf(build.Writer);
-            await CatchUpAsync(owner, build.Runner, cancellationToken).ConfigureAwait(false);
-            await FollowAsync(owner, build.Runner, rows, Beat, cancellationToken).ConfigureAwait(false);
+            await CatchUpAsync(owner, build.Runner!, cancellationToken).ConfigureAwait(false);
+            await FollowAsync(owner, build.Runner!, rows, Beat, cancellationToken).ConfigureAwait(false);
             await rows.ScrubAsync(isThorough: true).ConfigureAwait(false);
         }
 
@@ -71,20 +71,21 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
             return NextRun.Done;
         }
         var builds = host.WholeBuilds(EventsTable.Name, owner.Id);
-        foreach (var build in builds.Where(each => each.Runner.Status.State == ProjectionState.Running))
+        foreach (var build in builds.Where(each => each.Runner!.Status.State == ProjectionState.Running))
         {
             var chain = TableRevisions.ChainOf(owner.Journal.Manifest);
-            var now = (chain, RuntimeHelpers.GetHashCode(decoder.Bodies), build.Runner.Guard?.Rollbacks);
-            if (_followed.TryGetValue(build.Runner, out var last) && last.State == now && services.Time.GetElapsedTime(last.At) < s_recheck)
+            var runner = build.Runner!;
+            var now = (chain, RuntimeHelpers.GetHashCode(decoder.Bodies), runner.Guard?.Rollbacks);
+            if (_followed.TryGetValue(runner, out var last) && last.State == now && services.Time.GetElapsedTime(last.At) < s_recheck)
                 continue;
-            await ReviseAsync(owner, build.Runner, tables.RowsOf(build.Writer), job, cancellationToken).ConfigureAwait(false);
-            _followed.AddOrUpdate(build.Runner, new Followed(now, services.Time.GetTimestamp()));
+            await ReviseAsync(owner, runner, tables.RowsOf(build.Writer), job, cancellationToken).ConfigureAwait(false);
+            _followed.AddOrUpdate(runner, new Followed(now, services.Time.GetTimestamp()));
         }
         return NextRun.After(s_interval);
     }
 
     private async ValueTask ReviseAsync(
-        PartitionOwner owner, IProjectionRunner runner, IEventRows rows, Job job, CancellationToken cancellationToken)
+        PartitionOwner owner, ProjectionRunner runner, IEventRows rows, Job job, CancellationToken cancellationToken)
     {
         job.Progress.Begin("comparing the table with the journal");
         await CatchUpAsync(owner, runner, cancellationToken).ConfigureAwait(false);
@@ -95,14 +96,14 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
         }, cancellationToken).ConfigureAwait(false);
     }
 
-    private static Task CatchUpAsync(PartitionOwner owner, IProjectionRunner runner, CancellationToken token) =>
+    private static Task CatchUpAsync(PartitionOwner owner, ProjectionRunner runner, CancellationToken token) =>
         owner.Feed.Head.Value == 0 ? Task.CompletedTask
             : runner.WaitAsync(new(owner.Id, owner.Feed.Head.Plus(-1)), untilReleased: false, token);
 
     /// <summary>The runner may hold events that it has read before the journal changed, so it must first pass the present head.</summary>
     /// <returns>Whether anything was written.</returns>
     private async ValueTask<bool> FollowAsync(
-        PartitionOwner owner, IProjectionRunner runner, IEventRows rows, Func<CancellationToken, ValueTask> pace,
+        PartitionOwner owner, ProjectionRunner runner, IEventRows rows, Func<CancellationToken, ValueTask> pace,
         CancellationToken cancellationToken)
     {
         for (var reader = owner.Journal.Reader; ;)

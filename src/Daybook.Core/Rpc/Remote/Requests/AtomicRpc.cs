@@ -4,8 +4,8 @@ using Daybook.Projections;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>What the process that runs an atomic projection can be asked to do. The numbers cross the network.</summary>
-internal enum AtomicOrder : byte
+/// <summary>What the process that runs an ordered build can be asked to do. The numbers cross the network.</summary>
+internal enum RunnerCommand : byte
 {
     Wait = 1,
     Settle = 2,
@@ -20,8 +20,8 @@ internal enum AtomicOrder : byte
     AcceptOrder = 7,
 }
 
-/// <summary>The atomic projections of a book. One process runs them for all partitions.</summary>
-internal interface IAtomicProjections
+/// <summary>The calls to the consumers of a process that are about more than one partition.</summary>
+internal interface IRunningBuilds
 {
     /// <summary>False too while the read models are not open.</summary>
     bool IsAtomic(string projection);
@@ -35,34 +35,34 @@ internal interface IAtomicProjections
     /// <inheritdoc cref="OrderedBuildRpc"/>
     ValueTask<ProjectionStatus?> CarryOutAsync(BuildCall call, CancellationToken cancellationToken);
 
-    /// <summary>Has an order carried out wherever the projection runs.</summary>
-    ValueTask SendAsync(AtomicOrder order, string projection, Position position, CancellationToken cancellationToken);
+    /// <summary>Has a command carried out wherever the projection runs.</summary>
+    ValueTask SendAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: the projection does not run in this process.</exception>
-    ValueTask CarryOutAsync(AtomicOrder order, string projection, Position position, CancellationToken cancellationToken);
+    ValueTask CarryOutAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken);
 }
 
-/// <summary>An order about a position of any partition, sent to the owner of the partition on which atomic projections run.</summary>
-internal sealed class AtomicRpc(PartitionId lead, AtomicOrder order, string projection, Position position)
+/// <summary>A command about a position of any partition, sent to the owner of the partition on which atomic projections run.</summary>
+internal sealed class AtomicRpc(PartitionId lead, RunnerCommand command, string projection, Position position)
     : RpcRequest<bool>(RpcKind.Atomic, lead)
 {
-    public override bool Writes => order is not (AtomicOrder.Wait or AtomicOrder.Settle);
+    public override bool Writes => command is not (RunnerCommand.Wait or RunnerCommand.Settle);
 
-    public override bool Waits => order is AtomicOrder.Wait or AtomicOrder.Settle;
+    public override bool Waits => command is RunnerCommand.Wait or RunnerCommand.Settle;
 
     public static AtomicRpc Read(ref RecordDecoder decoder)
     {
-        var (lead, order, projection) = (new PartitionId(decoder.ReadCount()), (AtomicOrder)decoder.ReadByte(), decoder.ReadText());
+        var (lead, command, projection) = (new PartitionId(decoder.ReadCount()), (RunnerCommand)decoder.ReadByte(), decoder.ReadText());
         var position = new Position(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint() - 1));
-        return order is (>= AtomicOrder.Wait and <= AtomicOrder.Accept) or AtomicOrder.AcceptOrder
-            ? new AtomicRpc(lead, order, projection, position)
-            : throw new DaybookException(ErrorCode.NewerFormat, $"Order {order} for an atomic projection is unknown to this version.");
+        return command is (>= RunnerCommand.Wait and <= RunnerCommand.Accept) or RunnerCommand.AcceptOrder
+            ? new AtomicRpc(lead, command, projection, position)
+            : throw new DaybookException(ErrorCode.NewerFormat, $"Command {command} for an atomic projection is unknown to this version.");
     }
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
-        encoder.WriteByte((byte)order);
+        encoder.WriteByte((byte)command);
         encoder.WriteText(projection);
         encoder.WriteVarint(position.Partition.Value);
         encoder.WriteVarint(position.Offset.Value + 1); // the last record of an empty journal is -1
@@ -71,7 +71,7 @@ internal sealed class AtomicRpc(PartitionId lead, AtomicOrder order, string proj
     public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         Core.Partition.RequestCheck.Partition(position.Partition, owner.Map.Count);
-        await ((IAtomicProjections)owner.Projections).CarryOutAsync(order, projection, position, cancellationToken).ConfigureAwait(false);
+        await ((IRunningBuilds)owner.Projections).CarryOutAsync(command, projection, position, cancellationToken).ConfigureAwait(false);
         return true;
     }
 

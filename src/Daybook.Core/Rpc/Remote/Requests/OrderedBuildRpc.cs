@@ -4,18 +4,29 @@ using Daybook.Projections;
 namespace Daybook.Core.Rpc;
 
 /// <summary>What a partition asks of the runner of a build that follows the book's order.</summary>
-internal sealed record BuildCall(ProjectionId Projection, int Build, AtomicOrder Order, Position Position);
+internal sealed record BuildCall(ProjectionId Projection, int Build, RunnerCommand Command, Position Position)
+{
+    /// <summary>As a version or a build: the one that the lead's readers see. Release 0.5.0 responds that it has no such build.</summary>
+    public const int Current = 0;
+
+    /// <summary>Whether it waits for the whole command at the position. A build that does not run by command responds null.</summary>
+    public bool IsForCommand => Build == Current && Command == RunnerCommand.Wait;
+
+    public bool Names(IProjectionWriter writer, bool isCurrent) => writer.Projection.Name == Projection.Name
+        && (Projection.Version == Current || writer.Projection.Version == Projection.Version)
+        && (Build == Current ? isCurrent : writer.Build == Build);
+}
 
 /// <summary>Carries a <see cref="BuildCall"/> to the owner of the lead partition. The response is the build's status on the position's
 /// partition; null if that process does not run the build.</summary>
 internal sealed class OrderedBuildRpc(PartitionId lead, BuildCall call) : RpcRequest<ProjectionStatus?>(RpcKind.OrderedBuild, lead)
 {
-    public override bool Writes => call.Order is AtomicOrder.Retry or AtomicOrder.Skip or AtomicOrder.Accept;
+    public override bool Writes => call.Command is RunnerCommand.Retry or RunnerCommand.Skip or RunnerCommand.Accept;
 
-    public override bool Waits => call.Order is AtomicOrder.Wait or AtomicOrder.Settle;
+    public override bool Waits => call.Command is RunnerCommand.Wait or RunnerCommand.Settle;
 
     public static OrderedBuildRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), new BuildCall(
-        new ProjectionId(decoder.ReadText(), decoder.ReadCount()), decoder.ReadCount(), (AtomicOrder)decoder.ReadByte(),
+        new ProjectionId(decoder.ReadText(), decoder.ReadCount()), decoder.ReadCount(), (RunnerCommand)decoder.ReadByte(),
         new Position(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint() - 1))));
 
     public override void Write(RecordEncoder encoder)
@@ -24,7 +35,7 @@ internal sealed class OrderedBuildRpc(PartitionId lead, BuildCall call) : RpcReq
         encoder.WriteText(call.Projection.Name);
         encoder.WriteVarint(call.Projection.Version);
         encoder.WriteVarint(call.Build);
-        encoder.WriteByte((byte)call.Order);
+        encoder.WriteByte((byte)call.Command);
         encoder.WriteVarint(call.Position.Partition.Value);
         encoder.WriteVarint(call.Position.Offset.Value + 1); // the last record of an empty journal is -1
     }
@@ -32,7 +43,7 @@ internal sealed class OrderedBuildRpc(PartitionId lead, BuildCall call) : RpcReq
     public override ValueTask<ProjectionStatus?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         Core.Partition.RequestCheck.Partition(call.Position.Partition, owner.Map.Count);
-        return ((IAtomicProjections)owner.Projections).CarryOutAsync(call, cancellationToken);
+        return ((IRunningBuilds)owner.Projections).CarryOutAsync(call, cancellationToken);
     }
 
     public override ProjectionStatus? ReadResponse(ref RecordDecoder decoder) => decoder.AtEnd ? null : new()

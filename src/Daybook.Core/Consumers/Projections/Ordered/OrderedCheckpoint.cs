@@ -1,17 +1,17 @@
 namespace Daybook.Projections;
 
-/// <summary>How far an atomic projection has come. Immutable.</summary>
-internal sealed class AtomicCheckpoint : IProjectionCheckpoint
+/// <summary>How far an ordered build has come. Immutable.</summary>
+internal sealed class OrderedCheckpoint : IProjectionCheckpoint
 {
     private readonly JournalOffset[] _offsets;
     private string? _text;
 
     /// <summary>Before the first batch.</summary>
-    public AtomicCheckpoint(int partitions) => (_offsets, _text) = (new JournalOffset[partitions], "");
+    public OrderedCheckpoint(int partitions) => (_offsets, _text) = (new JournalOffset[partitions], "");
 
     /// <param name="position">The position of the merge.</param>
     /// <param name="text">Its text in the sink; null if it is not stored yet.</param>
-    public AtomicCheckpoint(TransactionPosition position, string? text = null)
+    public OrderedCheckpoint(TransactionPosition position, string? text = null)
     {
         _offsets = new JournalOffset[position.Partitions];
         for (var number = 0; number < _offsets.Length; number++)
@@ -32,11 +32,11 @@ internal sealed class AtomicCheckpoint : IProjectionCheckpoint
     public OrderMark? Mark { get; init; }
 
     /// <inheritdoc cref="OrderMark.Parse"/>
-    public static AtomicCheckpoint Parse(string text, int partitions) =>
+    public static OrderedCheckpoint Parse(string text, int partitions) =>
         OrderMark.Parse(text) is (var mark, { } position) ? new(position, text) { Mark = mark } : Empty(partitions, text);
 
     /// <summary>Before the first record, whatever text the sink has.</summary>
-    public static AtomicCheckpoint Empty(int partitions, string text) => new(partitions) { _text = text };
+    public static OrderedCheckpoint Empty(int partitions, string text) => new(partitions) { _text = text };
 
     public JournalOffset Sum { get; }
 
@@ -63,14 +63,14 @@ internal sealed class AtomicCheckpoint : IProjectionCheckpoint
     }
 
     /// <summary>The batch that moves a sink from here to a later checkpoint.</summary>
-    public AtomicBatch To(AtomicCheckpoint next, Epoch epoch, IReadOnlyList<ProjectedEvent> events, IReadOnlyList<RecordedEvent> skipped)
+    public AtomicBatch To(OrderedCheckpoint next, Epoch epoch, IReadOnlyList<ProjectedEvent> events, IReadOnlyList<RecordedEvent> skipped)
     {
         var moves = new List<ProjectionBatch>();
         for (var number = 0; number < _offsets.Length; number++)
         {
-            if (number == AtomicSource.Lead.Value || next._offsets[number] != _offsets[number])
+            if (number == OrderedSource.Lead.Value || next._offsets[number] != _offsets[number])
                 moves.Add(new ProjectionBatch(new PartitionId(number), epoch, _offsets[number], next._offsets[number], []));
         }
-        return new(new ProjectionBatch(AtomicSource.Lead, epoch, Sum, next.Sum, events) { Skipped = skipped }, moves, Text, next.Text);
+        return new(new ProjectionBatch(OrderedSource.Lead, epoch, Sum, next.Sum, events) { Skipped = skipped }, moves, Text, next.Text);
     }
 }

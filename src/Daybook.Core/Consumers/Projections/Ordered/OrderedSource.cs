@@ -5,9 +5,9 @@ using Daybook.Core.Rpc;
 
 namespace Daybook.Projections;
 
-/// <summary>What the atomic projections of a book read: the journals of all partitions, wherever they are owned.</summary>
+/// <summary>What the ordered builds of a book read: the journals of all partitions, wherever they are owned.</summary>
 /// <param name="count">How many partitions the book has.</param>
-internal sealed class AtomicSource(int count)
+internal sealed class OrderedSource(int count)
 {
     private TransactionReaders _readers = null!;
     private IPartitionClient _owners = null!;
@@ -15,7 +15,7 @@ internal sealed class AtomicSource(int count)
     /// <summary>Measures the ledgers of other processes' partitions; null to ask their owners.</summary>
     public BookFeeds? Stored { get; init; }
 
-    /// <summary>The partition whose owner runs atomic projections. Its epoch fences them.</summary>
+    /// <summary>The partition whose owner runs ordered builds. Its epoch fences them.</summary>
     public static PartitionId Lead => default;
 
     public int Count => count;

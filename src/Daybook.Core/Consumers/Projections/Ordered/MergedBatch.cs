@@ -2,11 +2,11 @@ using Daybook.Core.Consumers;
 
 namespace Daybook.Projections;
 
-/// <summary>Decoded transactions for one commit of an atomic projection.</summary>
+/// <summary>Decoded transactions for one commit of an ordered build.</summary>
 /// <param name="Runs">What the merge returned.</param>
 /// <param name="Decoded">Their events that the projection gets, up to the first that cannot be decoded.</param>
 /// <param name="Next">The checkpoint after them.</param>
-internal sealed record MergedBatch(List<MergedRun> Runs, DecodedBatch Decoded, AtomicCheckpoint Next)
+internal sealed record MergedBatch(List<MergedRun> Runs, DecodedBatch Decoded, OrderedCheckpoint Next)
 {
     /// <summary>Whether one of its transactions has lost events to retention or truncation.</summary>
     public bool LacksEvents => Runs.Any(static run => run.Units.Any(static unit => unit.LacksEvents));

@@ -4,14 +4,14 @@ using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
-/// <summary>Reads and decodes the batches of an atomic runner from one start to the next, and one batch ahead during a catch-up.</summary>
+/// <summary>Reads and decodes the batches of an ordered runner from one start to the next, and one batch ahead during a catch-up.</summary>
 /// <param name="merge">The merge, which it disposes.</param>
 /// <param name="projection">The name of the projection.</param>
 /// <param name="heads">The ends of the journals.</param>
 /// <param name="skips">Whether an operator has skipped an event.</param>
 /// <param name="context">What it shares with other runners.</param>
-internal sealed class AtomicReader(
-    TransactionReader merge, string projection, AtomicHeads heads, Func<RecordedEvent, bool> skips, ProjectionRunnerContext context)
+internal sealed class OrderedReader(
+    TransactionReader merge, string projection, OrderedHeads heads, Func<RecordedEvent, bool> skips, ProjectionRunnerContext context)
     : IAsyncDisposable
 {
     /// <summary>How long a batch waits for further records that are known to exist.</summary>
@@ -20,7 +20,7 @@ internal sealed class AtomicReader(
     private readonly EventAudience _audience = EventAudience.In(context, projection);
     private readonly CancellationTokenSource _end = new();
     private readonly MemoryHolder _holder = context.HolderOf(projection);
-    private AtomicCheckpoint _read = new(merge.Position);
+    private OrderedCheckpoint _read = new(merge.Position);
     private Task<MergedBatch>? _reading;
     private BatchLease? _ofReading;
     private BatchLease? _ofLast;
@@ -156,7 +156,7 @@ internal sealed class AtomicReader(
         batch.Decoded.Skipped.AddRange(decoded.Skipped);
         _bytes += bytes + (events.Count * Documents.BytesPerEvent);
         _room -= (int)Math.Clamp(Math.Max(Math.Max(run.Units.Count, events.Count), bytes >> 10), 1, int.MaxValue);
-        _read = new AtomicCheckpoint(run.After);
+        _read = new OrderedCheckpoint(run.After);
         return batch with { Decoded = batch.Decoded with { Poison = decoded.Poison }, Next = _read };
     }
 }

@@ -3,11 +3,11 @@ using Daybook.Core.Log;
 namespace Daybook.Projections;
 
 /// <summary>
-/// The ends of the journals as one atomic runner knows them. For a partition of another process, that is the last measurement.
+/// The ends of the journals as one ordered runner knows them. For a partition of another process, that is the last measurement.
 /// </summary>
 /// <param name="source">The journals.</param>
 /// <param name="limit">How far the build may read; null for no limit.</param>
-internal sealed class AtomicHeads(AtomicSource source, BuildLimit? limit)
+internal sealed class OrderedHeads(OrderedSource source, BuildLimit? limit)
 {
     private volatile FeedRange[] _measured = [.. Enumerable.Repeat(new FeedRange(default, default), source.Count)];
 
@@ -29,10 +29,10 @@ internal sealed class AtomicHeads(AtomicSource source, BuildLimit? limit)
     public FeedRange Measured(PartitionId partition) => _measured[partition.Value];
 
     /// <summary>How many records are known to follow a checkpoint.</summary>
-    public long Behind(AtomicCheckpoint at) => source.Partitions.Sum(partition => Math.Max(0, Of(partition).Value - at[partition].Value));
+    public long Behind(OrderedCheckpoint at) => source.Partitions.Sum(partition => Math.Max(0, Of(partition).Value - at[partition].Value));
 
     /// <summary>Whether a checkpoint has reached the last measurement on every partition.</summary>
-    public bool AreReachedBy(AtomicCheckpoint at) => source.Partitions.All(each => at[each] >= Limited(each, Measured(each).End));
+    public bool AreReachedBy(OrderedCheckpoint at) => source.Partitions.All(each => at[each] >= Limited(each, Measured(each).End));
 
     public async ValueTask MeasureAsync(CancellationToken cancellationToken) => _measured =
         await Task.WhenAll(source.Partitions.Select(each => source.MeasureAsync(each, cancellationToken))).ConfigureAwait(false);

@@ -3,17 +3,34 @@ using Daybook.Core.Consumers;
 namespace Daybook.Projections;
 
 /// <summary>
-/// What other threads see of an atomic runner. The <see cref="RunnerStatus"/> counts in sums of offsets; this class turns it into
+/// What other threads see of an ordered runner. The <see cref="RunnerStatus"/> counts in sums of offsets; this class turns it into
 /// statuses and waits for each partition.
 /// </summary>
-internal sealed class AtomicStatus(RunnerStatus whole, AtomicSource source, AtomicHeads heads, ProjectionRunnerContext context)
+internal sealed class OrderedStatus(RunnerStatus whole, OrderedSource source, OrderedHeads heads, ProjectionRunnerContext context)
 {
-    private volatile AtomicCheckpoint _checkpoint = new(source.Count);
+    private volatile OrderedCheckpoint _checkpoint = new(source.Count);
     private volatile bool _wasResumed;
     private long _changes;
+    private volatile OrderMark? _mark;
+
+    /// <summary>Null for an atomic projection.</summary>
+    public OrderRule? Rule { get; init; }
+
+    /// <summary>Null if the build stops as a whole.</summary>
+    public ParkedPartitions? Parked { get; init; }
+
+    /// <summary>The view of the build; null for an atomic projection, and before the first claim.</summary>
+    public OrderMark? Mark
+    {
+        get => _mark;
+        set => _mark = value;
+    }
+
+    /// <summary>How many events the read model has skipped in each partition.</summary>
+    public int[] Skipped { get; set; } = [];
 
     /// <summary>What the sink has committed. Set it before the runner publishes.</summary>
-    public AtomicCheckpoint Checkpoint
+    public OrderedCheckpoint Checkpoint
     {
         get => _checkpoint;
         set
@@ -27,29 +44,29 @@ internal sealed class AtomicStatus(RunnerStatus whole, AtomicSource source, Atom
     /// </summary>
     public JournalOffset Changes => new(Interlocked.Read(ref _changes));
 
-    /// <summary>Every partition shows the state of the runner. A stopped runner shows only the partition whose owner ran it, because this
-    /// process may still own the others.</summary>
+    /// <summary>Every partition shows the state of the runner. A stopped atomic projection shows only the partition whose owner ran it,
+    /// because this process may still own the others.</summary>
     public IEnumerable<ProjectionStatus> OfPartitions(TransactionWait? stall) =>
-        Of(whole.Published.State == ProjectionState.Stopped ? [AtomicSource.Lead] : source.Partitions, stall);
+        Of(Rule is null && whole.Published.State == ProjectionState.Stopped ? [OrderedSource.Lead] : source.Partitions, stall);
 
     public IEnumerable<ProjectionStatus> Of(IEnumerable<PartitionId> partitions, TransactionWait? stall)
     {
         var (published, status, at) = (whole.Published.Checkpoint, Stalled(whole.Current, stall), whole.Passed ?? _checkpoint);
         var isLost = status.Checkpoint < published;
-        return partitions.Select(partition => status with
+        return partitions.Select(partition => WithOrder(status with
         {
             Partition = partition,
             Checkpoint = isLost ? default : at[partition],
             Head = heads.Of(partition) is var head && head > at[partition] ? head : at[partition],
             ParkedAt = status.ParkedAt?.Position.Partition == partition ? status.ParkedAt : null,
-            Skipped = partition == AtomicSource.Lead ? status.Skipped : 0,
+            Skipped = partition == OrderedSource.Lead ? status.Skipped : 0,
             Order = ProjectionOrder.ByCommand,
-        });
+        }));
     }
 
     /// <summary>Waits until the checkpoint meets a condition. One from before the call may have been lost since, so it is confirmed.
     /// </summary>
-    public async Task WaitAsync(Func<AtomicCheckpoint, bool> isEnough, CancellationToken cancellationToken)
+    public async Task WaitAsync(Func<OrderedCheckpoint, bool> isEnough, CancellationToken cancellationToken)
     {
         if (_checkpoint is var at && isEnough(at))
             await whole.ConfirmAsync(at.Sum.Plus(-1), cancellationToken).ConfigureAwait(false);
@@ -66,6 +83,25 @@ internal sealed class AtomicStatus(RunnerStatus whole, AtomicSource source, Atom
         if (status.State == ProjectionState.Parked || !_wasResumed)
             whole.Resume(skip?.Offset);
         _wasResumed = true;
+    }
+
+    private ProjectionStatus WithOrder(ProjectionStatus status)
+    {
+        if (Rule is null)
+            return status;
+        // The warning is about the whole build, so one partition shows it.
+        if (status.Partition != OrderedSource.Lead
+            && status is { IsIncomplete: true, State: ProjectionState.Starting or ProjectionState.CatchingUp or ProjectionState.Running })
+            status = status with { Code = null, Error = null };
+        status = status with
+        {
+            Order = _mark?.View ?? Rule.Wanted,
+            HasLeftOrder = _mark is { HasLeft: true },
+            Skipped = Skipped.ElementAtOrDefault(status.Partition.Value),
+        };
+        return status.State != ProjectionState.Stopped && Parked?.Find(status.Partition) is { } poison
+            ? Parked.Describe(status with { Head = heads.EndOf(status.Partition) }, poison)
+            : status;
     }
 
     private ProjectionStatus Stalled(ProjectionStatus status, TransactionWait? stall) =>

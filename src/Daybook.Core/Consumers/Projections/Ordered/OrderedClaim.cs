@@ -3,19 +3,19 @@ using Daybook.Core.Partition;
 
 namespace Daybook.Projections;
 
-/// <summary>The start of an atomic runner: it claims the read model, and checks that the journals continue where that ends.</summary>
+/// <summary>The start of an ordered runner: it claims the read model, and checks that the journals continue where that ends.</summary>
 /// <param name="setup">What is run.</param>
 /// <param name="lead">The feed of the partition whose owner runs it.</param>
 /// <param name="source">The journals.</param>
 /// <param name="heads">Their ends, which it measures.</param>
-internal sealed class AtomicClaim(RunnerSetup setup, PartitionFeed lead, AtomicSource source, AtomicHeads heads)
+internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, OrderedSource source, OrderedHeads heads)
 {
     private readonly IAtomicWriter _writer = (IAtomicWriter)setup.Writer;
 
     /// <summary>The first claim fences the earlier runner, so nothing changes while the rest is read.</summary>
     /// <returns>The stored checkpoint, and how many events the read model has skipped in each partition.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it is damaged, or ahead of a journal.</exception>
-    public async ValueTask<(AtomicCheckpoint Checkpoint, int[] Skipped)> ClaimAsync(CancellationToken stop)
+    public async ValueTask<(OrderedCheckpoint Checkpoint, int[] Skipped)> ClaimAsync(CancellationToken stop)
     {
         var (offsets, skipped) = (new List<JournalOffset>(), new int[source.Count]);
         foreach (var partition in source.Partitions)
@@ -25,7 +25,7 @@ internal sealed class AtomicClaim(RunnerSetup setup, PartitionFeed lead, AtomicS
         }
         var checkpoint = Parse(await _writer.ReadPositionAsync(stop).ConfigureAwait(false));
         if (checkpoint.Mark is not null && offsets.TrueForAll(static offset => offset.Value == 0)) // reset, as for a build by partition
-            checkpoint = AtomicCheckpoint.Empty(source.Count, checkpoint.Text);
+            checkpoint = OrderedCheckpoint.Empty(source.Count, checkpoint.Text);
         if ((checkpoint.Position?.Partitions ?? source.Count) != source.Count
             || !source.Partitions.Select(partition => checkpoint[partition]).SequenceEqual(offsets))
             throw Damaged("does not match its checkpoints", null);
@@ -37,7 +37,7 @@ internal sealed class AtomicClaim(RunnerSetup setup, PartitionFeed lead, AtomicS
 
     /// <summary>Opens the merge at a checkpoint, or at what is kept after it if an operator has accepted the loss.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: records that it needs are gone.</exception>
-    public async ValueTask<TransactionReader> OpenAsync(AtomicCheckpoint checkpoint, MergeRules rules, CancellationToken stop)
+    public async ValueTask<TransactionReader> OpenAsync(OrderedCheckpoint checkpoint, MergeRules rules, CancellationToken stop)
     {
         if (setup.Completeness is { } completeness)
             await completeness.LoadAsync(checkpoint.Sum, stop).ConfigureAwait(false);
@@ -101,11 +101,11 @@ internal sealed class AtomicClaim(RunnerSetup setup, PartitionFeed lead, AtomicS
             ? bound
             : null;
 
-    private AtomicCheckpoint Parse(string text)
+    private OrderedCheckpoint Parse(string text)
     {
         try
         {
-            return AtomicCheckpoint.Parse(text, source.Count);
+            return OrderedCheckpoint.Parse(text, source.Count);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
         {
