@@ -29,7 +29,7 @@ public sealed class SparseSurveyTests
             Answer(SequenceBound.None);
 
         public ValueTask<StepBatch> ReadAsync(
-            PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
+            PartitionId partition, JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken) =>
             Answer(new StepBatch(extent.End, []));
 
         private ValueTask<T> Answer<T>(T response) =>

@@ -36,6 +36,27 @@ public sealed class AtomicSinkTests(SharedPostgres postgres) : IDisposable
         }
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Edition_refuses_a_build_by_partition_until_it_is_rebuilt()
+    {
+        await using (var first = await OpenAsync<UnorderedJarLevels>("postgres"))
+            await Wait.UntilAsync(() => first.Projections.Status.All(status => status.State == ProjectionState.Running), "it runs");
+        var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync<StrictJarLevels>("postgres"));
+        Assert.Contains("stored build runs ByPartition", refusal.Message, StringComparison.Ordinal);
+        await using (var second = await OpenAsync<OrdinaryJarLevels>("postgres"))
+        {
+            await second.ShowsAsync(await second.PourAsync(0, 1, 5));
+            await second.Running.Models.Builds!.RebuildAsync(JarLevels.Name);
+            await Wait.UntilAsync(() => second.Projections.Status.Any(status => status is { Build: 2, IsCurrent: true }), "the switch");
+        }
+
+        await using var book = await OpenAsync<StrictJarLevels>("postgres");
+
+        await book.ShowsAsync(await book.PourAsync(1, 2, 5));
+        Assert.Equal(new JarLevel(0, 4), await book.TotalAsync());
+        Assert.DoesNotContain(book.Projections.Status, status => status.IsOutOfOrder);
+    }
+
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks)), Soak]
     public async Task It_parks_before_the_transaction_of_a_bad_event_until_that_event_is_skipped(string sink)
     {

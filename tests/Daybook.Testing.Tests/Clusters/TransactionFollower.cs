@@ -130,9 +130,9 @@ internal sealed class TransactionFollower(SimulatedCluster cluster)
             _journals.MeasureAsync(partition, cancellationToken);
 
         public async ValueTask<StepBatch> ReadAsync(
-            PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
+            PartitionId partition, JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken)
         {
-            var batch = await _journals.ReadAsync(partition, from, maxRecords, filter: null, cancellationToken).ConfigureAwait(false);
+            var batch = await _journals.ReadAsync(partition, from, size, filter: null, cancellationToken).ConfigureAwait(false);
             return batch with
             {
                 Steps = [.. batch.Steps.Select(step => step.IsBranch && step.Transaction.Number % 8 == 0

@@ -29,8 +29,8 @@ internal static class OrderAudit
         Inspection inspection, string projection, IEnumerable<string> events, Func<TDocument?, Digest?> digestOf, bool isFixed = true)
         where TDocument : class
     {
-        var isOrdered = isFixed && inspection.Book.Projections.Status
-            .Any(status => status.Projection.Name == projection && status.Order != ProjectionOrder.ByPartition);
+        var isOrdered = isFixed && (inspection.Book.Partitions.Count == 1 || inspection.Book.Projections.Status
+            .Any(status => status.Projection.Name == projection && status.Order != ProjectionOrder.ByPartition));
         var read = Digest.Of(events);
         inspection.ExpectDocument<TDocument>(projection, projection, read, document =>
             digestOf(document) is var found && (found?.Count == read?.Count ? isOrdered : !inspection.HasLostEvents) ? found : read);

@@ -51,6 +51,12 @@ internal readonly record struct Step(Operation Operation, int Seed)
     /// <summary>Whether it happens during a <see cref="Rush"/> on hot accounts.</summary>
     public bool IsBusy { get; init; }
 
+    /// <summary>Whether the digests are parked meanwhile, and retried afterwards.</summary>
+    public bool IsParked { get; init; }
+
+    /// <summary>How many partitions a repartitioning makes; null for a random layout.</summary>
+    public int? Partitions { get; init; }
+
     /// <summary>What happens instead of the operation; null for nothing.</summary>
     public Incident? Incident { get; init; }
 

@@ -107,8 +107,8 @@ public sealed class OrderRuleTests : IDisposable
 
     [Fact]
     public Task Edition_refuses_a_sink_without_an_order() => RefusedAsync(
-        new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(new Testing.Clusters.HastyProjections(new()))).AddHandlers(typeof(Bells))
-            .AddProjection<Strict, Chain>().OpenAsync().AsTask(),
+        new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(new Testing.Clusters.HastyProjections(new())))
+            .AddHandlers(typeof(Bells)).AddProjection<Strict, Chain>().OpenAsync().AsTask(),
         "cannot store one position");
 
     [Fact]

@@ -20,6 +20,8 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
 
     public async Task ForPositionAsync(string projection, Position position, CancellationToken cancellationToken)
     {
+        if (models?.Opening.Value is { } opened)
+            await opened.Host.CommandsSentAsync(projection, cancellationToken).ConfigureAwait(false);
         var stored = models is not null && (uint)position.Partition.Value < (uint)partitions.Map.Count
             ? await models.StoredWaitAsync(projection, cancellationToken).ConfigureAwait(false)
             : null;

@@ -14,6 +14,10 @@ public sealed partial class ProjectionHost
     /// <summary>The <see cref="BuildHandle.Order"/> of a projection's current build.</summary>
     internal BuildOrder? OrderOf(string projection) => CurrentOf(projection) is { } writer ? HandleOf(writer).Order : null;
 
+    /// <inheritdoc cref="BuildHandle.SentAsync"/>
+    internal ValueTask CommandsSentAsync(string projection, CancellationToken cancellationToken) =>
+        CurrentOf(projection) is { } writer ? HandleOf(writer).SentAsync(cancellationToken) : default;
+
     /// <summary>False if a projection is known not to run by command, in whichever process.</summary>
     internal bool MayRunByCommand(string projection) =>
         Atomic.Contains(projection) || OrderOf(projection) is { IsByPartition: false, Wanted: ProjectionOrder.ByCommand };

@@ -44,7 +44,8 @@ internal sealed class FeedLane(MeasuredFeed feed, JournalOffset from, JournalOff
     /// <summary>The last place that another partition may deliver before this one. Below level 0.5.0, owners give no bounds.</summary>
     public SequenceNumber Allows(PartitionId other) =>
         Head is { } head ? head.Plus(other.Value < feed.Partition.Value ? 0 : -1)
-        : HasUnread ? default : SequenceNumber.Max(Bound.Through, SequenceNumber.EndOf(0));
+        : !HasUnread && Bound.Clears(Read) is { } through ? SequenceNumber.Max(through, SequenceNumber.EndOf(0))
+        : default;
 
     public void Add(FeedBatch batch)
     {

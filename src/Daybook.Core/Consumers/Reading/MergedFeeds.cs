@@ -100,7 +100,7 @@ internal sealed class MergedFeeds(int maxRecords, Retries retries, BookClosing c
         {
             ReadAhead(lane);
             if (isStalled && least is { IsStored: true } && lane is { Bounding: null, HasUnread: false }
-                && (lane.Head is null ? lane.Bound.Through < least : SequenceNumber.Max(lane.Last, lane.Bound.Through) < greatest))
+                && lane.Bound.NeedsRenewal(lane.Head is null ? null : lane.Last, least.Value, greatest))
                 _ = RaiseAsync(lane.Bounding = BoundAsync(lane.Feed.Partition, SequenceNumber.Max(least.Value, greatest), _stop.Token));
         }
     }

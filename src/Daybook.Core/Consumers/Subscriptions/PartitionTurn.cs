@@ -29,7 +29,7 @@ internal sealed class PartitionTurn(SubscriptionContext context, HeldPartition h
     public bool IsPast(SequenceNumber place)
     {
         lock (_lock)
-            return MayBePassed || (_bound.Through >= place && held.Place.Next >= _bound.End);
+            return MayBePassed || _bound.Clears(held.Place.Next) >= place;
     }
 
     /// <summary>Asks for a bound, and wakes the handover when it has arrived.</summary>

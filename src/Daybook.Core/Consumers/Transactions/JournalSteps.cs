@@ -17,7 +17,7 @@ internal interface IStepSource
 
     /// <summary>Reads on, and waits when there is nothing new. It may leave out commands of one partition that fail a filter.</summary>
     ValueTask<StepBatch> ReadAsync(
-        PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken);
+        PartitionId partition, JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken);
 }
 
 /// <summary>Asks the owners, which know of a record as soon as it is durable. A process that cannot reach them reads the ledgers.</summary>
@@ -38,13 +38,13 @@ internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? store
             : partitions.QueryAsync(new ExtentRpc(partition), cancellationToken);
 
     public async ValueTask<StepBatch> ReadAsync(
-        PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
+        PartitionId partition, JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken)
     {
         if (stored?.IsOwned(partition) is not false)
-            return await partitions.QueryAsync(new StepsRpc(partition, from, maxRecords) { Filter = filter }, cancellationToken)
+            return await partitions.QueryAsync(new StepsRpc(partition, from, size) { Filter = filter }, cancellationToken)
                 .ConfigureAwait(false);
         var feed = await LedgersOfAsync(partition, cancellationToken).ConfigureAwait(false);
-        return await feed.ReadStepsAsync(from, maxRecords, filter, cancellationToken).ConfigureAwait(false);
+        return await feed.ReadStepsAsync(from, size, filter, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken)

@@ -49,11 +49,11 @@ internal sealed class SparseSteps(IStepSource journals, JournalExtent[] extents,
         journals.BoundAsync(partition, seen, cancellationToken);
 
     public async ValueTask<StepBatch> ReadAsync(
-        PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
+        PartitionId partition, JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken)
     {
         var end = extents[partition.Value].End;
         var skips = from < end && filter == surveyed;
-        var batch = await journals.ReadAsync(partition, from, maxRecords, skips ? surveyed.WithoutBranches : filter, cancellationToken)
+        var batch = await journals.ReadAsync(partition, from, size, skips ? surveyed.WithoutBranches : filter, cancellationToken)
             .ConfigureAwait(false);
         return !skips ? batch : new StepBatch(batch.Next < end ? batch.Next : end,
         [

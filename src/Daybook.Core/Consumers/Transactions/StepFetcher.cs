@@ -10,10 +10,7 @@ namespace Daybook.Core.Consumers;
 internal sealed class StepFetcher(IStepSource source, TransactionReaders readers)
     : IAsyncDisposable
 {
-    /// <summary>About the most records that one batch of every partition has together.</summary>
-    private const int RecordsAhead = 32_768;
-
-    private readonly int _maxRecords = Math.Clamp(RecordsAhead / readers.Feeds.Partitions, 16, 512);
+    private readonly ReadAhead _memory = new(readers.Feeds.Memory, readers.Feeds.Partitions);
     private readonly Task<StepBatch>?[] _reading = new Task<StepBatch>?[readers.Feeds.Partitions];
     private readonly Task<SequenceBound>?[] _bounding = new Task<SequenceBound>?[readers.Feeds.Partitions];
     private readonly ReadFailure?[] _failures = new ReadFailure?[readers.Feeds.Partitions];
@@ -38,7 +35,7 @@ internal sealed class StepFetcher(IStepSource source, TransactionReaders readers
                 (merge.Lanes[i].Bound, _bounding[i]) = (await bound.ConfigureAwait(false), null);
             if (_reading[i] is not { IsCompleted: true } read)
                 continue;
-            merge.Lanes[i].Add(await read.ConfigureAwait(false));
+            _memory.Deliver(merge.Lanes[i], await read.ConfigureAwait(false));
             _reading[i] = null;
         }
     }
@@ -47,16 +44,17 @@ internal sealed class StepFetcher(IStepSource source, TransactionReaders readers
     [Unsupervised("The reader gets the results with its next run.")]
     public void Request(TransactionMerge merge)
     {
+        _memory.Count(merge);
         for (var i = 0; i < _reading.Length; i++)
         {
             var lane = merge.Lanes[i];
             if (_bounding[i] is null && merge.Order.WantedOf(lane) is { } wanted)
                 _ = RaiseAsync(_bounding[i] = BoundAsync(lane.Partition, wanted, _stop.Token));
-            if (_reading[i] is not null || !merge.Wants(lane))
+            if (_reading[i] is not null || !merge.Wants(lane) || _memory.Reserve(lane) is not { } size)
                 continue;
             // Among the records that re-partitioning placed, any may be a part of a transaction that a census has counted.
             var ranges = lane.Extent.TakesFilters && lane.Read >= lane.Extent.CopiedEnd ? readers.Rules.Ranges : null;
-            _ = RaiseAsync(_reading[i] = FetchAsync(lane.Partition, lane.Read, readers.Rules.Limit, ranges, _stop.Token));
+            _ = RaiseAsync(_reading[i] = FetchAsync(lane.Partition, lane.Read, size, readers.Rules.Limit, ranges, _stop.Token));
         }
     }
 
@@ -75,6 +73,7 @@ internal sealed class StepFetcher(IStepSource source, TransactionReaders readers
 
     public async ValueTask DisposeAsync()
     {
+        _memory.Dispose();
         await readers.Scheduler.CancelAsync(_stop).ConfigureAwait(false);
         _stop.Dispose();
     }
@@ -89,7 +88,8 @@ internal sealed class StepFetcher(IStepSource source, TransactionReaders readers
                     .ConfigureAwait(false)).End;
             for (var next = from.LowestOf(partition); next < end;)
             {
-                var batch = await FetchAsync(partition, next, limit: null, ranges: null, cancellationToken).ConfigureAwait(false);
+                var batch = await FetchAsync(partition, next, _memory.MaxRecords, limit: null, ranges: null, cancellationToken)
+                    .ConfigureAwait(false);
                 foreach (var step in batch.Steps.Where(step => step.Position.Offset < end && !from.Covers(step.Position)))
                     take(step);
                 next = batch.Next;
@@ -107,14 +107,15 @@ internal sealed class StepFetcher(IStepSource source, TransactionReaders readers
     }
 
     private async Task<StepBatch> FetchAsync(
-        PartitionId partition, JournalOffset from, BuildLimit? limit, Func<RangeFilter?>? ranges, CancellationToken cancellationToken)
+        PartitionId partition, JournalOffset from, ReadLimit size, BuildLimit? limit, Func<RangeFilter?>? ranges,
+        CancellationToken cancellationToken)
     {
         await readers.Scheduler.YieldAsync().ConfigureAwait(false); // the reader has the last run meanwhile
         return await RetryAsync(partition, ReadAsync, cancellationToken).ConfigureAwait(false);
 
-        ValueTask<StepBatch> ReadAsync() => limit is not null ? limit.ReadAsync(source, partition, from, _maxRecords, cancellationToken)
-            : ranges is null ? source.ReadAsync(partition, from, _maxRecords, filter: null, cancellationToken)
-            : RangeFilter.ReadAsync(ranges, filter => source.ReadAsync(partition, from, _maxRecords, filter, cancellationToken));
+        ValueTask<StepBatch> ReadAsync() => limit is not null ? limit.ReadAsync(source, partition, from, size, cancellationToken)
+            : ranges is null ? source.ReadAsync(partition, from, size, filter: null, cancellationToken)
+            : RangeFilter.ReadAsync(ranges, filter => source.ReadAsync(partition, from, size, filter, cancellationToken));
     }
 
     private ValueTask<T> RetryAsync<T>(PartitionId partition, Func<ValueTask<T>> read, CancellationToken cancellationToken) =>

@@ -4,7 +4,6 @@ namespace Daybook.Core.Consumers;
 internal sealed class TransactionReader(TransactionMerge merge, StepFetcher fetcher, TransactionReaders readers) : IAsyncDisposable
 {
     private readonly StallWatch _watch = new(fetcher, merge.Lanes.Count, readers.Time);
-    private readonly MemoryGrant _lanes = readers.Feeds.Memory.Holder("transaction-readers").Take(0, 0);
 
     /// <summary>The position after the last run that was returned; at first, where the reader starts.</summary>
     public TransactionPosition Position => merge.Output.Taken;
@@ -38,11 +37,7 @@ internal sealed class TransactionReader(TransactionMerge merge, StepFetcher fetc
         }
     }
 
-    public ValueTask DisposeAsync()
-    {
-        _lanes.Dispose();
-        return fetcher.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => fetcher.DisposeAsync();
 
     private async ValueTask<MergedRun?> NextAsync(int maxUnits, CancellationToken cancellationToken)
     {
@@ -53,7 +48,6 @@ internal sealed class TransactionReader(TransactionMerge merge, StepFetcher fetc
             await fetcher.DeliverAsync(merge).ConfigureAwait(false);
             merge.Advance(maxUnits);
             fetcher.Request(merge);
-            _lanes.Resize(merge.Lanes.Sum(static lane => lane.Bytes));
             _watch.Note(merge);
             if (merge.Output.Take() is { } run)
                 return run;

@@ -11,7 +11,7 @@ namespace Daybook.Core.Log;
 internal sealed class FeedCursor(PartitionId partition, JournalReader journal, JournalOffset from, JournalSummaries? summaries = null)
     : IAsyncDisposable
 {
-    private const long MaxStepBytes = 4 << 20;
+    public const long MaxStepBytes = 4 << 20;
     private const long LeastRunBytes = 256 << 10;
 
     /// <summary>Each skip may fetch a block of summaries, so a batch ends after this many and the reader sees progress.</summary>
@@ -73,10 +73,10 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
 
     /// <summary>Reads the next records for a reader by transaction, which holds three such batches of each partition.</summary>
     public async ValueTask<StepBatch?> ReadStepsAsync(
-        JournalOffset end, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
+        JournalOffset end, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken)
     {
         var (first, steps) = (Next, new List<JournalStep>());
-        Begin(maxRecords, Math.Clamp(journal.CacheBytes / 4, ReadLimit.LeastBytes, MaxStepBytes));
+        Begin(size.Records, size.Bytes ?? Math.Clamp(journal.CacheBytes / 4, ReadLimit.LeastBytes, MaxStepBytes));
         while (await NextEntryAsync(end, filter?.WithBranches, cancellationToken).ConfigureAwait(false) is { } next)
         {
             var (reached, bytes) = JournalStep.Read(partition, next.Entry, next.From, steps, _read.Room);

@@ -77,9 +77,9 @@ internal sealed class LedgerFeed : IEventFeed
 
     /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
     public ValueTask<StepBatch> ReadStepsAsync(
-        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
+        JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken) =>
         FollowAsync(
-            () => TryReadAsync(from, cursor => cursor.ReadStepsAsync(s_noEnd, maxRecords, filter, cancellationToken), cancellationToken),
+            () => TryReadAsync(from, cursor => cursor.ReadStepsAsync(s_noEnd, size, filter, cancellationToken), cancellationToken),
             cancellationToken);
 
     /// <summary>What is kept and confirmed now, as far as the store knows here.</summary>

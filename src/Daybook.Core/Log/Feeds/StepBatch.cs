@@ -38,6 +38,7 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
         PartitionId partition, JournalEntry entry, JournalOffset first, List<JournalStep> steps, long room)
     {
         var (offset, bytes) = (entry.Frame.First, 0L);
+        var copies = entry.Data.Length > room; // a few records must not keep their whole entry in memory
         for (var cursor = entry.Records; bytes < room && cursor.MoveNext(); offset = offset.Plus(1))
         {
             if (offset < first)
@@ -48,7 +49,10 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
             if (record.Step is TransactionStep.Committed or TransactionStep.Aborted)
                 steps.Add(new JournalStep(new Position(partition, offset), record.Step, record.Transaction) { Number = number });
             else if (record.Step is TransactionStep.Prepared or TransactionStep.Decided || record.Groups.Left > 0)
-                steps.Add(Of(new Position(partition, offset), record, entry.Data[cursor.BodyStart..], number));
+            {
+                var body = copies ? cursor.Body.ToArray() : entry.Data[cursor.BodyStart..];
+                steps.Add(Of(new Position(partition, offset), record, body, number));
+            }
             bytes += steps.Count > before ? EventWeight.Of(steps[^1].Events) : 0;
         }
         return (bytes < room ? entry.Frame.Next : offset, bytes);

@@ -121,8 +121,8 @@ internal sealed class PartitionFeed(
 
     /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
     public ValueTask<StepBatch> ReadStepsAsync(
-        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
-        ReadAsync(from, cursor => cursor.ReadStepsAsync(Head, maxRecords, filter, cancellationToken), cancellationToken);
+        JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken) =>
+        ReadAsync(from, cursor => cursor.ReadStepsAsync(Head, size, filter, cancellationToken), cancellationToken);
 
     private async ValueTask<T> ReadAsync<T>(JournalOffset from, Func<FeedCursor, ValueTask<T?>> read, CancellationToken cancellationToken)
         where T : class

@@ -71,9 +71,9 @@ public sealed class TransactionCensusTests
             new(extents[partition.Value]);
 
         public async ValueTask<StepBatch> ReadAsync(
-            PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
+            PartitionId partition, JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken)
         {
-            JournalStep[] steps = [.. book.Journals[partition.Value].Skip((int)from.Value).Take(maxRecords)];
+            JournalStep[] steps = [.. book.Journals[partition.Value].Skip((int)from.Value).Take(size.Records)];
             await Task.Delay(steps.Length > 0 || partition == busy ? 0 : Timeout.Infinite, cancellationToken);
             return new StepBatch(from.Plus(Math.Max(steps.Length, 1)), steps);
         }

@@ -54,8 +54,8 @@ public sealed class TransactionStallTests
             _hasFailed && partition == Away ? throw Failure() : journals.MeasureAsync(partition, cancellationToken);
 
         public ValueTask<StepBatch> ReadAsync(
-            PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
-            partition == Away ? throw Failure() : journals.ReadAsync(partition, from, maxRecords, filter, cancellationToken);
+            PartitionId partition, JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken) =>
+            partition == Away ? throw Failure() : journals.ReadAsync(partition, from, size, filter, cancellationToken);
 
         private DaybookException Failure()
         {

@@ -21,23 +21,29 @@ public sealed record CommandDigest(Digest Value);
 public sealed record RecordDigest(Digest Value);
 
 [Projection(Name, Types = ["life.moved", "life.measured"])]
-public sealed class CommandDigests : IDocumentProjection<CommandDigest>
+internal class CommandDigests(Outside outside) : IDocumentProjection<CommandDigest>
 {
     public const string Name = "commands";
 
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => Digest.Includes(projected.Recorded) ? [Name] : [];
 
     public CommandDigest? Apply(string key, CommandDigest? document, ProjectedEvent projected) =>
-        new(Digest.After(document?.Value, Digest.NameOf(projected.Recorded)));
+        new(Digest.After(document?.Value, outside.NameOf(projected.Recorded)));
 }
 
 [Projection(Name, Types = ["life.moved", "life.measured"], Order = ProjectionOrder.ByRecord)]
-public sealed class RecordDigests : IDocumentProjection<RecordDigest>
+internal class RecordDigests(Outside outside) : IDocumentProjection<RecordDigest>
 {
     public const string Name = "records";
 
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => Digest.Includes(projected.Recorded) ? [Name] : [];
 
     public RecordDigest? Apply(string key, RecordDigest? document, ProjectedEvent projected) =>
-        new(Digest.After(document?.Value, Digest.NameOf(projected.Recorded)));
+        new(Digest.After(document?.Value, outside.NameOf(projected.Recorded)));
 }
+
+[Projection(Name, Types = ["life.moved", "life.measured"]), DaybookEdition(1)]
+internal sealed class StrictCommandDigests(Outside outside) : CommandDigests(outside);
+
+[Projection(Name, Types = ["life.moved", "life.measured"], Order = ProjectionOrder.ByRecord), DaybookEdition(1)]
+internal sealed class StrictRecordDigests(Outside outside) : RecordDigests(outside);

@@ -1,3 +1,5 @@
+using Daybook.Projections;
+
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>Carries out the steps of a life, on the book and on the model.</summary>
@@ -16,6 +18,8 @@ internal sealed class Operator(Life life)
     public Task<bool> RunAsync(Step step)
     {
         var random = new Random(Life.Spread(step.Seed));
+        if (step.IsParked)
+            return WhileParkedAsync(step with { IsParked = false }, random);
         if (step.Incident is { } incident)
             return Always(life.Application.Incidents!(life, incident, random));
         return step.Operation switch
@@ -39,7 +43,7 @@ internal sealed class Operator(Life life)
             Operation.RestoreAtTime => _copies.RestoreAtTimeAsync(random),
             Operation.Clone => Always(_copies.RestoreAsync(random, asClone: true)),
             Operation.Promote => Always(_copies.PromoteAsync(random)),
-            Operation.Repartition => _repartitions.RunAsync(random),
+            Operation.Repartition => _repartitions.RunAsync(random, step.Partitions),
             Operation.Truncate => _cleanup.TruncateAsync(random, life.Expected.Release),
             Operation.TruncateWithoutHandlers => _cleanup.TruncateAsync(random, Application.NoRelease),
             Operation.Expire => _cleanup.ExpireAsync(random),
@@ -57,6 +61,22 @@ internal sealed class Operator(Life life)
     {
         await operation;
         return true;
+    }
+
+    private async Task<bool> WhileParkedAsync(Step step, Random random)
+    {
+        Deployment.Outside.PoisonsDigests = true;
+        while (Parked().Count == 0)
+            await life.Clients.WorkAsync(random);
+        var tookEffect = await RunAsync(step);
+        await Deployment.PauseAsync(TimeSpan.FromSeconds(1));
+        Deployment.Outside.PoisonsDigests = false;
+        Deployment.Outside.Poisoned = null;
+        foreach (var status in Parked())
+            Deployment.Book.Projections.Retry(status.Projection.Name, status.Partition);
+        return tookEffect;
+
+        List<ProjectionStatus> Parked() => [.. Deployment.Book.Projections.Status.Where(status => status.ParkedAt is not null)];
     }
 
     private Task WaitAsync(int days)

@@ -10,12 +10,13 @@ internal sealed class Repartitions(Life life)
 
     private Deployment Deployment => life.Deployment;
 
-    public async Task<bool> RunAsync(Random random)
+    public async Task<bool> RunAsync(Random random, int? partitions = null)
     {
         if (_left-- <= 0)
             return false;
         var before = Deployment.Site.Layout;
-        var site = Deployment.NewSite(random, await ChooseAsync(before, random));
+        var layout = partitions is { } count ? before with { Partitions = count } : await ChooseAsync(before, random);
+        var site = Deployment.NewSite(random, layout);
         await life.DuringWorkAsync(random, async () =>
         {
             if (random.Next(3) > 0 || !await TryOrCrashAsync(site, TimeSpan.FromMicroseconds(random.Next(1, 3_000))))

@@ -37,6 +37,19 @@ internal sealed class Outside : IServiceProvider
     /// <summary>The saga derives the id of its first command from this. Only a seeded fault changes it.</summary>
     public Func<string> ReservingStep { get; set; } = () => "reserve";
 
+    /// <summary>Whether the digests use the edition, which needs a book at level 0.5.0.</summary>
+    public bool HasStrictDigests { get; set; }
+
+    /// <summary>Whether the digests fail at the next event, and at all of its stream.</summary>
+    public bool PoisonsDigests { get; set; }
+
+    public StreamId? Poisoned { get; set; }
+
+    /// <summary>What a digest hashes for an event.</summary>
+    public string NameOf(RecordedEvent recorded) => PoisonsDigests && (Poisoned ??= recorded.Stream) == recorded.Stream
+        ? throw new InvalidOperationException("The event is poisoned.")
+        : Digest.NameOf(recorded);
+
     public object? GetService(Type serviceType) => serviceType == typeof(Outside) ? this : null;
 
     /// <summary>A key that was used before charges nothing, even if it was for another order.</summary>

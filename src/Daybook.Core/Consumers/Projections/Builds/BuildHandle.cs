@@ -11,6 +11,7 @@ namespace Daybook.Projections;
 internal sealed class BuildHandle(BuildOrder? order)
 {
     private volatile RunnerJob? _lead;
+    private int _unsent; // operators' commands that are on their way to another process
 
     public BuildOrder? Order => order;
 
@@ -65,6 +66,16 @@ internal sealed class BuildHandle(BuildOrder? order)
             role.Link!.Resume(skip);
         else if (role.Parked?.TryResume(partition, skip) != true)
             role.Runner.Resume(skip);
+    }
+
+    /// <summary>Waits until the lead has the commands from this process, so that no wait overtakes a retry.</summary>
+    public ValueTask SentAsync(CancellationToken cancellationToken) =>
+        Volatile.Read(ref _unsent) == 0 ? default : order!.WaitAsync(() => Volatile.Read(ref _unsent) == 0, cancellationToken);
+
+    public void CountUnsent(int change)
+    {
+        if (Interlocked.Add(ref _unsent, change) == 0)
+            order!.Wake();
     }
 
     /// <inheritdoc cref="IProjections.AcceptIncompleteAsync"/>

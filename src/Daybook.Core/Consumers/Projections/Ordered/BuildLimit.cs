@@ -14,10 +14,10 @@ internal sealed class BuildLimit(Func<IEventFeed, IEventFeed> bound, IEnumerable
 
     /// <summary>Reads a journal up to the limit, which may lie inside an entry. At the limit, it waits.</summary>
     public async ValueTask<StepBatch> ReadAsync(
-        IStepSource journals, PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken)
+        IStepSource journals, PartitionId partition, JournalOffset from, ReadLimit size, CancellationToken cancellationToken)
     {
-        var end = (await _feeds[partition.Value].ReadAsync(from, maxRecords, cancellationToken).ConfigureAwait(false)).Next;
-        var batch = await journals.ReadAsync(partition, from, maxRecords, filter: null, cancellationToken).ConfigureAwait(false);
+        var end = (await _feeds[partition.Value].ReadAsync(from, size.Records, cancellationToken).ConfigureAwait(false)).Next;
+        var batch = await journals.ReadAsync(partition, from, size, filter: null, cancellationToken).ConfigureAwait(false);
         return batch.Next <= end ? batch : new StepBatch(end, [.. batch.Steps.Where(step => step.Position.Offset < end)]);
     }
 

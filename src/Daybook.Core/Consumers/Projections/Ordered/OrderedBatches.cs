@@ -121,7 +121,8 @@ internal sealed class OrderedBatches : BatchSource
             await _lead.WaitForRecordAsync(next[_lead.Partition].Plus(-1), stop).ConfigureAwait(false);
         if (_lead.Stopped is { } stopped)
             throw stopped;
-        return new RunnerInput.BatchRead(next, await IsAtEndAsync(next, stop).ConfigureAwait(false), _parked is null ? decoded.Poison : null,
+        var poison = _parked is null ? decoded.Poison : null; // otherwise the write parks its partition
+        return new RunnerInput.BatchRead(next, await IsAtEndAsync(next, stop).ConfigureAwait(false), poison,
             failed => (_batch = _batch?.SplitAt(failed, isUpToRecord: false)?.Before)?.Next);
     }
 

@@ -45,7 +45,13 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Runne
         _known = status with { State = ProjectionState.Starting, Error = null, Code = null, ParkedAt = null };
     }
 
-    public void Queue(RunnerCommand command, Position? at) => _commands.Enqueue((command, at));
+    public void Queue(RunnerCommand command, Position? at)
+    {
+        handle.CountUnsent(1);
+        _commands.Enqueue((command, at));
+        if (_hasEnded || !IsSpread)
+            TryDequeue();
+    }
 
     /// <summary>Shows a status as stopped once this process no longer answers for the partition.</summary>
     public ProjectionStatus Describe(ProjectionStatus status) => !_hasEnded && !site.Journal.IsStopped ? status : status with
@@ -67,7 +73,15 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Runne
     public void End()
     {
         _hasEnded = true;
+        while (!_commands.IsEmpty)
+            TryDequeue();
         site.Context.Scheduler.Interrupt(_ended);
+    }
+
+    private void TryDequeue()
+    {
+        if (_commands.TryDequeue(out _))
+            handle.CountUnsent(-1);
     }
 
     /// <summary>The owner lists the projection as unchecked until its runner has compared the checkpoints with the journals.</summary>
@@ -90,7 +104,7 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Runne
                 continue;
             var (command, at) = _commands.TryPeek(out var queued) ? queued : (RunnerCommand.Status, null);
             if (await TrySendAsync(command, at, stop).ConfigureAwait(false) && command != RunnerCommand.Status)
-                _commands.TryDequeue(out _);
+                TryDequeue();
             asked = _time.GetTimestamp();
         }
     }

@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Core.Consumers;
 
 /// <summary>Decides whether the least record that a merge has read is the next of the book: no other journal may still bring an earlier
@@ -20,7 +22,7 @@ internal sealed class MergeOrder(MergeLane[] lanes, MergeRules rules)
     {
         foreach (var lane in lanes)
         {
-            if (lane.Head is not null || !(lane.HasUnread || lane.Bound.Through < Needed(least)) || IsLeftOut(lane))
+            if (lane.Head is not null || (lane.Read >= lane.Extent.End && lane.Bound.Clears(lane.Read) >= Needed(least)) || IsLeftOut(lane))
                 continue;
             (Awaited, Pending) = (lane, least);
             _wanted = Needed(lanes.Max(static each => each.Greatest));
@@ -31,8 +33,8 @@ internal sealed class MergeOrder(MergeLane[] lanes, MergeRules rules)
 
     /// <summary>The bound to request of a journal now; null for none. One round of requests covers all that was read.</summary>
     public SequenceNumber? WantedOf(MergeLane lane) =>
-        Awaited is not null && !lane.HasUnread && lane.Bound.Through < (lane.Head is null ? Needed(Pending) : _wanted)
-        && (lane.Head is null || (lane.HasRoom && lane.Greatest < _wanted)) && !IsLeftOut(lane)
+        Awaited is not null && !lane.HasUnread && (lane.Head is null || lane.HasRoom) && !IsLeftOut(lane)
+        && lane.Bound.NeedsRenewal(lane.Head is null ? null : lane.Greatest, Needed(Pending), _wanted)
             ? _wanted
             : null;
 

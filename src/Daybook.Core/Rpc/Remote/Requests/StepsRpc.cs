@@ -7,8 +7,9 @@ namespace Daybook.Core.Rpc;
 /// owner for the request timeout, so that the reader can report why it waits.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="from">The first record wanted.</param>
-/// <param name="most">About how many records are wanted. Fewer come when they are large.</param>
-internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int most) : RpcRequest<StepBatch>(RpcKind.Steps, partition)
+/// <param name="most">About how many records are wanted. Fewer come when they are large. Its bytes do not cross the network.</param>
+internal sealed class StepsRpc(PartitionId partition, JournalOffset from, ReadLimit most)
+    : RpcRequest<StepBatch>(RpcKind.Steps, partition)
 {
     private const int MostRecords = 1000;
     private const int LeastStepBytes = 16;
@@ -30,13 +31,15 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int mo
     {
         base.Write(encoder);
         encoder.WriteVarint(from.Value);
-        encoder.WriteVarint(most);
+        encoder.WriteVarint(most.Records);
         Filter?.Write(encoder);
     }
 
     public override ValueTask<StepBatch> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.ReadOnAsync(
-            Partition, from, (feed, token) => feed.ReadStepsAsync(from, Math.Min(most, MostRecords), Filter, token), cancellationToken);
+            Partition, from,
+            (feed, token) => feed.ReadStepsAsync(from, most with { Records = Math.Min(most.Records, MostRecords) }, Filter, token),
+            cancellationToken);
 
     public override StepBatch ReadResponse(ref RecordDecoder decoder)
     {
