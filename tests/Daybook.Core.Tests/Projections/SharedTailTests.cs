@@ -28,6 +28,7 @@ public sealed class SharedTailTests : IAsyncLifetime
         await using var host = new ProjectionHost(
             writers.Select((w, i) => new Named(w, $"tally{i}")), _decoder, new ProjectionOptions(), TimeProvider.System, new Random(1));
         await host.AttachAsync(_feed, Runs.Limit);
+        await host.Context.Jobs.IdleAsync(Runs.Limit); // a runner that starts after the first event reads whole batches alone
         for (var i = 0; i < 500; i++)
         {
             var last = _feed.Append("a", new Added(1, "a"));

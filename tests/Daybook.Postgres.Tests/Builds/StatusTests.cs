@@ -38,7 +38,7 @@ public sealed class StatusTests(SharedPostgres postgres)
 
         await other.DisposeAsync();
         await Sql.ExecuteAsync(database, "update daybook.runs set seen_at = now() - interval '1 minute'");
-        Assert.EndsWith("NotRunning", (await Node.DoAsync(database, "status")).TrimEnd(), StringComparison.Ordinal);
+        Assert.Matches("NotRunning +ByPartition +-$", (await Node.DoAsync(database, "status")).TrimEnd());
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
