@@ -16,8 +16,12 @@ internal sealed class ExampleProcess(string manual, ExampleAssemblies assemblies
     /// <summary>When a page's program counts as hung. Some simulate 1,000 seeds, which takes minutes on a busy machine.</summary>
     internal static TimeSpan Limit => 10 * Wait.Limit;
 
+    /// <summary>Whether the program uses the edition. Those of earlier manuals must work without it.</summary>
+    private bool UsesEdition { get; init; }
+
     internal static async Task<IEnumerable<string>> FailuresAsync(IEnumerable<string> blocks, TimeSpan limit) =>
-        (await new ExampleProcess(Repository.Root, ExampleAssemblies.Today).RunAsync(ExampleProgram.Of(blocks), limit)).Failures;
+        (await new ExampleProcess(Repository.Root, ExampleAssemblies.Today) { UsesEdition = true }
+            .RunAsync(ExampleProgram.Of(blocks), limit)).Failures;
 
     internal async Task<Run> RunAsync(ExampleProgram program, TimeSpan limit)
     {
@@ -42,6 +46,8 @@ internal sealed class ExampleProcess(string manual, ExampleAssemblies assemblies
         using var file = File.Create(binaries["Snippets.dll"]);
         var support = Support.Select(name =>
             PageCode.Parse($"using Orleans.Hosting; using Xunit; {Repository.Read($"tests/Daybook.Repository.Tests/Examples/{name}.cs")}"));
+        if (UsesEdition)
+            support = support.Append(PageCode.Parse("[assembly: Daybook.DaybookEdition(1)]"));
         return [.. PageCode.Errors(assemblies.Compile(code, hasSilos).AddSyntaxTrees(support).Emit(file).Diagnostics)];
     }
 

@@ -4,7 +4,6 @@ using Daybook.Core.Model;
 using Daybook.Embedded;
 using Daybook.Memory;
 using Daybook.Projections;
-using Daybook.Reactions;
 using Daybook.Servers;
 using Daybook.Tiering;
 
