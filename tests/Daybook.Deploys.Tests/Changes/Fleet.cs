@@ -67,7 +67,7 @@ internal sealed class Fleet(Topology topology, string database) : IAsyncDisposab
         }
         catch (DaybookException e)
         {
-            await StopAsync(host);
+            await StopRefusedAsync(host);
             throw new RefusedException(e);
         }
     }
@@ -90,6 +90,18 @@ internal sealed class Fleet(Topology topology, string database) : IAsyncDisposab
     {
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains("ready"));
         return report.Status != HealthStatus.Unhealthy;
+    }
+
+    private async Task StopRefusedAsync(IHost host)
+    {
+        try
+        {
+            await StopAsync(host);
+        }
+        catch (InvalidOperationException)
+        {
+            host.Dispose(); // a silo whose start has failed can throw when it is stopped
+        }
     }
 
     private IHost Add(HostApplicationBuilder builder)
