@@ -30,6 +30,16 @@ public sealed class AdmissionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Renamed_state_is_refused_if_all_its_events_have_tags()
+    {
+        var old = await _rollout.StartAsync(book => book.AddHandlers(typeof(Invitations)).AddAggregate<Club>());
+        await old.Send(new Invite("ada"));
+        var error = await Assert.ThrowsAsync<DaybookException>(
+            () => _rollout.StartAsync(book => book.AddAggregate<Visitor>().AddAggregate<Club>()));
+        Assert.Contains("[Aggregate(\"guest\")]", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task State_may_take_the_events_of_a_retired_category()
     {
         await JoinAsync(await _rollout.StartAsync(Plain), "ada");
@@ -101,6 +111,37 @@ public sealed class AdmissionTests : IAsyncLifetime
     private sealed record Person
     {
         public static Person Create(Joined e) => new();
+    }
+
+    private sealed record Invite(string Guest);
+
+    [EventType("admission.invited.v1")]
+    private sealed record Invited([Tag] string Club);
+
+    private sealed record Club
+    {
+        public static Club Create(Invited e) => new();
+
+        public Club Apply(Invited e) => this;
+    }
+
+    private sealed record Guest
+    {
+        public static Guest Create(Invited e) => new();
+
+        public Guest Apply(Invited e) => this;
+    }
+
+    private sealed record Visitor
+    {
+        public static Visitor Create(Invited e) => new();
+
+        public Visitor Apply(Invited e) => this;
+    }
+
+    private static class Invitations
+    {
+        public static Decision Handle(Invite c, Guest? guest) => Decision.Emit(new Invited("chess"));
     }
 
     private static class Handlers

@@ -128,6 +128,22 @@ public sealed partial class NewerMemberTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Inserted_enum_member_does_not_run_as_the_one_that_had_its_number()
+    {
+        await _rollout.StartAsync(typeof(First));
+        var next = await _rollout.StartAsync(typeof(Renamed));
+        await AssertRefusedAsync("speed = Slow", next.SendAsync(new Renamed.Ship("o", Renamed.Speed.Slow), Books.NewId()));
+    }
+
+    [Fact]
+    public async Task Value_of_a_member_that_the_owner_still_computes_is_not_dropped()
+    {
+        await _rollout.StartAsync(typeof(First));
+        var next = await _rollout.StartAsync(typeof(Settable));
+        await AssertRefusedAsync("fee", next.SendAsync(new Settable.Charge("o", 2), Books.NewId()));
+    }
+
+    [Fact]
     public async Task Prepared_value_is_guarded_too()
     {
         await _rollout.StartAsync(book => book.AddHandlers(typeof(Net)).AddPreparation<Net.Prices>());
@@ -199,11 +215,18 @@ public sealed partial class NewerMemberTests : IAsyncLifetime
 
         public static Decision Handle(Ship c, Order? order) => Decision.Emit(new Placed(5));
 
+        public static Decision Handle(Charge c, Order? order) => Decision.Emit(new Placed(c.Fee));
+
         public static Order Read(Quote q, Order order, IAggregates<Order> others) => order;
 
         public sealed record Line(int Price);
 
         public sealed record Place(string Order, Line[] Lines);
+
+        public sealed record Charge(string Order)
+        {
+            public int Fee => Order.Length;
+        }
 
         public sealed record Ship(string Order, Speed Speed);
 
@@ -244,11 +267,28 @@ public sealed partial class NewerMemberTests : IAsyncLifetime
         public sealed record Quote(string Order, int Factor = 1);
     }
 
+    private static class Settable
+    {
+        public static Decision Handle(Charge c, Order? order) => Decision.Emit(new Placed(c.Fee));
+
+        public sealed record Charge(string Order, int Fee = 0);
+    }
+
     private static class Renamed
     {
+        public enum Speed
+        {
+            Slow,
+            Normal,
+        }
+
+        public static Decision Handle(Ship c, Order? order) => Decision.Emit(new Placed((int)c.Speed));
+
         public static Decision Handle(Place c, Order? order) => Decision.Emit(new Placed(100 - (c.Rebate ?? 0)));
 
         public sealed record Place(string Order, Second.Line[] Lines, int? Rebate = null);
+
+        public sealed record Ship(string Order, Speed Speed);
     }
 
     private static class Net

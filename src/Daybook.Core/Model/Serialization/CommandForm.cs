@@ -69,11 +69,13 @@ internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShape
         var stamp = ShapeStamp.Of(stamped);
         if (shape is null || stamp == shape.Id)
             return null;
-        var isSuspect = BodyCheck.IsSuspect(shape.Shape, body);
-        if (isSuspect && !isChecked && !known.IsAccepted(shape) && LossOf(body, command) is { } loss)
+        if (!BodyCheck.IsSuspect(shape.Shape, body))
+            return stamp is null or ShapeStamp.First ? null : ForeignBody.Find(shape, known, body, stamp, isDoubtful: !isChecked);
+        var rewritten = TryRewrite(command);
+        if (!isChecked && !known.IsAccepted(shape) && LossOf(body, rewritten) is { } loss)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The {shape} does not match its body. {loss}");
-        var mayBeNewer = stamp is null ? isSuspect : stamp != ShapeStamp.First;
-        return mayBeNewer ? ForeignBody.Find(shape, known, body, stamp) : null;
+        var isDoubtful = (stamp is not null && !isChecked) || !body.SequenceEqual(rewritten);
+        return stamp == ShapeStamp.First ? null : ForeignBody.Find(shape, known, body, stamp, isDoubtful);
     }
 
     /// <summary>The value that another process has prepared, if it must pass the <see cref="MemberGuard"/>.</summary>
@@ -82,8 +84,14 @@ internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShape
         if (Prepared is null || options.Headers?.GetValueOrDefault(PreparedAttribute.Header) is not { } json)
             return null;
         var body = Encoding.UTF8.GetBytes(json);
-        return Prepared.HasEnums || BodyCheck.IsSuspect(Prepared.Shape, body) ? ForeignBody.Find(Prepared, known, body, null) : null;
+        return Prepared.HasEnums || BodyCheck.IsSuspect(Prepared.Shape, body)
+            ? ForeignBody.Find(Prepared, known, body, stamp: null, isDoubtful: false)
+            : null;
     }
 
-    private string? LossOf(ReadOnlySpan<byte> body, object command) => BodyCheck.Loss(shape!.Shape, body, () => check.Unchecked(command));
+    /// <summary>A computed property may throw, which is no loss.</summary>
+    private byte[]? TryRewrite(object command) => ShapeSource.Try(() => check.Unchecked(command));
+
+    private string? LossOf(ReadOnlySpan<byte> body, byte[]? rewritten) =>
+        BodyCheck.Loss(shape!.Shape, body, rewritten is null ? null : () => rewritten);
 }

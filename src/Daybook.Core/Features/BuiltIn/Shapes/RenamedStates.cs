@@ -63,7 +63,7 @@ internal sealed partial class RenamedStates(BookModel model, StoredStreams strea
             {
                 var cameLater = known.Categories.GetValueOrDefault(state.Category, int.MaxValue) > known.Categories[category];
                 if (cameLater && state.Form.Shapes is var (shape, _) && !known.IsAccepted(shape) && !state.Knows(typeof(object)))
-                    yield return new Suspect(category, state, shape);
+                    yield return new Suspect(category, state, shape, IsNew: !known.Categories.ContainsKey(state.Category));
             }
         }
     }
@@ -78,17 +78,19 @@ internal sealed partial class RenamedStates(BookModel model, StoredStreams strea
         {
             suspect.StreamsRead++;
             var latest = partition.Reader.BackwardsAsync(name, head.View, head.View.Version, cancellationToken).UntilTruncated();
-            suspect.Taken ??= await latest.Take(Sampled).FirstOrDefaultAsync(e => Takes(suspect.State, e), cancellationToken)
+            suspect.Taken ??= await latest.Take(Sampled).FirstOrDefaultAsync(e => Takes(suspect, e), cancellationToken)
                 .ConfigureAwait(false);
         }
         return suspect is { Taken: null, StreamsRead: Sampled };
     }
 
-    private static bool Takes(AggregateModel state, RecordedEvent recorded)
+    private static bool Takes(Suspect suspect, RecordedEvent recorded)
     {
+        var state = suspect.State;
         var registered = state.Codec.Registered;
-        var belongsToOthersToo = recorded.Tags is not (null or []);
-        if (belongsToOthersToo || registered.Types.GetValueOrDefault(recorded.Type) is not { } stored)
+        // An event with tags belongs to other aggregates too, so it does not count against a state that the book has admitted before.
+        var isShared = !suspect.IsNew && recorded.Tags is not (null or []);
+        if (isShared || registered.Types.GetValueOrDefault(recorded.Type) is not { } stored)
             return false;
         // The keys of personal data cannot be loaded yet. For such an event, the declared results of the upcasts must do.
         var read = ShapeSource.Try(() => state.Codec.Read(recorded.Type, recorded.Data.Span));
@@ -99,7 +101,7 @@ internal sealed partial class RenamedStates(BookModel model, StoredStreams strea
     private static partial void LogRenamed(ILogger logger, string finding);
 
     /// <summary>A state that may be the former owner of a category.</summary>
-    private sealed record Suspect(string Category, AggregateModel State, TypeShape Shape)
+    private sealed record Suspect(string Category, AggregateModel State, TypeShape Shape, bool IsNew)
     {
         public int StreamsRead { get; set; }
 

@@ -9,13 +9,19 @@ namespace Daybook.Core.Model;
 /// <param name="Stamp">The id of the shape in which it was written; null if it does not say.</param>
 internal sealed record ForeignBody(TypeShape Type, KnownShapes Known, JsonElement Value, string? Stamp)
 {
+    /// <param name="type">The type that has read it.</param>
+    /// <param name="known">The changes that the application accepts.</param>
+    /// <param name="body">The JSON, without a stamp.</param>
+    /// <param name="stamp">The id that it had.</param>
+    /// <param name="isDoubtful">Whether its enums, and the members that the type computes or ignores, may have another meaning.</param>
     /// <returns>Null if the type reads all of the body.</returns>
-    public static ForeignBody? Find(TypeShape type, KnownShapes known, ReadOnlySpan<byte> body, string? stamp)
+    public static ForeignBody? Find(TypeShape type, KnownShapes known, ReadOnlySpan<byte> body, string? stamp, bool isDoubtful)
     {
         try
         {
             var value = JsonElement.Parse(body);
-            return UnreadMembers.In(value, type.Shape, writer: null).Count > 0 ? new(type, known, value, stamp) : null;
+            var unread = UnreadMembers.In(value, type.Shape, writer: null);
+            return unread.Exists(member => isDoubtful || member.Value == UnreadValue.Unknown) ? new(type, known, value, stamp) : null;
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {

@@ -48,14 +48,15 @@ internal sealed class MemberGuard(Func<CancellationToken, ValueTask<IReadOnlyLis
     {
         var history = HistoryOf(body.Type, await readShapes(cancellationToken).ConfigureAwait(false));
         var unread = UnreadMembers.In(body.Value, body.Type.Shape, writer: null);
-        var isExplained = new bool[unread.Count];
+        var isExplained = unread.ConvertAll(member => member.Value != UnreadValue.Unknown);
         var writers = history.Shapes.Where(shape => body.Stamp is null || shape.Id == body.Stamp).ToList();
         foreach (var writer in writers)
         {
             foreach (var (index, member) in UnreadMembers.In(body.Value, body.Type.Shape, writer.Shape).Index())
             {
                 isExplained[index] |= member.Value != UnreadValue.Unknown;
-                if (member.Value == UnreadValue.Significant)
+                var isOwnEnumValue = body.Stamp is null && unread[index] is { Name: null, Value: UnreadValue.Redundant };
+                if (member.Value == UnreadValue.Significant && !isOwnEnumValue)
                     RequireRemoved(body, member, writer, isForwarded);
             }
         }

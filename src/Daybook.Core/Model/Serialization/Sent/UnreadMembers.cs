@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 
 namespace Daybook.Core.Model;
@@ -8,14 +9,14 @@ internal enum UnreadValue
     /// <summary>The writer has no such member either.</summary>
     Unknown,
 
-    /// <summary>The writer would read the same without it: it is the default, or computed.</summary>
+    /// <summary>Nothing is lost: it is the default, is computed, or means the same in the code.</summary>
     Redundant,
 
     /// <summary>It has a meaning for the writer.</summary>
     Significant,
 }
 
-/// <summary>A member of an object or an enum that the code does not have.</summary>
+/// <summary>A member of an object or an enum whose value the code may lose.</summary>
 /// <param name="Path">Where it is, for messages.</param>
 /// <param name="Name">Its name in JSON; null for a member of an enum.</param>
 /// <param name="Value">What its value means.</param>
@@ -26,7 +27,8 @@ internal sealed class UnreadMembers
 {
     private readonly List<UnreadMember> _found = [];
 
-    /// <summary>The members that the code does not read. Their number and order do not depend on the writer.</summary>
+    /// <summary>The members that the code does not read, and the values of enums. Their number and order do not depend on the writer.
+    /// </summary>
     public static List<UnreadMember> In(JsonElement value, Shape code, Shape? writer)
     {
         var walk = new UnreadMembers();
@@ -51,7 +53,7 @@ internal sealed class UnreadMembers
                 foreach (var entry in value.EnumerateObject())
                     Visit(entry.Value, code.Item!, writer?.Item, path + "[]");
                 break;
-            case (ShapeKind.Enum, JsonValueKind.Number) when value.TryGetDecimal(out var number) && !Defines(code, number):
+            case (ShapeKind.Enum, JsonValueKind.Number) when value.TryGetDecimal(out var number):
                 _found.Add(Constant(number, code, writer, path));
                 break;
         }
@@ -68,7 +70,9 @@ internal sealed class UnreadMembers
             var at = ShapeComparison.PathOf(path, name);
             if (code.Member(name) is { } member)
                 Visit(property.Value, member.Shape, written?.Shape, at);
-            else if (name != declared.Discriminator && !code.Unread.ContainsKey(name) && !code.KeepsUnknown)
+            else if (code.Unread.ContainsKey(name))
+                _found.Add(new(at, name, written is null ? UnreadValue.Redundant : Of(written, property.Value)));
+            else if (name != declared.Discriminator && !code.KeepsUnknown)
                 _found.Add(new(at, name, written is null ? WithoutMember(name, declaredByWriter, writer) : Of(written, property.Value)));
         }
     }
@@ -96,17 +100,20 @@ internal sealed class UnreadMembers
     /// <summary>A default is recorded without the member's converter, which may write an enum by name.</summary>
     private static bool IsNameOf(string json, Shape shape, JsonElement value) => value.ValueKind == JsonValueKind.String
         && shape.Constants.Find(constant => constant.Text == value.GetString()) is { } named
-        && json == named.Number.ToString(System.Globalization.CultureInfo.InvariantCulture);
+        && json == named.Number.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>A number that the writer does not define either is a combination of flags.</summary>
     private static UnreadMember Constant(decimal number, Shape code, Shape? writer, string path)
     {
-        var added = writer?.Constants.Find(constant => constant.Number == number)
-            ?? writer?.Constants.Find(flag => !Defines(code, flag.Number) && HasFlag(number, flag.Number));
-        return added is null ? new(path, null, UnreadValue.Unknown) : new($"{path} = {added.Name}", null, UnreadValue.Significant);
+        var meant = writer?.Constants.Find(constant => constant.Number == number);
+        if (code.Constants.Exists(constant => constant.Number == number && (meant is null || Has(writer!, constant))))
+            return new(path, null, UnreadValue.Redundant);
+        meant ??= writer?.Constants.Find(flag => !Has(code, flag) && HasFlag(number, flag.Number));
+        return meant is null ? new(path, null, UnreadValue.Unknown) : new($"{path} = {meant.Name}", null, UnreadValue.Significant);
     }
 
     private static bool HasFlag(decimal number, decimal flag) => flag > 0 && ((Int128)number & (Int128)flag) == (Int128)flag;
 
-    private static bool Defines(Shape shape, decimal number) => shape.Constants.Exists(constant => constant.Number == number);
+    private static bool Has(Shape shape, ShapeConstant wanted) =>
+        shape.Constants.Exists(constant => constant.Number == wanted.Number && constant.Name == wanted.Name);
 }
