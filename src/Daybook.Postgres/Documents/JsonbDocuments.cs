@@ -96,6 +96,7 @@ internal sealed class JsonbDocuments(PostgresDatabase database, JsonSerializerOp
         public static Contents Of(JsonSerializerOptions json, Type document)
         {
             var (types, hasOrder) = (new List<Type> { document }, json.ReferenceHandler is not null);
+            var hasRawBytes = false;
             for (var i = 0; i < types.Count; i++)
             {
                 if (!json.TryGetTypeInfo(types[i], out var info))
@@ -103,6 +104,7 @@ internal sealed class JsonbDocuments(PostgresDatabase database, JsonSerializerOp
                 var written = info.Properties.Where(property => property.Get is not null).ToList();
                 hasOrder |= info.Kind == JsonTypeInfoKind.Dictionary || info.Converter.GetType().Assembly != typeof(JsonSerializer).Assembly
                     || written.Exists(property => property.CustomConverter is not null && !property.PropertyType.IsEnum);
+                hasRawBytes |= written.Exists(MayBeRawJson);
                 Type?[] parts =
                 [
                     info.ElementType, Nullable.GetUnderlyingType(info.Type),
@@ -111,8 +113,12 @@ internal sealed class JsonbDocuments(PostgresDatabase database, JsonSerializerOp
                 ];
                 types.AddRange(parts.OfType<Type>().Except(types).ToList());
             }
-            return new(json.GetTypeInfo(document).Kind == JsonTypeInfoKind.Object, hasOrder, types.Exists(IsRawJson));
+            return new(json.GetTypeInfo(document).Kind == JsonTypeInfoKind.Object, hasOrder, hasRawBytes || types.Exists(IsRawJson));
         }
+
+        /// <summary>A timer keeps its command this way, and recognizes its shape and its encrypted members by exact bytes.</summary>
+        private static bool MayBeRawJson(JsonPropertyInfo property) =>
+            property.CustomConverter is not null && property.PropertyType == typeof(byte[]);
 
         private static bool IsRawJson(Type part) =>
             part == typeof(object) || part == typeof(JsonElement) || part == typeof(JsonDocument) || part.IsAssignableTo(typeof(JsonNode));

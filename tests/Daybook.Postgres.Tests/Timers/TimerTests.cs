@@ -54,7 +54,7 @@ public sealed class TimerTests(SharedPostgres postgres)
     }
 
     /// <summary>The system's clock, set forwards.</summary>
-    private sealed class LaterTime(TimeSpan by) : TimeProvider
+    internal sealed class LaterTime(TimeSpan by) : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + by;
     }
