@@ -26,6 +26,7 @@ internal static class MarkCases
         ["ReceivesEngineEvents"] = ("", []),
         ["BookModel"] = ("", []),
         ["DaybookHandler"] = ("", []),
+        ["DaybookEdition"] = ("1", Enum.GetValues<Use>()),
     };
 
     public static IEnumerable<Type> Attributes => new[] { typeof(Decision).Assembly, typeof(Book).Assembly }
@@ -41,6 +42,7 @@ internal static class MarkCases
         // Another target, such as a field, needs more declarations.
         Assert.Equal(default, usage.ValidOn & ~(AttributeTargets.Property | AttributeTargets.Parameter | AttributeTargets.Class
             | AttributeTargets.Struct | (name == "ReceivesEngineEvents" ? AttributeTargets.Method : 0) // any method may be a selector
+            | (name == "DaybookEdition" ? AttributeTargets.Assembly : 0)
             | (name == "DaybookHandler" ? AttributeTargets.Method | AttributeTargets.Assembly : 0)));
         var basic = new MarkCase(name, $"{name}({arguments})", Declaration.Unmarked, Use.Event, IsEffective: false);
         return

@@ -98,6 +98,7 @@ internal static class MarkRules
             "InternalCommandAttribute" => role == MarkRole.Command && isOnType,
             "ProjectionAttribute" or "ReactionAttribute" => role == MarkRole.Service && place == MarkPlace.Type,
             "AuthorizesAttribute" or "ReceivesEngineEventsAttribute" => role == MarkRole.Service && isOnType,
+            "DaybookEditionAttribute" => place == MarkPlace.Type, // any class may hold handlers or nested types
             "KeyedByAttribute" or "FixedKeyAttribute" => place == MarkPlace.StateParameter,
             "PreparedAttribute" => place == MarkPlace.PreparedParameter,
             _ => false,
@@ -117,6 +118,7 @@ internal static class MarkRules
         "HarmlessChangeAttribute" => "It is not inherited. Put it on the state that has the Create methods",
         "InternalCommandAttribute" => "Put it on a command or its base class",
         "ProjectionAttribute" or "ReactionAttribute" => "It is not inherited. Put it on the projection or reaction that is registered",
+        "DaybookEditionAttribute" => "Derived classes do not inherit it. Put it on each of them, or on the assembly",
         "ReceivesEngineEventsAttribute" => "Put it on a projection or reaction, its base class, or the selector of an outlet",
         "AuthorizesAttribute" => "Put it on a behavior or its base class",
         "KeyedByAttribute" or "FixedKeyAttribute" => "Put it on a parameter of a handler that takes a state",
