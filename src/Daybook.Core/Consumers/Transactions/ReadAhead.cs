@@ -15,7 +15,7 @@ internal sealed class ReadAhead(MemoryAccount memory, int partitions) : IDisposa
     private readonly long _usualBytes = Math.Clamp(memory.WorkingBytes / 32 / partitions, ReadLimit.LeastBytes, FeedCursor.MaxStepBytes);
     private readonly long _shortBytes = Math.Clamp((1 << 20) / partitions, 16 << 10, ReadLimit.LeastBytes);
     private readonly long[] _reserved = new long[partitions]; // for the reads in flight
-    private long _bytesPerRecord = 1; // as in the last batch
+    private long _bytesPerRecord = long.MaxValue; // as in the last batch; until there is one, a record may have any size
 
     public int MaxRecords { get; } = Math.Clamp(RecordsAhead / partitions, 16, 512);
 
