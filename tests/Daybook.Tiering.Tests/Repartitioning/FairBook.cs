@@ -67,14 +67,14 @@ internal sealed class FairBook(int seed = 1) : IDisposable
         return [.. await book.ReadModel<Turnover>().QueryAsync().Select(found => $"{found}").ToListAsync(), .. await timers.ToListAsync()];
     }
 
-    /// <summary>Waits until all timers that were due have sent their commands.</summary>
+    /// <summary>Waits until all timers that were due have sent their commands. A repartitioning copies the record of an end.</summary>
     public async Task SettleAsync(Book book)
     {
         var due = _sent.Count(sent => sent is { Command: Lend { IsDue: true }, Outcome: Outcome.Accepted });
         var filter = new EventFilter { Types = ["daybook.timers-ended.v1"] };
         await Wait.UntilAsync(
-            async () => await book.Streams.ReadAllAsync(filter: filter).Select(ended => ((TimersEnded)ended.Deserialize()).Timers.Length)
-                .SumAsync() >= due,
+            async () => await book.Streams.ReadAllAsync(filter: filter).SelectMany(ended => ((TimersEnded)ended.Deserialize()).Timers.ToList())
+                .Distinct().CountAsync() >= due,
             "the timers have ended");
     }
 
