@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
 
@@ -90,12 +91,17 @@ internal sealed class PublicReaders(MarkedBook book)
     }
 
     /// <summary>A subscription never ends, so it is read as far as the corresponding read goes.</summary>
-    private static async Task<int> LengthOfAsync(MethodInfo method, object target) => method.Name switch
+    private async Task<int> LengthOfAsync(MethodInfo method, object target) => method.Name switch
     {
+        "SubscribeAsync" when method.ReturnType == typeof(IAsyncEnumerable<DeliveredEvent>) =>
+            await ((IEventStore)target).ReadAllAsync().CountAsync(each => !IsEarlierCopy(each.Recorded)),
         "SubscribeAsync" => await ((IEventStore)target).ReadAllAsync().CountAsync(),
         "SubscribeToTransactionsAsync" => await ((IEventStore)target).ReadTransactionsAsync().CountAsync(),
         _ => int.MaxValue,
     };
+
+    /// <summary>A sole subscriber gets only the last partition's notice of an erasure.</summary>
+    private bool IsEarlierCopy(RecordedEvent recorded) => EngineEvents.IsEarlyErasure(recorded, book.Book.Partitions.Count);
 
     private async Task<object?[]> ValuesOfAsync(MethodInfo method, ParameterInfo parameter, Population population) =>
         (Activator.CreateInstance(typeof(List<>).MakeGenericType(parameter.ParameterType)), parameter.Name) switch
