@@ -29,8 +29,11 @@ internal sealed class ReadAhead(MemoryAccount memory, int partitions) : IDisposa
             _reserved[lane.Partition.Value] = bytes;
             return new ReadLimit(MaxRecords, null);
         }
-        // Only the number of records reaches an owner in another process.
-        return lane.Head is null ? new ReadLimit((int)Math.Clamp(_shortBytes / _bytesPerRecord, 1, MaxRecords), _shortBytes) : null;
+        if (lane.Head is not null)
+            return null;
+        // Only the number of records reaches an owner in another process. A local read ends with the record that passes its bytes.
+        var records = (int)Math.Clamp(_shortBytes / _bytesPerRecord, 1, MaxRecords);
+        return new ReadLimit(records, Math.Max(1, _shortBytes - _bytesPerRecord));
     }
 
     /// <summary>Adds a batch to its lane, and ends its reservation.</summary>
