@@ -71,6 +71,6 @@ internal static class OrderChecks
         var view = mark is null || hasLeft ? ProjectionOrder.ByPartition : mark.View;
         return rule.IsMetBy(view, hasLeft) ? null : rule.Refusal(
             $"Its stored build {(hasLeft ? "has left the order" : $"runs {view}")}. Raise the Version in its [Projection] attribute to " +
-            $"rebuild it, or set Order = ProjectionOrder.{view} to keep the build.");
+            $"rebuild it, or set Order = ProjectionOrder.{view} to keep the build if its rows do not depend on the order.");
     }
 }
