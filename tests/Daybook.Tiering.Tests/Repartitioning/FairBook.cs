@@ -73,7 +73,8 @@ internal sealed class FairBook(int seed = 1) : IDisposable
         var due = _sent.Count(sent => sent is { Command: Lend { IsDue: true }, Outcome: Outcome.Accepted });
         var filter = new EventFilter { Types = ["daybook.timers-ended.v1"] };
         await Wait.UntilAsync(
-            async () => await book.Streams.ReadAllAsync(filter: filter).SelectMany(ended => ((TimersEnded)ended.Deserialize()).Timers.ToList())
+            async () => await book.Streams.ReadAllAsync(filter: filter)
+                .SelectMany(ended => ((TimersEnded)ended.Deserialize()).Timers.ToList())
                 .Distinct().CountAsync() >= due,
             "the timers have ended");
     }
