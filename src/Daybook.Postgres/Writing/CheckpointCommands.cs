@@ -14,7 +14,26 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
     private readonly string _advance = $"select {database.Schema}.advance($1, $2, $3, $5, $6, $7, $4)";
     private readonly string _claim = $"select {database.Schema}.claim($1, $2, $3, $5, $4, $6)";
     private readonly string _disown = $"update {database.Schema}.checkpoints set book = $6 where {Row} and epoch = $5";
-    private readonly string _caughtUp = $"update {database.Schema}.checkpoints set caught_up = true where {Row} and epoch = $5";
+
+    private readonly string _claimOthers =
+        $"""
+        insert into {database.Schema}.checkpoints as c (projection, version, build, partition, next_offset, epoch, book)
+        select $1, $2, $3, number, 0, $5, nullif($6, '') from generate_series(1, $4 - 1) as number
+        on conflict (projection, version, build, partition) do update set epoch = excluded.epoch, book = coalesce(c.book, excluded.book)
+            where c.epoch <= excluded.epoch
+        returning c.partition, c.next_offset
+        """;
+
+    /// <summary>Locks the rows in the order of a claim, so that the two cannot deadlock.</summary>
+    private readonly string _caughtUp =
+        $"""
+        update {database.Schema}.checkpoints set caught_up = true
+        where projection = $1 and version = $2 and build = $3 and partition in (
+            select partition from {database.Schema}.checkpoints
+            where projection = $1 and version = $2 and build = $3 and partition = any($4) and epoch = $5
+            order by partition for no key update)
+        returning partition
+        """;
 
     internal NpgsqlBatchCommand Read(PartitionId partition) => At(_read, partition);
 
@@ -37,6 +56,15 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
             throw PostgresErrors.OtherBook(database, build.Projection, refused.MessageText);
         }
     }
+
+    /// <summary>Claims all partitions but the first. Claim that one before, in the same transaction: it checks the book.</summary>
+    /// <returns>The checkpoints by partition, without those that a later owner has claimed.</returns>
+    internal async Task<Dictionary<int, JournalOffset>> ClaimOthersAsync(
+        NpgsqlConnection connection, int partitions, Epoch epoch, CancellationToken cancellationToken) =>
+        new(await connection.QueryAsync(
+            _claimOthers, row => KeyValuePair.Create(row.GetInt32(0), new JournalOffset(row.GetInt64(1))), cancellationToken,
+            build.Projection.Name, build.Projection.Version, build.Number, partitions, epoch.Value, database.Book ?? "")
+            .ConfigureAwait(false));
 
     /// <summary>Advances the checkpoint; fails with <see cref="PostgresErrors.Overtaken"/> when the epoch or the checkpoint
     /// differs.</summary>
@@ -82,7 +110,12 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
             .ConfigureAwait(false);
     }
 
-    internal NpgsqlBatchCommand CaughtUp(PartitionId partition, Epoch epoch) => At(_caughtUp, partition, epoch.Value);
+    /// <returns>The partitions that still have the epoch.</returns>
+    internal Task<List<PartitionId>> MarkCaughtUpAsync(
+        NpgsqlConnection connection, PartitionId[] partitions, Epoch epoch, CancellationToken cancellationToken) =>
+        connection.QueryAsync(
+            _caughtUp, row => new PartitionId(row.GetInt32(0)), cancellationToken,
+            build.Projection.Name, build.Projection.Version, build.Number, Array.ConvertAll(partitions, each => each.Value), epoch.Value);
 
     /// <summary>The epoch that has claimed a partition; 0 if none has.</summary>
     internal async Task<Epoch> ClaimedAsync(NpgsqlConnection connection, PartitionId partition,

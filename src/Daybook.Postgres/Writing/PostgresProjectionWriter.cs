@@ -6,7 +6,7 @@ using Npgsql;
 namespace Daybook.Postgres.Writing;
 
 /// <summary>Writes one build of a projection of any kind: its claims, its batches, and its tables.</summary>
-internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, ICheckedWriter, IGroupedWriter
+internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, ICheckedWriter, IGroupedWriter, IBulkClaims
 {
     /// <summary>A larger batch gains nothing from sharing, and would delay the others.</summary>
     private const int MostSharedEvents = 2048;
@@ -72,6 +72,18 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, 
             cancellationToken).ConfigureAwait(false);
         (work.Claimed, work.Expected) = (epoch, next);
         return next;
+    }
+
+    public async ValueTask<(JournalOffset[] Offsets, int[] Skipped)> StartAllAsync(
+        int partitions, Epoch epoch, CancellationToken cancellationToken)
+    {
+        var work = Work(default); // all batches of an ordered build name the first partition
+        using var turn = await work.Turn.EnterAsync(cancellationToken).ConfigureAwait(false);
+        var (offsets, skipped) = await InTransactionAsync(
+            connection => ClaimAllAsync(connection, partitions, epoch, cancellationToken), cancellationToken).ConfigureAwait(false);
+        work.Claimed = epoch;
+        work.Expected = offsets[0];
+        return (offsets, skipped);
     }
 
     public ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
@@ -151,13 +163,17 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, 
         }
     }
 
-    public async ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+    public ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+        CaughtUpAsync([partition], epoch, cancellationToken);
+
+    public async ValueTask CaughtUpAsync(PartitionId[] partitions, Epoch epoch, CancellationToken cancellationToken) =>
         await InTransactionAsync(
             async connection =>
             {
-                if (await connection.ExecuteAsync(_checkpoints.CaughtUp(partition, epoch), cancellationToken).ConfigureAwait(false) == 1)
+                var marked = await _checkpoints.MarkCaughtUpAsync(connection, partitions, epoch, cancellationToken).ConfigureAwait(false);
+                if (marked.Count == partitions.Length)
                     return true;
-                throw await StaleAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
+                throw await StaleAsync(connection, partitions.Except(marked).First(), epoch, cancellationToken).ConfigureAwait(false);
             },
             cancellationToken).ConfigureAwait(false);
 
@@ -171,6 +187,20 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, 
             await _positions.EnsureAsync(connection, "", cancellationToken).ConfigureAwait(false);
         return await _checkpoints.ClaimAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false)
             ?? throw await StaleAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<(JournalOffset[], int[])> ClaimAllAsync(
+        NpgsqlConnection connection, int partitions, Epoch epoch, CancellationToken cancellationToken)
+    {
+        var offsets = new JournalOffset[partitions];
+        offsets[0] = await ClaimAsync(connection, default, epoch, cancellationToken).ConfigureAwait(false);
+        var others = await _checkpoints.ClaimOthersAsync(connection, partitions, epoch, cancellationToken).ConfigureAwait(false);
+        for (var number = 1; number < partitions; number++)
+        {
+            if (!others.TryGetValue(number, out offsets[number]))
+                throw await StaleAsync(connection, new PartitionId(number), epoch, cancellationToken).ConfigureAwait(false);
+        }
+        return (offsets, await _skips.CountAllAsync(connection, partitions, cancellationToken).ConfigureAwait(false));
     }
 
     private async Task EnsureKnownAsync(NpgsqlConnection connection, CancellationToken cancellationToken)

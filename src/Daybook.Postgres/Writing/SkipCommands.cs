@@ -13,6 +13,10 @@ internal sealed class SkipCommands(BuildKey build, PostgresDatabase database)
     private readonly string _count = $"select count(*) from {database.Schema}.skips where projection = $1 and version = $2 and build = " +
         "$3 and partition = $4";
 
+    private readonly string _countAll =
+        $"select partition, count(*)::integer from {database.Schema}.skips " +
+        "where projection = $1 and version = $2 and build = $3 and partition < $4 group by partition";
+
     internal NpgsqlBatchCommand Add(RecordedEvent skipped)
     {
         var command = new NpgsqlBatchCommand(_add);
@@ -25,6 +29,18 @@ internal sealed class SkipCommands(BuildKey build, PostgresDatabase database)
 
     internal async Task<int> CountAsync(NpgsqlConnection connection, PartitionId partition, CancellationToken cancellationToken) =>
         (int)(long)(await connection.ScalarAsync(_count, cancellationToken, Key(partition)).ConfigureAwait(false))!;
+
+    /// <returns>The number of skipped events of each partition.</returns>
+    internal async Task<int[]> CountAllAsync(NpgsqlConnection connection, int partitions, CancellationToken cancellationToken)
+    {
+        var counts = new int[partitions];
+        var rows = await connection.QueryAsync(
+            _countAll, row => (row.GetInt32(0), row.GetInt32(1)), cancellationToken,
+            build.Projection.Name, build.Projection.Version, build.Number, partitions).ConfigureAwait(false);
+        foreach (var (partition, count) in rows)
+            counts[partition] = count;
+        return counts;
+    }
 
     private object[] Key(PartitionId partition) => [build.Projection.Name, build.Projection.Version, build.Number, partition.Value];
 

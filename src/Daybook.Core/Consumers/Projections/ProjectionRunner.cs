@@ -158,8 +158,7 @@ internal sealed class ProjectionRunner(BatchSource source)
                 return await source.ApplyAsync(step.Until!, MemberNow, stop).ConfigureAwait(false);
             case RunnerAct.TellCaughtUp:
                 _setup.HasCaughtUp = true;
-                foreach (var partition in source.Partitions)
-                    await _setup.Writer.CaughtUpAsync(partition, source.Epoch, stop).ConfigureAwait(false);
+                await TellCaughtUpAsync([.. source.Partitions], stop).ConfigureAwait(false);
                 return new RunnerInput.CaughtUpTold();
             default:
                 return await WaitOutAsync(_failure!, stop).ConfigureAwait(false);
@@ -173,6 +172,17 @@ internal sealed class ProjectionRunner(BatchSource source)
         if (_setup.Order is { } order)
             await order.LoadAsync(Statuses.First(), stop).ConfigureAwait(false);
         return started;
+    }
+
+    private async ValueTask TellCaughtUpAsync(PartitionId[] partitions, CancellationToken stop)
+    {
+        if (partitions.Length > 1 && _setup.Writer is IBulkClaims bulk)
+        {
+            await bulk.CaughtUpAsync(partitions, source.Epoch, stop).ConfigureAwait(false);
+            return;
+        }
+        foreach (var partition in partitions)
+            await _setup.Writer.CaughtUpAsync(partition, source.Epoch, stop).ConfigureAwait(false);
     }
 
     /// <summary>A parked runner also starts again when its sink may have lost commits.</summary>

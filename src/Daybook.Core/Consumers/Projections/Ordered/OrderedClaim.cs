@@ -17,14 +17,11 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it is damaged, or ahead of a journal.</exception>
     public async ValueTask<(OrderedCheckpoint Checkpoint, int[] Skipped)> ClaimAsync(CancellationToken stop)
     {
-        var (offsets, skipped) = (new List<JournalOffset>(), new int[source.Count]);
-        foreach (var partition in source.Partitions)
-        {
-            offsets.Add(await _writer.StartAsync(partition, lead.Epoch, stop).ConfigureAwait(false));
-            skipped[partition.Value] = await _writer.SkippedAsync(partition, stop).ConfigureAwait(false);
-        }
+        var (offsets, skipped) = _writer is IBulkClaims bulk
+            ? await bulk.StartAllAsync(source.Count, lead.Epoch, stop).ConfigureAwait(false)
+            : await StartEachAsync(stop).ConfigureAwait(false);
         var checkpoint = Parse(await _writer.ReadPositionAsync(stop).ConfigureAwait(false));
-        if (checkpoint.Mark is not null && offsets.TrueForAll(static offset => offset.Value == 0)) // reset, as for a build by partition
+        if (checkpoint.Mark is not null && offsets.All(static offset => offset.Value == 0)) // reset, as for a build by partition
             checkpoint = OrderedCheckpoint.Empty(source.Count, checkpoint.Text);
         if ((checkpoint.Position?.Partitions ?? source.Count) != source.Count
             || !source.Partitions.Select(partition => checkpoint[partition]).SequenceEqual(offsets))
@@ -54,6 +51,18 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
             await merge.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+    }
+
+    private async ValueTask<(JournalOffset[] Offsets, int[] Skipped)> StartEachAsync(CancellationToken stop)
+    {
+        var offsets = new JournalOffset[source.Count];
+        var skipped = new int[source.Count];
+        foreach (var partition in source.Partitions)
+        {
+            offsets[partition.Value] = await _writer.StartAsync(partition, lead.Epoch, stop).ConfigureAwait(false);
+            skipped[partition.Value] = await _writer.SkippedAsync(partition, stop).ConfigureAwait(false);
+        }
+        return (offsets, skipped);
     }
 
     private static async ValueTask AllowLossAsync(Completeness? completeness, CancellationToken stop)
