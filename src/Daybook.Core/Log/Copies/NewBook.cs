@@ -73,7 +73,11 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
     public static Func<JournalManifest, JournalManifest> CeilingOver(IEnumerable<JournalManifest> journals)
     {
         var era = journals.Max(each => each.Ceiling?.Era ?? (each.WritesAt >= BookLevels.V05 ? SequenceNumber.First.Era : default(int?)));
-        return journal => journal with { Ceiling = SequenceCeiling.Covering(journal.Ceiling, SequenceNumber.EndOf(era ?? 0)) };
+        return journal => journal with
+        {
+            Ceiling = SequenceCeiling.Covering(journal.Ceiling, SequenceNumber.EndOf(era ?? 0)),
+            SharedCeiling = null,
+        };
     }
 
     /// <summary>Creates a record.</summary>

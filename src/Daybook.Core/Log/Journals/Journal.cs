@@ -37,6 +37,8 @@ internal sealed class Journal(
 
     public bool OrdersAcrossLedgers => ledgers.OrdersAcrossLedgers;
 
+    public ICoordinator Coordinator => record.Pages.Coordinator;
+
     public int MaxEntryBytes => ledgers.MaxEntryBytes;
 
     /// <summary>Writes and deletes the ledgers beside the chain.</summary>
@@ -130,7 +132,7 @@ internal sealed class Journal(
     public CommandRunStore NewRunStore() => new(Side.Origin(LedgerPurpose.Commands), Side.WriteAsync, scheduler);
 
     /// <summary>Reads from the stores, so that no cache hides damage.</summary>
-    public DerivedCheck NewCheck() => new(new StoredBook(ledgers, record.Pages.Coordinator)) { EntryRead = Reader.EntryRead };
+    public DerivedCheck NewCheck() => new(new StoredBook(ledgers, Coordinator)) { EntryRead = Reader.EntryRead };
 
     /// <summary>Raises <see cref="JournalManifest.Level"/>.</summary>
     public ValueTask RaiseAsync(Version level, CancellationToken cancellationToken) =>

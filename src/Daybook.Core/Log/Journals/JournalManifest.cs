@@ -58,6 +58,11 @@ internal sealed record JournalManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SequenceCeiling? Ceiling { get; init; }
 
+    /// <summary>The number of the <see cref="Log.SharedCeiling"/> under which the owner may also promise. Null for a sole owner, and before
+    /// level 0.6.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? SharedCeiling { get; init; }
+
     /// <summary>The offset after the snapshots that stand for truncated events: without them there are streams without their states.
     /// 0 when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -24,14 +24,21 @@ internal sealed class JournalTakeover(
     private ILease? _lease;
     private SequenceNumber? _lastNumber;
 
+    /// <summary>Covers what earlier owners have promised under a shared ceiling.</summary>
+    private SequenceNumber _promised;
+
     /// <summary>Writes the manifest.</summary>
     public ManifestRecord Record { get; init; } = new(coordinator, journal.Key);
 
     /// <summary>The <see cref="JournalManifest.Swept"/> that the journal gets if it does not exist yet.</summary>
     public long? Swept { get; init; }
 
-    /// <summary>Gets the ceiling over all that earlier owners have written or promised, and returns that of the new owner.</summary>
-    public Func<SequenceCeiling?, SequenceCeiling?> Reserve { get; init; } = static found => found;
+    /// <summary>Takeovers that have the same object share their writes to a ceiling's record.</summary>
+    public CeilingRecords Ceilings { get; init; } = new(scheduler);
+
+    /// <summary>Gets a manifest whose ceiling covers all that earlier owners have written or promised, and gives it the new owner's
+    /// ceilings.</summary>
+    public Func<JournalManifest, JournalManifest> Reserve { get; init; } = static manifest => manifest;
 
     /// <summary>Takes the journal over only if the lease is still valid once the manifest has been read.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/> when it is not; <see cref="ErrorCode.StaleEpoch"/> when another
@@ -116,11 +123,21 @@ internal sealed class JournalTakeover(
         {
             var manifest = write.ExpectedVersion is null ? write.Manifest with { Swept = Swept } : write.Manifest;
             if (_writer is not null)
-                manifest = manifest with { Ceiling = Reserve(await CeilingOfAsync(manifest, cancellationToken).ConfigureAwait(false)) };
+            {
+                var ceiling = await CeilingOfAsync(manifest, cancellationToken).ConfigureAwait(false);
+                manifest = Reserve(manifest with { Ceiling = ceiling, SharedCeiling = null });
+            }
             var (stored, version) = await Record.WriteAsync(manifest, write.ExpectedVersion, cancellationToken).ConfigureAwait(false);
             machine.Stored(stored);
             known = null;
-            return _writer is null ? machine.EpochRaised(version) : machine.LedgerListed(version);
+            if (_writer is not null)
+                return machine.LedgerListed(version);
+            if (stored.SharedCeiling is { } shared)
+            {
+                _promised = await Ceilings[shared].SucceedAsync(coordinator, journal.Partition, stored.Epoch, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            return machine.EpochRaised(version);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
         {
@@ -158,6 +175,6 @@ internal sealed class JournalTakeover(
             var closed = await ledgers.OpenAsync(before.Stored, cancellationToken).ConfigureAwait(false);
             await LastOfAsync(closed, cancellationToken).ConfigureAwait(false);
         }
-        return SequenceCeiling.Covering(manifest.Ceiling, _lastNumber ?? default);
+        return SequenceCeiling.Covering(manifest.Ceiling, SequenceNumber.Max(_lastNumber ?? default, _promised));
     }
 }

@@ -46,6 +46,7 @@ internal static class BookKeys
     // Prefixes. The records are one level below them.
     public const string Journals = "journals";
     public const string ChainPages = "chains";
+    public const string Ceilings = "ceilings";
     public const string Shapes = "shapes";
     public const string Subscriptions = "subscriptions";
     public const string SubscriptionProgress = "subscription-progress";
@@ -80,8 +81,8 @@ internal static class BookKeys
     /// <summary>
     /// What each kind of copy does with each record. A rebuilt record is written from the copy's own ledgers and id. A record that is not
     /// listed stays behind: <see cref="UnderStore"/>, <see cref="FormerRoots"/>, <see cref="Offloaded"/>, <see cref="Placements"/>,
-    /// <see cref="Handovers"/>, <see cref="Attempts"/>, <see cref="FeatureCaches"/>, <see cref="Damaged"/>, and the checks, which must run
-    /// again on a copy.
+    /// <see cref="Handovers"/>, <see cref="Attempts"/>, <see cref="FeatureCaches"/>, <see cref="Damaged"/>, <see cref="Ceilings"/>, and the
+    /// checks, which must run again on a copy.
     /// </summary>
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [
@@ -120,6 +121,8 @@ internal static class BookKeys
         string.Create(CultureInfo.InvariantCulture, $"stand-ins/{projection}.{version}");
 
     public static string Manifest(PartitionId partition) => $"{Journals}/{partition}";
+
+    public static string Ceiling(int number) => string.Create(CultureInfo.InvariantCulture, $"{Ceilings}/{number}");
 
     public static PartitionId PartitionOf(string manifest) =>
         new(int.Parse(manifest.AsSpan(Journals.Length + 1), CultureInfo.InvariantCulture));

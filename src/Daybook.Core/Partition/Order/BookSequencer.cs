@@ -14,7 +14,12 @@ internal sealed class BookSequencer(SequenceClock clock, PartitionMap map, Sched
     private readonly AsyncLock _beginning = new(scheduler);
     private volatile ILease? _book;
 
+    /// <summary>The record that this process's owners share; -1 until the first needs one.</summary>
+    private int _shared = -1;
+
     public SequenceClock Clock => clock;
+
+    public CeilingRecords Ceilings { get; } = new(scheduler);
 
     /// <summary>Held from numbering an entry until the store has accepted it, where both must have the same order.</summary>
     public Lock Appending { get; } = new();
@@ -54,11 +59,29 @@ internal sealed class BookSequencer(SequenceClock clock, PartitionMap map, Sched
     }
 
     /// <inheritdoc cref="JournalTakeover.Reserve"/>
-    public SequenceCeiling? Reserve(SequenceCeiling? found)
+    public JournalManifest Reserve(PartitionId partition, JournalManifest manifest)
     {
+        var found = manifest.Ceiling;
         if (found is not null && !(clock.IsSole && found == NextCeiling))
             clock.MovePast(found.Number);
-        return clock.IsSole ? NextCeiling : SequenceCeiling.Covering(found, clock.Now);
+        return manifest with
+        {
+            Ceiling = clock.IsSole ? NextCeiling : SequenceCeiling.Covering(found, clock.Now),
+            SharedCeiling = SharedCeilingFor(partition, manifest),
+        };
+    }
+
+    /// <summary>
+    /// The <see cref="JournalManifest.SharedCeiling"/> of a journal that is owned here. It is the number of the process's first partition,
+    /// so a book never has more records than partitions. Two processes may get the same one, which is safe.
+    /// </summary>
+    /// <returns>Null for a sole owner, and while an older release could take the journal over.</returns>
+    public int? SharedCeilingFor(PartitionId partition, JournalManifest manifest)
+    {
+        if (clock.IsSole || manifest.WritesAt < BookLevels.V06)
+            return null;
+        Interlocked.CompareExchange(ref _shared, partition.Value, -1);
+        return _shared;
     }
 
     /// <summary>Stores a sole owner's era if it began after the takeover. Readers of the ledgers cannot ask for that.</summary>

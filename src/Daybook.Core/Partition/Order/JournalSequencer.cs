@@ -7,7 +7,7 @@ namespace Daybook.Core.Partition;
 internal sealed class JournalSequencer(BookSequencer book, Journal journal, PartitionFeed feed, Scheduler scheduler)
 {
     private readonly Lock _lock = new();
-    private readonly AsyncLock _reserving = new(scheduler);
+    private readonly JournalCeiling _ceiling = new(book, journal, feed.Partition, scheduler);
     private readonly Queue<(JournalOffset First, SequenceNumber Number)> _inFlight = [];
 
     /// <summary>Numbers a sealed entry, and hands it to the ledger.</summary>
@@ -40,24 +40,31 @@ internal sealed class JournalSequencer(BookSequencer book, Journal journal, Part
         throw feed.Stopped;
     }
 
-    public bool IsReserved(SequenceNumber number) => Ceiling >= number;
+    /// <summary>What can be promised without waiting for an append or a new ceiling.</summary>
+    public SequenceBound BoundNow()
+    {
+        lock (_lock)
+        {
+            var head = DropDurable();
+            var durable = _inFlight.TryPeek(out var oldest) ? oldest.Number.Plus(-1) : book.Clock.Now;
+            return new(head, SequenceNumber.Min(_ceiling.Number, durable));
+        }
+    }
+
+    public bool IsReserved(SequenceNumber number) => _ceiling.Number >= number;
 
     /// <summary>Stores a ceiling above a number that the clock has reached. An owner that was replaced fails here.</summary>
     public async Task ReserveAsync(SequenceNumber number)
     {
-        using var turn = await _reserving.EnterAsync().ConfigureAwait(false);
         try
         {
-            if (!IsReserved(number) && !feed.IsStopped)
-                await journal.ChangeAsync((now, _) => new(now with { Ceiling = book.NextCeiling }), default).ConfigureAwait(false);
+            await _ceiling.RaiseAsync(number, () => !feed.IsStopped).ConfigureAwait(false);
         }
         catch (DaybookException e) when (!e.IsTransient)
         {
             throw new DaybookException(ErrorCode.NotOwner, $"This owner of partition {feed.Partition} cannot continue: {e.Message}", e);
         }
     }
-
-    private SequenceNumber Ceiling => journal.Manifest.Ceiling?.Number ?? default;
 
     private Task<EntryId> NumberAndAppendAsync(Batch batch)
     {
@@ -72,15 +79,6 @@ internal sealed class JournalSequencer(BookSequencer book, Journal journal, Part
         return batch.IsDeferred && journal.Deferring is { } deferring
             ? deferring.AppendDeferredAsync(entry.Bytes)
             : journal.AppendAsync(entry.Bytes);
-    }
-
-    private SequenceBound BoundNow()
-    {
-        lock (_lock)
-        {
-            var head = DropDurable();
-            return new(head, SequenceNumber.Min(Ceiling, _inFlight.TryPeek(out var oldest) ? oldest.Number.Plus(-1) : book.Clock.Now));
-        }
     }
 
     /// <returns>The offset after the durable records.</returns>

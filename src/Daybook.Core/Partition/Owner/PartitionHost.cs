@@ -310,7 +310,8 @@ internal sealed partial class PartitionHost(
             stored.Ledgers, stored.Coordinator, IdentityIn(stored), services.Scheduler, follower.Reader, follower.Manifest)
         {
             Swept = stored.Ledgers.ListsLocally ? null : services.Time.GetUtcNow().ToUnixTimeSeconds(),
-            Reserve = services.Sequencer.Reserve,
+            Ceilings = services.Sequencer.Ceilings,
+            Reserve = manifest => services.Sequencer.Reserve(id, manifest),
         }.RunAsync(lease, stopping).ConfigureAwait(false);
     }
 

@@ -1,0 +1,70 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Ledgers;
+using Daybook.Scheduling;
+using Daybook.Testing.Time;
+
+namespace Daybook.Core.Tests.Journals.Ceilings;
+
+/// <summary>One of several owners of a book, with only its clock, its takeovers and its promises.</summary>
+internal sealed class CeilingProcess
+{
+    private const int Partitions = 4096;
+
+    private readonly ILedgerStore _ledgers;
+    private readonly ICoordinator _coordinator;
+    private readonly BookSequencer _sequencer;
+
+    public CeilingProcess(ILedgerStore ledgers, ICoordinator coordinator)
+    {
+        _ledgers = ledgers;
+        _coordinator = coordinator;
+        _sequencer = new(new SequenceClock(Time, isSole: false) { HasLevel = () => true }, new(Partitions), Scheduler.ThreadPool);
+    }
+
+    public ManualTime Time { get; } = new();
+
+    public SequenceClock Clock => _sequencer.Clock;
+
+    public async Task<Ownership> TakeOverAsync(int number, Version? level = null)
+    {
+        var partition = new PartitionId(number);
+        var identity = new JournalIdentity(Guid.Empty, Partitions, partition) { Level = level ?? BookLevels.V06 };
+        var takeover = new JournalTakeover(_ledgers, _coordinator, identity, Scheduler.ThreadPool)
+        {
+            Ceilings = _sequencer.Ceilings,
+            Reserve = manifest => _sequencer.Reserve(partition, manifest),
+        };
+        var journal = await takeover.RunAsync(new Epoch(1), default);
+        return new Ownership(this, partition, journal, new JournalCeiling(_sequencer, journal, partition, Scheduler.ThreadPool));
+    }
+}
+
+/// <summary>An ownership that never hears of its successor, and so keeps promising for as long as it can.</summary>
+internal sealed class Ownership(CeilingProcess process, PartitionId partition, Journal journal, JournalCeiling ceiling)
+{
+    public CeilingProcess Process => process;
+
+    public PartitionId Partition => partition;
+
+    public Journal Journal => journal;
+
+    /// <summary>The number that its first entry gets.</summary>
+    public SequenceNumber First { get; } = process.Clock.Next();
+
+    /// <summary>The highest number that it has promised.</summary>
+    public SequenceNumber Promised { get; private set; }
+
+    public async Task PromiseAsync()
+    {
+        try
+        {
+            await ceiling.RaiseAsync(process.Clock.Now, () => true);
+        }
+        finally
+        {
+            Promised = SequenceNumber.Min(ceiling.Number, process.Clock.Now);
+        }
+    }
+}
