@@ -67,7 +67,7 @@ internal sealed class BookEngine
         _closing.Token.Register(() => Network?.Close());
         if (Services.Ids is { } ids)
             ids.SearchAsync = new IdSearch(ids, Router, ids.IsSpread ? remote : null, Services).RunAsync;
-        var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
+        var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote, Level);
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs,
             new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout) { MayExist = Projections.MayHave });
         Projections.Owners = partitions;

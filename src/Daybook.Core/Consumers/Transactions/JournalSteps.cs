@@ -41,8 +41,10 @@ internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? store
         PartitionId partition, JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken)
     {
         if (stored?.IsOwned(partition) is not false)
-            return await partitions.QueryAsync(new StepsRpc(partition, from, size) { Filter = filter }, cancellationToken)
-                .ConfigureAwait(false);
+        {
+            var request = new StepsRpc(partition, from, size) { Filter = filter, Idle = (partitions as RoutedPartitions)?.Idle };
+            return await partitions.QueryAsync(request, cancellationToken).ConfigureAwait(false);
+        }
         var feed = await LedgersOfAsync(partition, cancellationToken).ConfigureAwait(false);
         return await feed.ReadStepsAsync(from, size, filter, cancellationToken).ConfigureAwait(false);
     }
@@ -59,7 +61,10 @@ internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? store
                     ? await stored.AssumedBounds.OfAsync(feed, seen, cancellationToken).ConfigureAwait(false)
                     : SequenceBound.None;
         }
-        return await (owners ?? partitions).QueryAsync(new BoundRpc(partition, seen), cancellationToken).ConfigureAwait(false);
+        var client = owners ?? partitions;
+        return client is RoutedPartitions routed
+            ? await routed.BoundAsync(partition, seen, cancellationToken).ConfigureAwait(false)
+            : await client.QueryAsync(new BoundRpc(partition, seen), cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<LedgerFeed> LedgersOfAsync(PartitionId partition, CancellationToken cancellationToken) =>

@@ -1,6 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Jobs;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
 
@@ -32,6 +33,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
     public BookClosing Closing { get; }
 
     public SequenceClock Clock => _services.Sequencer.Clock;
+
+    public Scheduler Scheduler => _services.Scheduler;
 
     public JobSupervisor Jobs => _services.Jobs;
 

@@ -96,7 +96,8 @@ internal sealed class PartitionServer(
     private static bool IsFailedRead(RpcRequest request, Exception error) => !request.Writes && FailedWork.MayBeLocal(error) && error switch
     {
         DaybookException { IsTransient: true } => false,
-        DaybookException { Code: ErrorCode.InvalidArgument } => request is StepsRpc or ExtentRpc or BoundRpc or RangeRpc or ResolutionRpc,
+        DaybookException { Code: ErrorCode.InvalidArgument } =>
+            request is StepsRpc or ExtentRpc or BoundRpc or OwnerBoundsRpc or RangeRpc or ResolutionRpc,
         _ => true,
     };
 
@@ -177,6 +178,8 @@ internal sealed class PartitionServer(
         RpcKind.Extent => ExtentRpc.Read(ref decoder),
         RpcKind.Steps => StepsRpc.Read(ref decoder),
         RpcKind.Bound => BoundRpc.Read(ref decoder),
+        RpcKind.OwnerBounds => OwnerBoundsRpc.Read(ref decoder),
+        RpcKind.Heads => HeadsRpc.Read(ref decoder),
         RpcKind.Barrier => BarrierRpc.Read(ref decoder),
         RpcKind.LastRemoval => new LastRemovalRpc(new PartitionId(decoder.ReadCount())),
         RpcKind.Streams => StreamsRpc.Read(ref decoder),

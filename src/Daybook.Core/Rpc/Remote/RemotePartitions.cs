@@ -27,6 +27,8 @@ internal sealed class RemotePartitions(
 
     public PartitionMap Map { get; } = PartitionMap.For(options);
 
+    public OwnerGroups Groups { get; } = new(options.Partitions);
+
     /// <summary>Every command of this process passes it once, even if its partition is owned here.</summary>
     public CommandGate Gate => field ?? Interlocked.CompareExchange(ref field, NewGate(), null) ?? field;
 
@@ -83,6 +85,10 @@ internal sealed class RemotePartitions(
         RequestCheck.Partition(query.Partition, Map.Count);
         return closing.EndsAsync(_sender.AskAsync, query, cancellationToken);
     }
+
+    /// <inheritdoc cref="RpcSender.AskOnceAsync"/>
+    public ValueTask<TResponse> AskOnceAsync<TResponse>(RpcRequest<TResponse> query, TimeSpan timeout) =>
+        _sender.AskOnceAsync(query, timeout);
 
     /// <summary>Reads page by page. A long stream may have grown meanwhile: it is read up to where it ended after the first page.</summary>
     public async IAsyncEnumerable<RecordedEvent> ReadEventsAsync(

@@ -7,12 +7,17 @@ using Daybook.Projections;
 namespace Daybook.Core.Rpc;
 
 /// <summary>Asks partitions that are owned in this process by reference, and the others through the network.</summary>
-internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionClient here, RemotePartitions elsewhere) : IPartitionClient
+internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionClient here, RemotePartitions elsewhere, CurrentLevel level)
+    : IPartitionClient
 {
+    private readonly OwnerBounds _bounds = new(elsewhere, level, router.Scheduler);
+
     public PartitionMap Map => router.Map;
 
     /// <summary>Asks the partitions of other processes.</summary>
     public RemotePartitions Remote => elsewhere;
+
+    public IdleJournals Idle { get; } = new(elsewhere, level, router.Scheduler);
 
     private Func<WriteRequest, WindowSlot, ValueTask<Outcome>> Route => field ??= RouteAsync;
 
@@ -43,6 +48,12 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
             ? here.QueryAsync(query, cancellationToken)
             : AskAsync(query.Partition, client => client.QueryAsync(query, cancellationToken));
     }
+
+    /// <inheritdoc cref="OwnerBounds.OfAsync"/>
+    public ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber wanted, CancellationToken cancellationToken) =>
+        AskAsync(partition, client => client == elsewhere
+            ? _bounds.OfAsync(partition, wanted, cancellationToken)
+            : client.QueryAsync(new BoundRpc(partition, wanted), cancellationToken));
 
     public IAsyncEnumerable<RecordedEvent> ReadEventsAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, CancellationToken cancellationToken) =>

@@ -86,6 +86,7 @@ internal sealed class RpcSender(
                 if (isDone)
                     return answer!;
                 cancellationToken.ThrowIfCancellationRequested();
+                await request.PauseAsync(cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -93,6 +94,10 @@ internal sealed class RpcSender(
             _admission.Leave();
         }
     }
+
+    /// <summary>Makes one attempt of a request that has no ticket, on behalf of requests that were admitted.</summary>
+    public async ValueTask<TResponse> AskOnceAsync<TResponse>(RpcRequest<TResponse> request, TimeSpan timeout) =>
+        (await AttemptAsync(request, RpcFrame.Of(request, book()), timeout).ConfigureAwait(false)).Answer!;
 
     /// <summary>The route only sees bytes, so it reports every lost response as in doubt.</summary>
     private async ValueTask<(bool IsDone, TResponse? Answer)> AttemptAsync<TResponse>(

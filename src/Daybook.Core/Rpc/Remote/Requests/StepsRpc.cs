@@ -19,6 +19,9 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, ReadLi
     /// <inheritdoc cref="FeedRpc.Filter"/>
     public RangeFilter? Filter { get; init; }
 
+    /// <summary>Takes over the wait for a partition that stays idle; null to keep asking that partition.</summary>
+    public IdleJournals? Idle { get; init; }
+
     public override bool MayBeSlow => true;
 
     public static StepsRpc Read(ref RecordDecoder decoder) =>
@@ -26,6 +29,9 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, ReadLi
         {
             Filter = RangeFilter.Read(ref decoder),
         };
+
+    public override ValueTask PauseAsync(CancellationToken cancellationToken) =>
+        Idle?.WaitAsync(new Position(Partition, from), cancellationToken) ?? default;
 
     public override void Write(RecordEncoder encoder)
     {

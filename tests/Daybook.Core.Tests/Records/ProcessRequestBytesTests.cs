@@ -1,0 +1,46 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
+
+namespace Daybook.Core.Tests.Records;
+
+/// <summary>Pins the requests for all bounds and all heads of a process, which level 0.6.0 adds.</summary>
+public sealed class ProcessRequestBytesTests
+{
+    private readonly OwnerBoundsRpc _request = new(new(3), new(2, 9));
+
+    [Fact]
+    public void Request_keeps_its_kind_and_arguments()
+    {
+        using var encoder = new RecordEncoder();
+
+        _request.Write(encoder);
+
+        Assert.Equal("38 03020900000000000000", $"{(int)_request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
+    }
+
+    [Fact]
+    public void Request_for_heads_keeps_its_kind_and_arguments()
+    {
+        var request = new HeadsRpc(new(3), new() { [new(3)] = new(5), [new(7)] = new(1) });
+        using var encoder = new RecordEncoder();
+
+        request.Write(encoder);
+
+        Assert.Equal("39 030203050701", $"{(int)request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
+        var response = new RecordDecoder(encoder.WrittenSpan[1..]);
+        Assert.Equal(new JournalOffset(1), request.ReadResponse(ref response)[new(7)]);
+    }
+
+    [Fact]
+    public void Response_keeps_its_form()
+    {
+        var decoder = new RecordDecoder(Convert.FromHexString("02" + "0305020900000000000000" + "0701020800000000000000"));
+
+        var bounds = _request.ReadResponse(ref decoder);
+
+        Assert.True(decoder.AtEnd);
+        Assert.Equal([3, 7], bounds.Keys.Select(partition => partition.Value));
+        Assert.Equal([new SequenceBound(new(5), new(2, 9)), new SequenceBound(new(1), new(2, 8))], bounds.Values);
+    }
+}
