@@ -1,5 +1,4 @@
 using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Memory;
 
 namespace Daybook.Core.Tests.Journals.Ceilings;
