@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Daybook.Core.Tests.Shapes;
 
@@ -60,6 +61,25 @@ internal static class Seats
     {
         public string Value { get; } = Value.ToUpperInvariant();
     }
+
+    public sealed record UpperByAccessor
+    {
+        public string Value { get; init => field = value.ToUpperInvariant(); } = "";
+    }
+
+    public sealed record UpperByFactory
+    {
+        [JsonConstructor]
+        private UpperByFactory(string value) => Value = value.ToUpperInvariant();
+
+        public string Value { get; }
+
+        public static UpperByFactory Of(string value) => new(value);
+    }
+
+    public sealed record Nested((string Hall, (int Row, int Number) Place) Seat);
+
+    public sealed record SwappedNested((string Hall, (int Number, int Row) Place) Seat);
 
     public readonly record struct Dashed(Guid Value) : IFormattable
     {

@@ -19,11 +19,9 @@ internal static class KeyForms
     public static KeyForm Of(Type key, Type owner, string property)
     {
         var form = Of(key);
-        var isTuple = (Nullable.GetUnderlyingType(key) ?? key).IsAssignableTo(typeof(ITuple));
-        if (!isTuple || form.Parts is null || !TypeReflection.IsSupported)
+        if (!IsTuple(key) || !TypeReflection.IsSupported)
             return form;
-        var names = ElementNamesOf(owner, property);
-        return form with { Parts = [.. form.Parts.Select((part, i) => part with { Member = names.ElementAtOrDefault(i) })] };
+        return Named(form, key, new Queue<string?>(ElementNamesOf(owner, property)));
     }
 
     public static KeyForm Of(Type type)
@@ -51,6 +49,20 @@ internal static class KeyForms
                 Parts = [.. all.Select(each => Of(each.Type, type, each.Name) with { Member = isTuple ? null : each.Name })],
             },
         };
+    }
+
+    private static bool IsTuple(Type type) => (Nullable.GetUnderlyingType(type) ?? type).IsAssignableTo(typeof(ITuple));
+
+    /// <summary>The compiler lists the names of a tuple's own elements, and then those of each tuple among them.</summary>
+    private static KeyForm Named(KeyForm form, Type type, Queue<string?> names)
+    {
+        if (!IsTuple(type) || form.Parts is null)
+            return form;
+        var parts = Array.ConvertAll(form.Parts, part => part with { Member = names.TryDequeue(out var name) ? name : null });
+        var elements = (Nullable.GetUnderlyingType(type) ?? type).GenericTypeArguments;
+        for (var i = 0; elements.Length == parts.Length && i < parts.Length; i++)
+            parts[i] = Named(parts[i], elements[i], names);
+        return form with { Parts = parts };
     }
 
     private static KeyForm OfEnum(Type type)

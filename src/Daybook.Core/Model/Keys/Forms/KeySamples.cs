@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
+using System.Text.Json.Serialization;
 
 namespace Daybook.Core.Model;
 
@@ -18,34 +19,54 @@ internal static class KeySamples
     /// <returns>Null if no key of the type can be made.</returns>
     public static KeyForm? Of(Type type)
     {
-        if (ConstructorOf(type) is not { } constructor)
+        if ((ByConstructor(type) ?? ByProperties(type)) is not var (parameters, make))
             return null;
-        var parameters = constructor.GetParameters();
         var byName = parameters.OrderBy(each => each.Name, StringComparer.OrdinalIgnoreCase).ToList();
         var samples = new SortedDictionary<string, string>(StringComparer.Ordinal);
         for (var number = 0; number < s_texts.Length + (samples.Count == 0 ? Letters.Length : 0); number++)
         {
-            var values = Array.ConvertAll(parameters, each => ValueOf(each.ParameterType, number + byName.IndexOf(each)));
-            if (TextOf(constructor, values) is { } text && text == TextOf(constructor, values))
+            var values = Array.ConvertAll(parameters, each => ValueOf(each.Type, number + byName.IndexOf(each)));
+            if (TextOf(make, values) is { } text && text == TextOf(make, values))
                 samples[string.Join(',', byName.Select(each => KeyText.Of(values[each.Position])))] = text;
         }
         if (samples.Count == 0)
             return null;
         if (parameters is not [var only])
             return new(KeyForm.Custom) { Samples = samples };
-        return KeyForms.Of(only.ParameterType) with { Samples = samples.All(each => each.Key == each.Value) ? null : samples };
+        return KeyForms.Of(only.Type) with { Samples = samples.All(each => each.Key == each.Value) ? null : samples };
     }
 
-    private static string? TextOf(ConstructorInfo constructor, object?[] values) =>
-        ShapeSource.Try(() => KeyText.Of(constructor.Invoke(values)));
+    private static string? TextOf(Func<object?[], object> make, object?[] values) => ShapeSource.Try(() => KeyText.Of(make(values)));
 
-    /// <summary>The longest constructor that takes values of the type's fields. A class's private ones are left alone, because a smart
-    /// enum's may register the instance.</summary>
+    private static Maker? ByConstructor(Type type) => ConstructorOf(type) is { } constructor
+        ? new([.. constructor.GetParameters().Select(each => new Input(each.Position, each.Name, each.ParameterType))], constructor.Invoke)
+        : null;
+
+    /// <summary>For a type that is created with an object initializer, whose accessors may normalize the values.</summary>
+    private static Maker? ByProperties(Type type)
+    {
+        var properties = Array.FindAll(type.GetProperties(BindingFlags.Public | BindingFlags.Instance),
+            each => each.SetMethod is { IsPublic: true } && each.GetIndexParameters().Length == 0);
+        var canCreate = type.IsValueType || type.GetConstructor(Type.EmptyTypes) is not null;
+        if (!canCreate || properties.Length == 0 || Array.Exists(properties, each => ValueOf(each.PropertyType, 0) is null))
+            return null;
+        return new([.. properties.Select((each, position) => new Input(position, each.Name, each.PropertyType))], values =>
+        {
+            var key = Activator.CreateInstance(type)!;
+            foreach (var (property, value) in properties.Zip(values))
+                property.SetValue(key, value);
+            return key;
+        });
+    }
+
+    /// <summary>The longest constructor that takes values of the type's fields. A class's private ones are left alone unless JSON
+    /// calls them too, because a smart enum's may register the instance.</summary>
     private static ConstructorInfo? ConstructorOf(Type type)
     {
         var fields = StoredMembers.Fields(type).Select(field => field.FieldType).Where(field => ValueOf(field, 0) is not null).ToHashSet();
         return type.GetConstructors(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
-            .Where(each => (each.IsPublic || type.IsValueType) && each.GetParameters().Length > 0)
+            .Where(each => each.IsPublic || type.IsValueType || each.IsDefined(typeof(JsonConstructorAttribute)))
+            .Where(each => each.GetParameters().Length > 0)
             .Where(each => each.GetParameters().All(parameter => fields.Contains(parameter.ParameterType)))
             .OrderByDescending(each => each.GetParameters().Length).ThenBy(each => each.ToString(), StringComparer.Ordinal)
             .FirstOrDefault();
@@ -64,4 +85,8 @@ internal static class KeySamples
         var isInteger = !type.IsEnum && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.UInt64;
         return isInteger ? Convert.ChangeType(7 + number, type, CultureInfo.InvariantCulture) : null;
     }
+
+    private sealed record Input(int Position, string? Name, Type Type);
+
+    private sealed record Maker(Input[] Inputs, Func<object?[], object> Make);
 }
