@@ -39,6 +39,18 @@ public sealed partial class RenamedStateTests
         Assert.Null((await book.ReadAsync<Logbook>("d")).State);
     }
 
+    [Fact]
+    public async Task Method_for_any_event_neither_hides_a_renaming_nor_suggests_one()
+    {
+        await WriteAsync(Place(new()));
+
+        var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await Place(new()).AddAggregate<OpenLogbook>().OpenAsync());
+
+        Assert.Contains("[Aggregate(\"diary\")]", refusal.Message, StringComparison.Ordinal);
+        await using var book = await Place(new()).AddAggregate<Anything>().OpenAsync();
+        Assert.Null((await book.ReadAsync<Anything>("d")).State);
+    }
+
     private static async Task WriteAsync(DaybookBuilder builder)
     {
         await using var book = await builder.AddHandlers(typeof(Writer)).OpenAsync();
@@ -57,6 +69,18 @@ public sealed partial class RenamedStateTests
     internal sealed record Logbook(string Text)
     {
         public static Logbook Create(Noted e) => new(e.Text);
+    }
+
+    internal sealed record OpenLogbook(string Text)
+    {
+        public static OpenLogbook Create(Noted e) => new(e.Text);
+
+        public OpenLogbook Apply(object _) => this;
+    }
+
+    internal sealed record Anything
+    {
+        public static Anything Create(object _) => new();
     }
 
     [Aggregate("diary")]

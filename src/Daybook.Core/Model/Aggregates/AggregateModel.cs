@@ -116,6 +116,11 @@ internal sealed class AggregateModel
     /// <summary>Whether the state has a method for an event type.</summary>
     public bool Knows(Type eventType) => Creates(eventType) || Applies(eventType);
 
+    /// <summary>Whether the state has a method for an event type, other than one that takes any object.</summary>
+    public bool Expects(Type eventType) =>
+        (_creates.ParameterFor(eventType) ?? typeof(object)) != typeof(object)
+        || (_applies.ParameterFor(eventType) ?? typeof(object)) != typeof(object);
+
     /// <summary>Whether the state has a <c>Create</c> method for an event type.</summary>
     public bool Creates(Type eventType) => _creates.ParameterFor(eventType) is not null;
 

@@ -62,7 +62,7 @@ internal sealed partial class RenamedStates(BookModel model, StoredStreams strea
             foreach (var state in model.Aggregates)
             {
                 var cameLater = known.Categories.GetValueOrDefault(state.Category, int.MaxValue) > known.Categories[category];
-                if (cameLater && state.Form.Shapes is var (shape, _) && !known.IsAccepted(shape) && !state.Knows(typeof(object)))
+                if (cameLater && state.Form.Shapes is var (shape, _) && !known.IsAccepted(shape))
                     yield return new Suspect(category, state, shape, IsNew: !known.Categories.ContainsKey(state.Category));
             }
         }
@@ -94,7 +94,7 @@ internal sealed partial class RenamedStates(BookModel model, StoredStreams strea
             return false;
         // The keys of personal data cannot be loaded yet. For such an event, the declared results of the upcasts must do.
         var read = ShapeSource.Try(() => state.Codec.Read(recorded.Type, recorded.Data.Span));
-        return state.Knows(read?.GetType() ?? registered.VersionsOf(stored).Last());
+        return state.Expects(read?.GetType() ?? registered.VersionsOf(stored).Last());
     }
 
     [LoggerMessage(1230, LogLevel.Error, "A state type no longer matches its stored streams: {Finding}")]
