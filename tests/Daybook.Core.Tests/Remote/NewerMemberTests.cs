@@ -144,6 +144,16 @@ public sealed partial class NewerMemberTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Null_is_dropped_only_if_it_is_the_members_default()
+    {
+        await _rollout.StartAsync(typeof(First));
+        var next = await _rollout.StartAsync(typeof(Annotated));
+
+        await next.Send(new Annotated.Charge("o"));
+        await AssertRefusedAsync("until", next.SendAsync(new Annotated.Ship("o", First.Speed.Normal) { Until = null }, Books.NewId()));
+    }
+
+    [Fact]
     public async Task Prepared_value_is_guarded_too()
     {
         await _rollout.StartAsync(book => book.AddHandlers(typeof(Net)).AddPreparation<Net.Prices>());
@@ -272,6 +282,23 @@ public sealed partial class NewerMemberTests : IAsyncLifetime
         public static Decision Handle(Charge c, Order? order) => Decision.Emit(new Placed(c.Fee));
 
         public sealed record Charge(string Order, int Fee = 0);
+    }
+
+    private static class Annotated
+    {
+        public static Decision Handle(Charge c, Order? order) => Decision.Emit(new Placed(1));
+
+        public static Decision Handle(Ship c, Order? order) => Decision.Emit(new Placed(5));
+
+        public sealed record Charge(string Order, string? Reason = null)
+        {
+            public string? Note { get; init; }
+        }
+
+        public sealed record Ship(string Order, First.Speed Speed)
+        {
+            public DateTimeOffset? Until { get; init; } = TimeProvider.System.GetUtcNow().AddDays(30);
+        }
     }
 
     private static class Renamed

@@ -105,6 +105,7 @@ internal sealed class ObjectVisit(RoundTripVisit visit, JsonTypeInfo info, strin
                     "need not be stored, or with [DerivedValue] if the constructor computes it from stored members that never change";
         return field.IsPublic
             ? "it is a field; make it a property, or mark it with [JsonInclude]"
-            : "it is a private field; make it a property, or mark it with [JsonIgnore] if it is derived from others or need not be stored";
+            : "it is a private field; make it a property, or mark it with [JsonIgnore] if it is derived from others or need not be " +
+                $"stored. If a library has the type, put a [JsonConverter] on '{where}' instead";
     }
 }

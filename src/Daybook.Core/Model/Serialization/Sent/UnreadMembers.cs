@@ -94,7 +94,7 @@ internal sealed class UnreadMembers
         var isZero = value.ValueKind == JsonValueKind.False
             || (value.ValueKind == JsonValueKind.Number && value.TryGetDouble(out var number) && number == 0);
         var mayHaveInitializer = member.Facts is not { Optional: false };
-        return value.ValueKind == JsonValueKind.Null || (isZero && member.Shape.RejectsNull && !mayHaveInitializer);
+        return !mayHaveInitializer && (value.ValueKind == JsonValueKind.Null || (isZero && member.Shape.RejectsNull));
     }
 
     /// <summary>A default is recorded without the member's converter, which may write an enum by name.</summary>
