@@ -85,6 +85,25 @@ public sealed class OrderRuleTests : IDisposable
     }
 
     [Fact]
+    public async Task Refusal_names_every_build_in_another_order()
+    {
+        await using (var first = await OpenBothAsync<ParallelChainProjection, Marks>())
+        {
+            await RingAsync(first);
+            await Wait.UntilAsync(() => first.Projections.Status.Count(each => each.State == ProjectionState.Running) == 16, "both run");
+        }
+
+        var refusal = await Assert.ThrowsAsync<DaybookException>(OpenBothAsync<Strict, StrictMarks>);
+
+        Assert.Contains($"'{typeof(Strict)}'", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"'{typeof(StrictMarks)}'", refusal.Message, StringComparison.Ordinal);
+
+        Task<Book> OpenBothAsync<TChain, TMarks>()
+            where TChain : ChainProjection
+            where TMarks : Marks => Builder(8).AddProjection<TChain, Chain>().AddProjection<TMarks, Watermarks>().OpenAsync().AsTask();
+    }
+
+    [Fact]
     public async Task Older_book_gets_the_edition_by_following_the_refusals()
     {
         await _records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(BookLevels.V04)));
@@ -175,9 +194,21 @@ public sealed class OrderRuleTests : IDisposable
     }
 
     private Task<Book> OpenAsync<TChain>(int partitions = 8)
-        where TChain : ChainProjection => new DaybookBuilder().UseEmbedded(_folder.FullName).UseCoordinator(_ => new(_records))
-            .Configure(o => o.Partitions = partitions).AddHandlers(typeof(Bells)).AddProjection<TChain, Chain>()
-            .OpenAsync(logging: _log).AsTask();
+        where TChain : ChainProjection => Builder(partitions).AddProjection<TChain, Chain>().OpenAsync(logging: _log).AsTask();
+
+    private DaybookBuilder Builder(int partitions) => new DaybookBuilder().UseEmbedded(_folder.FullName)
+        .UseCoordinator(_ => new(_records)).Configure(o => o.Partitions = partitions).AddHandlers(typeof(Bells));
+
+    [Projection("marks", Order = ProjectionOrder.ByPartition)]
+    private class Marks : IDocumentProjection<Watermarks>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [];
+
+        public Watermarks? Apply(string key, Watermarks? document, ProjectedEvent projected) => document;
+    }
+
+    [Projection("marks"), DaybookEdition(1)]
+    private sealed class StrictMarks : Marks;
 
     [Projection("chain")]
     private class ReadsPositions : ChainProjection, IDocumentProjection<Chain>

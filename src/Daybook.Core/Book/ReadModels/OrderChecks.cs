@@ -42,6 +42,7 @@ internal static class OrderChecks
     /// </summary>
     private static async ValueTask<DaybookException?> CompareAsync(List<OpenProjection> consumers, CancellationToken token)
     {
+        List<DaybookException> refusals = [];
         foreach (var consumer in consumers)
         {
             var rule = consumer.Audience.Order!;
@@ -51,7 +52,7 @@ internal static class OrderChecks
             {
                 var position = await writer.ReadCurrentPositionAsync(token).ConfigureAwait(false);
                 if (position is not (null or IOrderedWriter.Start) && RefusalOf(rule, OrderMark.Parse(position).Mark) is { } refusal)
-                    return refusal;
+                    refusals.Add(refusal);
             }
             catch (DaybookException e) when (e.IsTransient)
             {
@@ -62,7 +63,8 @@ internal static class OrderChecks
                 // Damage parks this projection alone.
             }
         }
-        return null;
+        return refusals.Count == 0 ? null
+            : new(ErrorCode.InvalidArgument, string.Join(Environment.NewLine, refusals.Select(refusal => refusal.Message)));
     }
 
     private static DaybookException? RefusalOf(OrderRule rule, OrderMark? mark)

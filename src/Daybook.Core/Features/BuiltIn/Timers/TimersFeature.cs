@@ -50,7 +50,8 @@ internal sealed class TimersFeature : IModelFeature
             var states = string.Join(" and ", binding.Twins.Select(pair => pair.One.StateType.Name).Distinct());
             model.Warnings.AddGuess(new($"{binding.CommandType}",
                 $"its handler takes {states} under one key, so a timer that it sets or cancels by that key can belong to any of them",
-                $"Name the aggregate of each timer with On<TState>(key), and then set {Edition.Setting}"));
+                "If it has timers, name their aggregate with On<TState>(key), deploy, and wait until the earlier timers have ended. " +
+                $"Then set {Edition.Setting}, which ends this warning"));
         }
         foreach (var binding in model.Bindings)
             binding.TakesTwin = binding.Aggregates.Any(aggregate => aggregate.Twins.Count > 0);
