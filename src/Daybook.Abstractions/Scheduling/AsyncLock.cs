@@ -9,6 +9,9 @@ public sealed class AsyncLock
 {
     private readonly Lock _mutex = new();
     private readonly WaitList _waiting;
+    private int _places;
+
+    /// <summary>Negative while there are more holders than places.</summary>
     private int _free;
 
     /// <summary>Creates an asynchronous lock that up to <paramref name="places"/> callers can hold at once (default 1).</summary>
@@ -18,6 +21,7 @@ public sealed class AsyncLock
     {
         ArgumentNullException.ThrowIfNull(scheduler);
         ArgumentOutOfRangeException.ThrowIfLessThan(places, 1);
+        _places = places;
         _free = places;
         _waiting = new WaitList(scheduler, _mutex);
     }
@@ -42,11 +46,23 @@ public sealed class AsyncLock
         return new Turn(this);
     }
 
+    /// <summary>Changes the maximum number of holders. Those that hold the lock keep it.</summary>
+    internal void Resize(int places)
+    {
+        lock (_mutex)
+        {
+            _free += places - _places;
+            _places = places;
+            while (_free > 0 && _waiting.Release())
+                _free--;
+        }
+    }
+
     private void Leave()
     {
         lock (_mutex)
         {
-            if (!_waiting.Release())
+            if (_free < 0 || !_waiting.Release())
                 _free++;
         }
     }

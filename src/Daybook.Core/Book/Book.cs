@@ -70,7 +70,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>Its parts, for the features that attach to it.</summary>
     internal BookEngine Engine => _engine;
 
-    MemoryShares IReactingBook.MemoryShares => _engine.Plan.Memory;
+    PartitionShares IReactingBook.PartitionShares => _engine.Services.Memory.Now.Shares;
 
     MemoryAccount IReactingBook.MemoryAccount => _engine.Plan.Account;
 

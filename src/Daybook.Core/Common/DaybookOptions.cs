@@ -39,8 +39,8 @@ public sealed partial class DaybookOptions
     /// <summary>
     /// The memory that each process may use for the book's caches, recent command ids, batches and queues, in bytes. It ranges from 16 MiB
     /// to the .NET heap limit, which depends on the container's memory limit. Default null: 60 % of that limit.
-    /// <see cref="CommandWindow"/>, <see cref="CommandFilterBytes"/> and <see cref="CachedStates"/> are lowered to fit, unless you change
-    /// them.
+    /// It serves the partitions that the process owns. <see cref="CommandWindow"/> and <see cref="CommandFilterBytes"/> are lowered to fit,
+    /// unless you change them.
     /// </summary>
     public long? MemoryBudget { get; set; }
 
@@ -58,9 +58,9 @@ public sealed partial class DaybookOptions
     public long CommandFilterBytes { get; set; } = 192L * 1024 * 1024;
 
     /// <summary>
-    /// The number of aggregate states that each partition caches in memory; at least 16. Default 100,000. Large states lower that default.
+    /// The number of aggregate states that each partition caches in memory, whatever their size; at least 16. Default 100,000. The default
+    /// sets no limit: the partitions of a process then cache as many as fit into <see cref="MemoryBudget"/>, and busy ones get more.
     /// </summary>
-    /// <remarks>At the default, states that are used only once may exceed the limit by a third.</remarks>
     public int CachedStates { get; set; } = 100_000;
 
     /// <summary>

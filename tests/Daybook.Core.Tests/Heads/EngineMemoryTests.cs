@@ -7,15 +7,17 @@ namespace Daybook.Core.Tests.Heads;
 
 public sealed class EngineMemoryTests
 {
-    [Theory, InlineData(96), InlineData(230), InlineData(4000)]
-    public void Shares_of_all_features_fit_the_budget(int mebibytes)
+    [Theory, InlineData(96, 8), InlineData(230, 8), InlineData(230, 1), InlineData(4000, 8), InlineData(4000, 1), InlineData(5000, 384)]
+    public void Shares_of_all_features_fit_the_budget(int mebibytes, int partitions)
     {
-        var shares = new MemoryShares(new DaybookOptions { MemoryBudget = (long)mebibytes << 20 }, 0, new(true, true, true));
+        var process = new MemoryShares(new DaybookOptions { MemoryBudget = (long)mebibytes << 20 }, 0, new(true, true, true));
+        var shares = process.For(partitions);
 
         var each = shares.WindowBytes + shares.CachedBytes + shares.FreshBytes + shares.UnwrittenBytes + shares.TimerBytes;
-        var all = (8 * each) + shares.WorkingBytes + shares.FilterBytes + shares.KeyPageBytes + shares.KeyBytes + shares.TierBytes;
+        var all = (partitions * each) + shares.FilterBytes + shares.KeyPageBytes
+            + process.WorkingBytes + process.KeyBytes + process.TierBytes;
 
-        Assert.InRange(all, shares.Budget / 10 * 9, shares.Budget);
+        Assert.InRange(all, process.Budget / 10 * 9, process.Budget);
     }
 
     [Fact]

@@ -191,13 +191,13 @@ public sealed class PagedBookTests
     [Theory]
     [InlineData(384, 75_497, 8_000, 12_000)]
     [InlineData(96, 18_874, 1_500, 5_000)]
-    [InlineData(16_000, 250_000, 100_000, 100_000)]
+    [InlineData(16_000, 250_000, 500_000, 700_000)]
     public void Defaults_follow_the_limit_of_the_heap(int mebibytes, int window, int leastStates, int mostStates)
     {
-        var shares = new MemoryShares(new DaybookOptions(), (long)mebibytes << 20);
+        var shares = new MemoryShares(new DaybookOptions(), (long)mebibytes << 20).For(8);
 
         Assert.Equal(window, shares.CommandWindow);
-        Assert.InRange(shares.CachedStates, leastStates, mostStates);
-        Assert.Equal(123_456, new MemoryShares(new DaybookOptions { CachedStates = 123_456 }, (long)mebibytes << 20).CachedStates);
+        Assert.InRange(shares.CachedBytes / MemoryShares.BytesPerHead, leastStates, mostStates);
+        Assert.Equal(123_456, new MemoryShares(new DaybookOptions { CachedStates = 123_456 }, (long)mebibytes << 20).For(8).CachedStates);
     }
 }

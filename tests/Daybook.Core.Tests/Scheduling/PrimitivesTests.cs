@@ -106,6 +106,24 @@ public sealed class PrimitivesTests
     }
 
     [Fact]
+    public async Task A_lock_follows_its_number_of_places()
+    {
+        var turn = new AsyncLock(s_scheduler);
+        var first = await turn.EnterAsync();
+        var waiting = turn.EnterAsync().AsTask();
+
+        turn.Resize(2);
+        var second = await waiting;
+        turn.Resize(1);
+        first.Dispose();
+        var third = turn.EnterAsync().AsTask();
+
+        Assert.False(third.IsCompleted);
+        second.Dispose();
+        (await third).Dispose();
+    }
+
+    [Fact]
     public async Task Who_stops_waiting_for_a_lock_does_not_hold_the_others_up()
     {
         using var stop = new CancellationTokenSource();

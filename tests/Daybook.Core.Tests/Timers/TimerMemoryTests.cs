@@ -11,7 +11,7 @@ public sealed class TimerMemoryTests
     private const int Backlog = 2000;
 
     private readonly DateTimeOffset _now = DateTimeOffset.UtcNow;
-    private readonly TimerSends _sends = new(new TimerLimits(Share), TimeProvider.System, Scheduler.ThreadPool, () => { });
+    private readonly TimerSends _sends = new(new TimerLimits(() => Share), TimeProvider.System, Scheduler.ThreadPool, () => { });
 
     [Theory, InlineData(10, true), InlineData(10_000, true), InlineData(10, false)]
     public void Backlog_beyond_the_share_waits_in_the_table(int bodyBytes, bool isCurrent)
@@ -45,7 +45,7 @@ public sealed class TimerMemoryTests
     public void Slow_failures_do_not_starve_later_timers_of_the_same_time()
     {
         var time = new ManualTime();
-        var sends = new TimerSends(new TimerLimits(Share), time, Scheduler.ThreadPool, () => { });
+        var sends = new TimerSends(new TimerLimits(() => Share), time, Scheduler.ThreadPool, () => { });
         var (due, attempts) = (Due("a"), 0);
 
         for (var round = 0; round < 600 && attempts < 2; round++)

@@ -44,7 +44,7 @@ internal sealed class BookEngine
         _atomic = new OrderedSource(options.Partitions);
         Projections = Parts.Own(
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
-        Services = NewServices(new HeadMemory(Plan.Memory, Plan.Scheduler));
+        Services = NewServices(new HeadMemory(Plan.PartitionMemory.Now.Shares, Plan.Scheduler));
         Leaks = new LeakSweeper(Storage, Services);
         Router = Parts.Own(new PartitionRouter(Services,
             (Action<PartitionOwner>)TellFeatures + Projections.Attach + Upgrade.Owned + Leaks.Owned));
@@ -143,8 +143,7 @@ internal sealed class BookEngine
         Closing = _closing,
         Models = Plan.Models,
         Map = Plan.Map,
-        Limits = Plan.Limits,
-        CommandWindow = Plan.Memory.CommandWindow,
+        Memory = Plan.PartitionMemory,
         Filters = new FilterBudget(Plan.Options.CommandFilterBytes, Plan.Memory.HasOwnCommandFilters ? null : heads.Filters),
         Ids = NewIdDirectory(isSpread: Network is { HasOneOwner: false }),
         HeadMemory = heads,

@@ -53,29 +53,12 @@ internal sealed record BookPlan
     /// <summary>The part of the working memory for what idle cursors have read ahead.</summary>
     public long CursorBytes => Memory.WorkingBytes / 8;
 
-    /// <summary>The sizes that partitions keep to.</summary>
-    public PartitionLimits Limits => field ??= Seams.Limits(new()
-    {
-        MaxRecordBytes = Options.MaxRecordBytes,
-        SnapshotEvery = Options.SnapshotEvery,
-        CachedStates = Memory.CachedStates,
-        CachedBytes = Memory.CachedBytes,
-        DirtyHeads = Memory.DirtyHeads,
-        UnwrittenBytes = Memory.UnwrittenBytes,
-        LoadsAtOnce = Memory.LoadsAtOnce,
-        MaxIndexLag = (int)Math.Min(Memory.IndexLag, CommandIndex.MaxLag),
-        BusyRate = Memory.CopiesCommands ? AppendedCommands.BusyRate : int.MaxValue,
-        RecoveryPointEvery = Options.RecoveryPointEvery,
-        SmallPointEvery = Options.RecoveryPointEvery == new DaybookOptions().RecoveryPointEvery
-            ? Math.Max(180_000, Options.CommandWindow / 25 * 18)
-            : int.MaxValue,
-        CommandRetention = Options.CommandRetention,
-        MaxStreams = Options.MaxStreamsPerTransaction,
-        CountsEvents = HasOutlets,
-        LedgerBytes = Options.LedgerBytes,
-        RequestTimeout = Options.RequestTimeout,
-        HandlerTimeout = Options.HandlerTimeout,
-    });
+    /// <summary>What each partition in this process gets of the budget.</summary>
+    public ProcessMemory PartitionMemory =>
+        field ??= new(Memory, LimitsFor, Options.Partitions, isSpread: Seams.Network is { HasOneOwner: false });
+
+    /// <summary>The sizes that partitions keep to at this moment.</summary>
+    public PartitionLimits Limits => PartitionMemory.Now.Limits;
 
     /// <summary>Supervises all background work of the book.</summary>
     public JobSupervisor Jobs => field ??= new(Scheduler, Time, Logging.CreateLogger(JobSupervisor.LogCategory))
@@ -87,4 +70,27 @@ internal sealed record BookPlan
 
     /// <summary>The log of the book as a whole.</summary>
     public ILogger Logger => field ??= Logging.CreateLogger(LogCategories.Book);
+
+    private PartitionLimits LimitsFor(PartitionShares shares) => Seams.Limits(new()
+    {
+        MaxRecordBytes = Options.MaxRecordBytes,
+        SnapshotEvery = Options.SnapshotEvery,
+        CachedStates = shares.CachedStates,
+        CachedBytes = shares.CachedBytes,
+        DirtyHeads = shares.DirtyHeads,
+        UnwrittenBytes = shares.UnwrittenBytes,
+        LoadsAtOnce = shares.LoadsAtOnce,
+        MaxIndexLag = (int)Math.Min(shares.IndexLag, CommandIndex.MaxLag),
+        BusyRate = shares.CopiesCommands ? AppendedCommands.BusyRate : int.MaxValue,
+        RecoveryPointEvery = Options.RecoveryPointEvery,
+        SmallPointEvery = Options.RecoveryPointEvery == new DaybookOptions().RecoveryPointEvery
+            ? Math.Max(180_000, Options.CommandWindow / 25 * 18)
+            : int.MaxValue,
+        CommandRetention = Options.CommandRetention,
+        MaxStreams = Options.MaxStreamsPerTransaction,
+        CountsEvents = HasOutlets,
+        LedgerBytes = Options.LedgerBytes,
+        RequestTimeout = Options.RequestTimeout,
+        HandlerTimeout = Options.HandlerTimeout,
+    });
 }

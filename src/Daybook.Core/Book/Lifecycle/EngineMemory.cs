@@ -16,10 +16,12 @@ internal static class EngineMemory
     public static void Attach(BookEngine engine)
     {
         var (account, shares, services) = (engine.Plan.Account, engine.Plan.Memory, engine.Services);
-        account.AddCache("filters", shares.FilterBytes, () => services.HeadMemory.Filters.Bytes);
+        var partitions = services.Memory;
+        partitions.Changed += () => services.HeadMemory.Resize(partitions.Now.Shares);
+        account.AddCache("filters", () => partitions.Now.Shares.FilterBytes, () => services.HeadMemory.Filters.Bytes);
         if (shares.HasOwnCommandFilters)
             account.AddCache("filters", engine.Plan.Options.CommandFilterBytes, () => services.Filters.Bytes);
-        account.AddCache("index-pages", shares.KeyPageBytes, () => services.HeadMemory.PageBytes);
+        account.AddCache("index-pages", () => partitions.Now.Shares.KeyPageBytes, () => services.HeadMemory.PageBytes);
         if (engine.Plan.Models.First.Codec.Personal.Keys is { } keys)
         {
             keys.MostBytes = shares.KeyBytes;
@@ -32,15 +34,17 @@ internal static class EngineMemory
 
     private static void AddPartitions(BookEngine engine, MemoryShares shares)
     {
-        engine.Plan.Features.Owned.Add(owner =>
-            (owner.Journal.Reader.Fresh.MostBytes, owner.Journal.Reader.ReadAheadBytes) = (shares.FreshBytes, shares.ReadAheadBytes));
-        Add("command-windows", shares.WindowBytes, owner => owner.Memory.Window + owner.Index.Appended.Bytes);
-        Add("states", Math.Min(shares.CachedBytes, shares.Budget), owner => owner.Memory.States);
-        Add("dirty-heads", (long)shares.DirtyHeads * BytesPerDirtyHead, owner => (long)owner.Memory.DirtyHeads * BytesPerDirtyHead);
-        Add("unwritten-entries", shares.UnwrittenBytes, owner => owner.Memory.Unwritten);
-        Add("recent-entries", shares.FreshBytes, owner => owner.Journal.Reader.Fresh.Bytes);
+        engine.Plan.Features.Owned.Add(owner => owner.Journal.Reader.ReadAheadBytes = shares.ReadAheadBytes);
+        Add("command-windows", each => each.WindowBytes, owner => owner.Memory.Window + owner.Index.Appended.Bytes);
+        Add("states", each => Math.Min(each.CachedBytes, shares.Budget), owner => owner.Memory.States);
+        Add("dirty-heads", each => (long)each.DirtyHeads * BytesPerDirtyHead,
+            owner => (long)owner.Memory.DirtyHeads * BytesPerDirtyHead);
+        Add("unwritten-entries", each => each.UnwrittenBytes, owner => owner.Memory.Unwritten);
+        Add("recent-entries", each => each.FreshBytes, owner => owner.Journal.Reader.Fresh.Bytes);
 
-        void Add(string name, long each, Func<PartitionOwner, long> bytes) =>
-            engine.Plan.Account.AddCache(name, each * engine.Plan.Options.Partitions, () => engine.Router.Owners.Sum(bytes));
+        void Add(string name, Func<PartitionShares, long> share, Func<PartitionOwner, long> bytes) => engine.Plan.Account.AddCache(
+            name, () => OfAll(share, engine.Services.Memory.Now.Shares), () => engine.Router.Owners.Sum(bytes));
+
+        static long OfAll(Func<PartitionShares, long> share, PartitionShares now) => share(now) * now.Partitions;
     }
 }

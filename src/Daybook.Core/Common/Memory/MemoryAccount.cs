@@ -37,9 +37,12 @@ internal sealed class MemoryAccount(long budget, long workingBytes, Scheduler sc
     /// <param name="name">As for <see cref="Holder"/>.</param>
     /// <param name="share">The limit that the cache enforces itself; <see cref="long.MaxValue"/> for none.</param>
     /// <param name="bytes">Its size now. Called only for a snapshot, on any thread.</param>
-    public IDisposable AddCache(string name, long share, Func<long> bytes)
+    public IDisposable AddCache(string name, long share, Func<long> bytes) => AddCache(name, () => share, bytes);
+
+    /// <summary>The same for a share that changes.</summary>
+    public IDisposable AddCache(string name, Func<long> share, Func<long> bytes)
     {
-        var cache = new Cache(this, name, Math.Min(share, budget), bytes);
+        var cache = new Cache(this, name, share, bytes);
         lock (_lock)
             _caches.Add(cache);
         return cache;
@@ -61,9 +64,9 @@ internal sealed class MemoryAccount(long budget, long workingBytes, Scheduler sc
             .OrderBy(use => use.Holder, StringComparer.Ordinal)];
     }
 
-    private sealed class Cache(MemoryAccount account, string name, long share, Func<long> bytes) : IDisposable
+    private sealed class Cache(MemoryAccount account, string name, Func<long> share, Func<long> bytes) : IDisposable
     {
-        public MemoryUse Use => new(name, bytes(), share, 0);
+        public MemoryUse Use => new(name, bytes(), Math.Min(share(), account.Budget), 0);
 
         public void Dispose()
         {

@@ -18,7 +18,8 @@ internal interface IReactingBook : IDaybook
     /// <summary>The tenants that are suspended or deleted.</summary>
     ClosedTenants Tenants { get; }
 
-    MemoryShares MemoryShares { get; }
+    /// <summary>What each partition gets of the budget at this moment.</summary>
+    PartitionShares PartitionShares { get; }
 
     MemoryAccount MemoryAccount { get; }
 

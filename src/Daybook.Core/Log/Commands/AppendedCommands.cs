@@ -21,6 +21,8 @@ internal sealed class AppendedCommands(JournalOffset first, int busyRate, TimePr
     private readonly Queue<List<IndexedCommand>> _chunks = [];
     private readonly Stack<List<IndexedCommand>> _spare = [];
     private List<IndexedCommand>? _last;
+    private int _busyRate = busyRate;
+    private int _window = int.MaxValue;
     private bool _isBusy = busyRate == 0;
     private (long Time, JournalOffset Next) _lastTick = (time.GetTimestamp(), first);
 
@@ -71,6 +73,18 @@ internal sealed class AppendedCommands(JournalOffset first, int busyRate, TimePr
         }
     }
 
+    /// <summary>Adopts another <see cref="BusyRate"/>, and keeps no spare memory beyond a window of commands.</summary>
+    public void Resize(int rate, int window)
+    {
+        lock (_lock)
+        {
+            if (window < _window)
+                _spare.Clear();
+            _busyRate = rate;
+            _window = window;
+        }
+    }
+
     /// <summary>Called at intervals, to tell whether the partition is busy. If it is not, the memory is freed.</summary>
     public void Tick()
     {
@@ -78,7 +92,7 @@ internal sealed class AppendedCommands(JournalOffset first, int busyRate, TimePr
         {
             if (time.GetElapsedTime(_lastTick.Time).TotalSeconds is var seconds && seconds < 1)
                 return;
-            (_isBusy, _lastTick) = (_next.Value - _lastTick.Next.Value >= busyRate * seconds, (time.GetTimestamp(), _next));
+            (_isBusy, _lastTick) = (_next.Value - _lastTick.Next.Value >= _busyRate * seconds, (time.GetTimestamp(), _next));
             if (_isBusy)
                 return;
             _chunks.Clear();
@@ -113,6 +127,7 @@ internal sealed class AppendedCommands(JournalOffset first, int busyRate, TimePr
         var chunk = _chunks.Dequeue();
         (_from, _last) = (chunk[^1].Offset.Plus(1), chunk == _last ? null : _last);
         chunk.Clear();
-        _spare.Push(chunk);
+        if (_chunks.Count + _spare.Count <= _window / ChunkCommands)
+            _spare.Push(chunk);
     }
 }

@@ -5,18 +5,26 @@ namespace Daybook.Core.Log;
 /// <param name="within">A budget that it shares with other filters.</param>
 internal sealed class FilterBudget(long bytes, FilterBudget? within = null)
 {
+    private long _limit = bytes;
     private long _wanted;
 
-    /// <summary>What the filters take once they are loaded.</summary>
-    public long Bytes => Math.Min(Volatile.Read(ref _wanted), bytes);
+    public long Limit
+    {
+        get => Volatile.Read(ref _limit);
+        set => Volatile.Write(ref _limit, value);
+    }
 
-    public bool IsExceeded => Volatile.Read(ref _wanted) > bytes || within?.IsExceeded == true;
+    /// <summary>What the filters take once they are loaded.</summary>
+    public long Bytes => Math.Min(Volatile.Read(ref _wanted), Limit);
+
+    public bool IsExceeded => Volatile.Read(ref _wanted) > Limit || within?.IsExceeded == true;
 
     /// <summary>Changes what a partition asks for.</summary>
     /// <returns>What it may use: all of it, or the same fraction as every other partition.</returns>
     public long Claim(long before, long wanted)
     {
         var all = Interlocked.Add(ref _wanted, wanted - before);
-        return Math.Min(all <= bytes ? wanted : (long)((Int128)wanted * bytes / all), within?.Claim(before, wanted) ?? wanted);
+        var limit = Limit;
+        return Math.Min(all <= limit ? wanted : (long)((Int128)wanted * limit / all), within?.Claim(before, wanted) ?? wanted);
     }
 }

@@ -32,6 +32,16 @@ internal sealed class HeadChanges
 
     public bool IsDue => Exceeds(1);
 
+    /// <summary>Buffers for more heads than this are not kept for reuse. They were needed at a higher limit.</summary>
+    public long MostSpareHeads => Math.Max(3L * Limit, Log.ChunkSize);
+
+    public void Resize(int limit)
+    {
+        if (limit < Limit)
+            _unused.Clear();
+        Limit = limit;
+    }
+
     /// <summary>Whether a multiple of the limit is reached.</summary>
     public bool Exceeds(int times) =>
         Limit > 0 && (Heads >= (long)Limit * times || Added - Released >= (long)Limit * times * ChangesPerHead);
@@ -72,7 +82,8 @@ internal sealed class HeadChanges
             change = default;
             if (Released % Log.ChunkSize == 0)
             {
-                _unused.Push(_chunks[0]);
+                if (_unused.Count < MostSpareHeads * ChangesPerHead / Log.ChunkSize)
+                    _unused.Push(_chunks[0]);
                 _chunks.RemoveAt(0);
                 _firstChunk++;
             }

@@ -41,7 +41,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     {
         _map = await book.ReadMapAsync(cancellationToken).ConfigureAwait(false);
         await new TenantRecords(book.Coordinator).RefreshAsync(_tenants, cancellationToken).ConfigureAwait(false);
-        var shares = MemoryShares.Of(new DaybookOptions { Partitions = _map.Count });
+        var shares = MemoryShares.Of(new DaybookOptions { Partitions = _map.Count }).For(_map.Count);
         var memory = new HeadMemory(shares, scheduler);
         for (var partition = new PartitionId(0); partition.Value < _map.Count; partition = new PartitionId(partition.Value + 1))
         {

@@ -15,7 +15,7 @@ internal sealed class FreshEntries
     private RecentEntries? _recent;
     private int _bytes;
 
-    public int MostBytes { get; set; } = 4 << 20;
+    public int MostBytes { get; private set; } = 4 << 20;
 
     public int Bytes => _bytes;
 
@@ -36,6 +36,16 @@ internal sealed class FreshEntries
             _recent?.Add(copy);
             _bytes += copy.Data.Length;
             if (_bytes > MostBytes)
+                Clear();
+        }
+    }
+
+    public void Resize(int mostBytes)
+    {
+        lock (_lock)
+        {
+            MostBytes = mostBytes;
+            if (_bytes > mostBytes)
                 Clear();
         }
     }

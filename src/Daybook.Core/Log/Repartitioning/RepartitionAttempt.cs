@@ -46,7 +46,7 @@ internal sealed class RepartitionAttempt(
         var epoch = await PrepareAsync(cancellationToken).ConfigureAwait(false);
         var naming = await from.ReadNamingAsync(cancellationToken).ConfigureAwait(false);
         var level = (await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level;
-        var memory = new HeadMemory(MemoryShares.Of(options), scheduler);
+        var memory = HeadMemory.ForAllPartitions(options, scheduler);
         var identities = Enumerable.Range(0, options.Partitions)
             .Select(i => new JournalIdentity(_id, options.Partitions, new PartitionId(i))
             {

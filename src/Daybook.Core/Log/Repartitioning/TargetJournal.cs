@@ -33,7 +33,8 @@ internal sealed class TargetJournal(
 
     /// <summary>What its owner will remember. Commands are only added to it.</summary>
     public PartitionState State { get; } =
-        PartitionState.ToFill(options.CommandWindow, identity.Level is null ? 0 : MemoryShares.Of(options).DirtyHeads);
+        PartitionState.ToFill(
+            options.CommandWindow, identity.Level is null ? 0 : MemoryShares.Of(options).For(options.Partitions).DirtyHeads);
 
     /// <summary>Whether the level allows sequence numbers and ranks.</summary>
     public bool IsNumbered { get; } = identity.Level >= BookLevels.V05;

@@ -15,15 +15,20 @@ internal sealed class CommandWindow(int capacity)
     /// <summary>A command that has left stays in the table until a sweep comes by. Such commands fill a sixteenth of it.</summary>
     private const int SweptPerCommand = 8;
 
+    private const int LeastPlaces = 16;
+
+    /// <summary>A table with room for more than this many times the window is built again. A new one has less.</summary>
+    private const int MostRoom = 4;
+
     private CommandChunk?[] _ring = new CommandChunk?[1];
     private CommandChunk? _spare;
-    private PlaceIndex _index = new(16);
+    private PlaceIndex _index = new(LeastPlaces);
     private int _stale;
     private long _released = long.MaxValue;
     private bool _isFilling;
 
     /// <summary>How many commands it keeps at least.</summary>
-    public int Capacity => capacity;
+    public int Capacity { get; private set; } = capacity;
 
     public int Count => (int)(Added - Oldest);
 
@@ -64,7 +69,7 @@ internal sealed class CommandWindow(int capacity)
     /// <summary>Adds a command that <see cref="Find"/> does not find.</summary>
     public void Add(CommandId id, Location location)
     {
-        if (Count >= capacity && Oldest < _released)
+        if (Count >= Capacity && Oldest < _released)
             DropOldest();
         if (Added % ChunkPlaces == 0)
             AddChunk();
@@ -81,8 +86,17 @@ internal sealed class CommandWindow(int capacity)
     public void Release(long before)
     {
         _released = Math.Max(_released, before);
-        while (Count > capacity && Oldest < _released)
+        while (Count > Capacity && Oldest < _released)
             DropOldest();
+        if (_index.Capacity / MostRoom > Math.Max(Math.Max(Count, Capacity), LeastPlaces))
+            BuildIndex();
+    }
+
+    /// <summary>Changes the capacity of a window that holds its commands. Those that were not released stay.</summary>
+    public void Resize(int commands)
+    {
+        Capacity = commands;
+        Release(_released);
     }
 
     /// <summary>Commands will be added in bulk, each once, and looked up only after <see cref="EndFilling"/>:
@@ -90,12 +104,10 @@ internal sealed class CommandWindow(int capacity)
     public void BeginFilling() => _isFilling = true;
 
     /// <summary>Makes what was added in bulk findable.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void EndFilling()
     {
-        (_isFilling, _stale, _index) = (false, 0, new PlaceIndex(Math.Max(16, Count)));
-        for (var number = Oldest; number < Added; number++)
-            _index.Add(PlaceIndex.Hash(IdOf(number)), PlaceOf(number));
+        _isFilling = false;
+        BuildIndex();
     }
 
     /// <summary>Oldest first.</summary>
@@ -128,6 +140,15 @@ internal sealed class CommandWindow(int capacity)
             _ring = larger;
         }
         (_ring[ChunkOf(Added, _ring.Length)], _spare) = (_spare ?? new CommandChunk(), null);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void BuildIndex()
+    {
+        _stale = 0;
+        _index = new PlaceIndex(Math.Max(LeastPlaces, Count));
+        for (var number = Oldest; number < Added; number++)
+            _index.Add(PlaceIndex.Hash(IdOf(number)), PlaceOf(number));
     }
 
     private void Index(Guid added)

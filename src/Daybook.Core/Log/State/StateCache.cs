@@ -9,7 +9,7 @@ namespace Daybook.Core.Log;
 /// </summary>
 /// <param name="capacity">How many are kept.</param>
 /// <param name="streams">Loses a clean head together with its state.</param>
-/// <param name="probation">How many more may be on probation. Beyond that, the hand moves until it finds a place.</param>
+/// <param name="probation">The first value of <see cref="Probation"/>.</param>
 internal sealed class StateCache(int capacity, StreamTable? streams = null, int probation = 0)
 {
     /// <summary>A state up to this size is covered by <see cref="MemoryShares.BytesPerHead"/>.</summary>
@@ -20,11 +20,15 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
 
     private readonly List<StreamHead> _cached = [];
     private readonly Queue<StreamHead> _onProbation = [];
+    private StateAllowance? _allowance;
     private long _largeBytes;
     private int _hand;
 
-    /// <summary>How much memory the states may take, with their heads.</summary>
-    public long MostBytes { get; init; } = long.MaxValue;
+    /// <summary>How much memory the states may take, with their heads. It follows the allowance, downwards in steps.</summary>
+    public long MostBytes { get; private set; } = long.MaxValue;
+
+    /// <summary>How many more states may be on probation. Beyond that, the hand moves until it finds a place.</summary>
+    public int Probation { get; set; } = probation;
 
     /// <summary>The number of the last durable batch. What was changed in a later one stays cached: it cannot be loaded yet.</summary>
     public long Durable { get; set; }
@@ -33,10 +37,17 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
     public IEnumerable<StreamHead> Hot => _cached.Concat(_onProbation);
 
     /// <summary>No state counts as larger than this.</summary>
-    public int MostStateBytes => (int)Math.Min((MostBytes / LeastStates) + SmallBytes, int.MaxValue);
+    public int MostStateBytes => (int)Math.Min(((_allowance?.PoolSize ?? long.MaxValue) / LeastStates) + SmallBytes, int.MaxValue);
 
     /// <summary>The memory of the states, with their heads. Other threads read an approximate value.</summary>
     public long Bytes => ((long)_cached.Count * MemoryShares.BytesPerHead) + _largeBytes;
+
+    /// <summary>Limits its memory. Call it while it is empty.</summary>
+    public void KeepWithin(StateAllowance allowance)
+    {
+        _allowance = allowance;
+        MostBytes = allowance.Limit;
+    }
 
     /// <summary>The state, those events in flight included.</summary>
     /// <returns>False when it must be loaded, also since another model's aggregate has folded it.</returns>
@@ -64,18 +75,28 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
     /// <summary>Notes the memory of a state, and evicts idle states until all fit. The stream must not be idle.</summary>
     public void Resize(HotStream hot, int bytes)
     {
-        _largeBytes += ExcessOf(bytes) - ExcessOf(hot.Bytes);
-        (hot.Bytes, hot.Unmeasured) = (bytes, 0);
-        while (Bytes > MostBytes && _onProbation.TryDequeue(out var waiting)) // the hand must reach it
-        {
-            if (!TryEvict(waiting))
-                _cached.Add(waiting);
-        }
-        while (Bytes > MostBytes && _cached.Count > LeastStates && TryReplace(null!, 2 * _cached.Count))
-        {
-            _cached[_hand] = _cached[^1];
-            _cached.RemoveAt(_cached.Count - 1);
-        }
+        var counted = bytes <= SmallBytes ? bytes : Math.Min(bytes, MostStateBytes);
+        _largeBytes += ExcessOf(counted) - ExcessOf(hot.Bytes);
+        hot.Bytes = counted;
+        hot.Unmeasured = 0;
+        if (!HasRoomFor(0))
+            Evict();
+    }
+
+    /// <summary>Gives back a step of what the allowance has lost, so that no turn takes long.</summary>
+    /// <returns>True if it should be called again at once. Otherwise, what is left is locked or not durable yet.</returns>
+    public bool Shrink()
+    {
+        if (_allowance?.Limit is not { } limit || limit >= MostBytes)
+            return false;
+        MostBytes = Math.Max(limit, Math.Min(MostBytes, Bytes) - StatePool.MostStep);
+        Evict();
+        if (_cached.Count < _cached.Capacity / 4)
+            _cached.TrimExcess();
+        if (Bytes <= MostBytes || _cached.Count <= LeastStates)
+            return MostBytes > limit;
+        MostBytes = Bytes;
+        return false;
     }
 
     /// <summary>
@@ -116,13 +137,39 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
         if (head.Hot is { } hot)
             return hot;
         hot = head.Hot = new HotStream();
-        var isFull = _cached.Count >= capacity || (Bytes >= MostBytes && _cached.Count >= LeastStates);
+        var isFull = _cached.Count >= capacity || (!HasRoomFor(MemoryShares.BytesPerHead) && _cached.Count >= LeastStates);
         if (!isFull || !(TryReplace(head, steps: 1) || TryPutOnProbation(head) || TryReplace(head, 2 * _cached.Count)))
             _cached.Add(head);
         return hot;
     }
 
-    private long ExcessOf(int bytes) => Math.Min(Math.Max(bytes - SmallBytes, 0), MostBytes / LeastStates);
+    private static long ExcessOf(int bytes) => Math.Max(bytes - SmallBytes, 0);
+
+    /// <summary>Asks the pool if it must. A cache that still owes memory asks for none.</summary>
+    private bool HasRoomFor(int bytes)
+    {
+        while (Bytes + bytes > MostBytes)
+        {
+            if (_allowance!.Limit < MostBytes || !_allowance.TryGrow())
+                return false;
+            MostBytes = Math.Max(MostBytes, _allowance.Limit);
+        }
+        return true;
+    }
+
+    private void Evict()
+    {
+        while (Bytes > MostBytes && _onProbation.TryDequeue(out var waiting)) // the hand must reach it
+        {
+            if (!TryEvict(waiting))
+                _cached.Add(waiting);
+        }
+        while (Bytes > MostBytes && _cached.Count > LeastStates && TryReplace(null!, 2 * _cached.Count))
+        {
+            _cached[_hand] = _cached[^1];
+            _cached.RemoveAt(_cached.Count - 1);
+        }
+    }
 
     /// <summary>A dirty head keeps its state, so that the flush can store it.</summary>
     private bool TryPutOnProbation(StreamHead head)
@@ -135,7 +182,7 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
                 continue;
             _onProbation.Enqueue(oldest);
         }
-        if (_onProbation.Count >= probation)
+        if (_onProbation.Count >= Probation)
             return false;
         _onProbation.Enqueue(head);
         return true;

@@ -11,6 +11,10 @@ namespace Daybook.Core.Log;
 internal sealed class StreamTable
 {
     private const int InitialPlaces = 16;
+
+    /// <summary>A table of this size is not worth compacting.</summary>
+    private const int SmallPlaces = 4096;
+
     private readonly Stack<int> _unused = [];
     private StreamHead?[] _heads = new StreamHead?[InitialPlaces];
     private PlaceIndex _index = new(InitialPlaces);
@@ -102,7 +106,34 @@ internal sealed class StreamTable
         : new CapturedHead[Changes.Heads + (Changes.Heads / 8)];
 
     /// <summary>Takes back a cleared array, from any thread.</summary>
-    public void ReturnCapture(CapturedHead[] heads) => Volatile.Write(ref _spareCapture, heads);
+    public void ReturnCapture(CapturedHead[] heads) =>
+        Volatile.Write(ref _spareCapture, heads.Length <= Changes.MostSpareHeads ? heads : null);
+
+    /// <summary>Changes the <see cref="HeadChanges.Limit"/> of a tracked table, and frees the buffers of a higher one.</summary>
+    public void Resize(int dirtyHeads)
+    {
+        if (dirtyHeads < Changes.Limit)
+            Volatile.Write(ref _spareCapture, null);
+        Changes.Resize(dirtyHeads);
+    }
+
+    /// <summary>Frees its places if most are unused. The heads get other places, so nobody may be going through its slices.</summary>
+    public void Compact()
+    {
+        var needed = Count + Changes.Limit;
+        if (_heads.Length <= SmallPlaces || needed >= _heads.Length / 4)
+            return;
+        StreamHead[] heads = [.. All];
+        _heads = new StreamHead?[Math.Max(needed, InitialPlaces)];
+        _index = new PlaceIndex(_heads.Length);
+        _unused.Clear();
+        _unused.TrimExcess();
+        for (Places = 0; Places < heads.Length; Places++)
+        {
+            _heads[Places] = heads[Places];
+            _index.Add(Hash(heads[Places].Name), Places);
+        }
+    }
 
     /// <summary>Whether the runs lack a change of a head.</summary>
     public bool IsDirty(StreamHead head) => head.Change > Changes.Released;

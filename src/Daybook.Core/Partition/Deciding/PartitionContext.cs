@@ -17,7 +17,7 @@ internal sealed class PartitionContext
     public PartitionContext(Ownership ownership, PartitionState state, BookModel model, PartitionLimits limits, HandlerWatch watch)
     {
         (_ownership, State, Model, Limits, Watch) = (ownership, state, model, limits, watch);
-        Cache = new StateCache(limits.CachedStates, state.Streams, limits.StatesOnProbation) { MostBytes = limits.CachedBytes };
+        Cache = new StateCache(limits.CachedStates, state.Streams, limits.StatesOnProbation);
         Locks = new LockTable(Id, Cache);
         Batches = new BatchQueue(ownership.Ledger, ownership.Next) { Level = ownership.Level };
         Outbox = new Outbox(ownership, Batches, limits);
@@ -31,7 +31,7 @@ internal sealed class PartitionContext
 
     public PartitionMap Map => _ownership.Map;
 
-    public PartitionLimits Limits { get; }
+    public PartitionLimits Limits { get; set; }
 
     public BookModel Model { get; private set; }
 

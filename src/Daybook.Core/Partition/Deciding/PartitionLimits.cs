@@ -2,7 +2,8 @@ using Daybook.Core.Log;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>The sizes a partition keeps to; from <c>DaybookOptions</c>.</summary>
+/// <summary>The sizes a partition keeps to; from <c>DaybookOptions</c>. Those that come from <see cref="PartitionShares"/> change while it
+/// is owned.</summary>
 internal sealed record PartitionLimits
 {
     /// <summary>The size in bytes at which a batch is sealed immediately.</summary>
@@ -17,7 +18,7 @@ internal sealed record PartitionLimits
     /// <summary>New commands wait while the entries in flight are larger than this.</summary>
     public long UnwrittenBytes { get; init; } = long.MaxValue;
 
-    /// <inheritdoc cref="MemoryShares.LoadsAtOnce"/>
+    /// <inheritdoc cref="PartitionShares.LoadsAtOnce"/>
     public int LoadsAtOnce { get; init; } = 4096;
 
     /// <summary>The largest record.</summary>
@@ -44,11 +45,12 @@ internal sealed record PartitionLimits
     /// <summary>How many states are kept in memory.</summary>
     public int CachedStates { get; init; } = 100_000;
 
-    /// <summary>How much memory those states may take, with their heads.</summary>
+    /// <inheritdoc cref="PartitionShares.CachedBytes"/>
     public long CachedBytes { get; init; } = long.MaxValue;
 
     /// <summary>How many more may be on probation (see <see cref="Log.StateCache"/>); none if the user has set their number.</summary>
-    public int StatesOnProbation => CachedBytes == long.MaxValue ? 0 : Math.Min(DirtyHeads, CachedStates / 3);
+    public int StatesOnProbation => CachedBytes == long.MaxValue ? 0
+        : (int)Math.Min(DirtyHeads, Math.Min(CachedStates, CachedBytes / MemoryShares.BytesPerHead) / 3);
 
     /// <summary>How many changed heads are written to the index together.</summary>
     public int DirtyHeads { get; init; } = 32 * 1024;

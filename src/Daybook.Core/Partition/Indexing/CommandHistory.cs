@@ -30,6 +30,9 @@ internal sealed class CommandHistory(PartitionContext context)
     private readonly Dictionary<Request, CommandLoad> _loads = [];
     private readonly CommandWindow _window = context.State.Commands;
 
+    /// <summary>How many commands the index lacked beyond the capacity when the window shrank. They do not count as lag.</summary>
+    private long _excess;
+
     /// <summary>The requests that wait for a load outside the queue of a stream.</summary>
     public IEnumerable<Request> Parked => _loads.Values.Where(load => load.IsParked).Select(load => load.Request);
 
@@ -55,7 +58,7 @@ internal sealed class CommandHistory(PartitionContext context)
         if (request is RetryProbe)
             return IdCheck.New;
         var refusal = context.Gate.Refuse(request.First.Stream, request.Options)
-            ?? (_window.Held < (long)_window.Capacity + context.Limits.MaxIndexLag ? null : PartitionErrors.IndexLags(context.Id));
+            ?? (_window.Held < _window.Capacity + _excess + context.Limits.MaxIndexLag ? null : PartitionErrors.IndexLags(context.Id));
         if (refusal is null)
             return IdCheck.New;
         context.Outbox.Fail(request, refusal);
@@ -135,6 +138,14 @@ internal sealed class CommandHistory(PartitionContext context)
         context.State.Runs = changed.Runs;
         context.Guard?.Ids.Runs = changed.Runs;
         _window.Release(changed.Indexed);
+        _excess = Math.Clamp(_window.Held - _window.Capacity, 0, _excess);
+    }
+
+    /// <summary>Changes the capacity of the window. It keeps more until the index has them.</summary>
+    public void Resize(int capacity)
+    {
+        _excess = Math.Max(0, Math.Min(_window.Held, _window.Capacity + _excess) - capacity);
+        _window.Resize(capacity);
     }
 
     /// <summary>If the window is full of commands that the index lacks, names the older ones. Half a window is left, so a book whose

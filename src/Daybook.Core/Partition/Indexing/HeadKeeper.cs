@@ -37,6 +37,20 @@ internal sealed class HeadKeeper(PartitionContext context)
             (_table.Changes.Limit, _toConvert) = (context.Limits.DirtyHeads, _table.Places);
     }
 
+    /// <summary>Adopts the present limit of dirty heads.</summary>
+    public void Resize()
+    {
+        if (_table.IsTracked)
+            _table.Resize(context.Limits.DirtyHeads);
+    }
+
+    /// <summary>Frees the places of heads that have left, unless the heads are still being converted by their places.</summary>
+    public void Compact()
+    {
+        if (_table.IsTracked && _converted >= _toConvert)
+            _table.Compact();
+    }
+
     /// <summary>Keeps a new command for later, or refuses it, if there are too many dirty heads or unwritten bytes.</summary>
     public bool Holds(WriteRequest write)
     {

@@ -1,6 +1,7 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
 
@@ -17,6 +18,9 @@ internal sealed class OwnerReads(
     CancellationToken ended)
 {
     private StateLoader? _states;
+
+    /// <inheritdoc cref="PartitionShares.LoadsAtOnce"/>
+    public AsyncLock Folding { get; } = new(services.Scheduler);
 
     /// <summary>Lists the streams.</summary>
     public OwnerHeads Heads { get; } = new(heads, post, services.Gate);
@@ -50,7 +54,7 @@ internal sealed class OwnerReads(
         WatchAsync(watch => new(EventStreamReader.Open(stream, form, kept, watch)));
 
     /// <summary>Starts the loads of a turn, which post their results.</summary>
-    public void Load(List<StateLoad> loads) => (_states ??= new(heads, Streams, services, post, ended)).Start(loads);
+    public void Load(List<StateLoad> loads) => (_states ??= new(heads, Streams, Folding, services, post, ended)).Start(loads);
 
     /// <summary>Loads what the transform is missing. Never throws.</summary>
     public async Task<TransformLoaded> LoadAsync(TransformLoad[] loads)

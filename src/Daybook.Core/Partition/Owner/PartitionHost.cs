@@ -126,6 +126,7 @@ internal sealed partial class PartitionHost(
 
     private async Task RunAsync(CancellationToken stopping)
     {
+        using var held = services.Memory.Hold();
         await services.Scheduler.YieldAsync().ConfigureAwait(false); // the caller waits for nothing outside of the process
         while (!stopping.IsCancellationRequested)
         {
@@ -346,8 +347,11 @@ internal sealed partial class PartitionHost(
             Placement = services.Map.Rule,
         };
 
-    private PartitionRecovery NewRecovery(StoredBook book) =>
-        new(services.CommandWindow, e => RecoveryPointWriter.LogFailed(_logger, id, e), services.Limits.DirtyHeads) { Level = book.Level };
+    private PartitionRecovery NewRecovery(StoredBook book)
+    {
+        var (shares, limits) = services.Memory.ForReplay;
+        return new(shares.CommandWindow, e => RecoveryPointWriter.LogFailed(_logger, id, e), limits.DirtyHeads) { Level = book.Level };
+    }
 
     /// <summary>A ledger that cannot be closed soon is left to the next owner, which recovers it.</summary>
     private async ValueTask CloseAsync(Journal journal)

@@ -78,6 +78,27 @@ internal sealed class PartitionMachine
         _participant.QueryUnheard();
     }
 
+    /// <inheritdoc cref="StateCache.KeepWithin"/>
+    public void CacheWithin(StateAllowance allowance) => _context.Cache.KeepWithin(allowance);
+
+    /// <summary>Adopts another share of the memory. Commands and heads beyond it leave once the indexes have them.</summary>
+    public void Resize(PartitionLimits limits, int commandWindow)
+    {
+        _context.Limits = limits;
+        _context.Cache.Probation = limits.StatesOnProbation;
+        _context.History.Resize(commandWindow);
+        _heads.Resize();
+    }
+
+    /// <inheritdoc cref="StateCache.Shrink"/>
+    public bool ShrinkCache()
+    {
+        var hasMore = _context.Cache.Shrink();
+        if (!hasMore)
+            _heads.Compact();
+        return hasMore;
+    }
+
     /// <inheritdoc cref="InputPrefetch"/>
     public void Prefetch(PartitionInput? inputs, int most) => InputPrefetch.Run(_context.State, _context.Guard, inputs, most);
 

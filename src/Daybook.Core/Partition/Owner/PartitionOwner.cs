@@ -27,6 +27,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private readonly HeadChanges _changes;
     private readonly OutputSender _sender;
     private readonly OwnerGauges _gauges;
+    private readonly OwnerMemory _memory;
     private readonly Action<DaybookException> _failed;
     private readonly PartitionMachine _machine;
     private readonly HandlerWatch _watch;
@@ -73,6 +74,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             FlushHeads = heads.FlushAsync,
         };
         _drain = new TransactionDrain(services);
+        _memory = new OwnerMemory(services.Memory, this, state);
         Sequencer = new JournalSequencer(services.Sequencer, journal, Feed, services.Scheduler);
         _entries = new EntryWriter(journal, Sequencer, Feed, index.Appended, new AppendsInFlight(services.Time, () => Post(_settled)));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));
@@ -219,11 +221,13 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         var clock = _services.Time.GetElapsedTime(0, now);
         if (_failure is null)
         {
+            _memory.BeginTurn(_machine);
             _deadlines.BeginTurn(new Instant(clock));
             _machine.BeginTurn(Microseconds.Now(_services.Time), clock, _output);
             _machine.Prefetch(_mailbox.Next, MostInputs);
         }
-        for (var taken = 0; taken < MostInputs && _mailbox.Take() is { } input; taken++)
+        var taken = 0;
+        for (; taken < MostInputs && _mailbox.Take() is { } input; taken++)
         {
             if (input is WriteRequest command)
             {
@@ -244,10 +248,10 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
                 CarryOut();
         }
         if (_failure is null)
-            EndTurn();
+            EndTurn(taken);
     }
 
-    private void EndTurn()
+    private void EndTurn(int inputs)
     {
         _machine.EndTurn(_output);
         CarryOut();
@@ -262,6 +266,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             (_largeStates ??= new(_services)).Take(_output);
         if (_failure is not null)
             return;
+        _memory.EndTurn(_machine, inputs);
         _gauges.Publish(_machine);
         _drain.EndTurn(_machine);
         if (_machine.NeedsTicks)
@@ -367,6 +372,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _failure = failure;
         Index.Dispose();
         Heads.Dispose();
+        _memory.Dispose();
         _output.Messages.Clear();
         _machine.Abandon(failure, _output);
         if (own is { } reply)

@@ -38,9 +38,10 @@ internal sealed record PartitionServices
 
     public required PartitionMap Map { get; init; }
 
-    public required PartitionLimits Limits { get; init; }
+    public required ProcessMemory Memory { get; init; }
 
-    public required int CommandWindow { get; init; }
+    /// <summary>The limits at this moment.</summary>
+    public PartitionLimits Limits => Memory.Now.Limits;
 
     public required FilterBudget Filters { get; init; }
 

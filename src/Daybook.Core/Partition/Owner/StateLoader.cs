@@ -8,15 +8,15 @@ namespace Daybook.Core.Partition;
 /// loads of one turn share their reads of the index. Each ends with a <see cref="StateLoaded"/>, also if it fails.</summary>
 /// <param name="heads">Has the index.</param>
 /// <param name="streams">Folds events.</param>
+/// <param name="folding">Limits how many states are folded at a time.</param>
 /// <param name="services">What the partitions share.</param>
 /// <param name="post">Gives the owner a result.</param>
 /// <param name="ended">Cancelled with the ownership.</param>
 [Unsupervised("The commit path: each result or error is posted to the machine.")]
 internal sealed class StateLoader(
-    HeadWorker heads, EventStreamReader streams, PartitionServices services, Action<PartitionInput> post, CancellationToken ended)
+    HeadWorker heads, EventStreamReader streams, AsyncLock folding, PartitionServices services, Action<PartitionInput> post,
+    CancellationToken ended)
 {
-    private readonly AsyncLock _folding = new(services.Scheduler, services.Limits.LoadsAtOnce);
-
     public void Start(List<StateLoad> loads)
     {
         var (runs, indexed) = (heads.Indexer.Open.Current, new List<StateLoad>(loads.Count));
@@ -90,7 +90,7 @@ internal sealed class StateLoader(
         bool isWorthStoring;
         try
         {
-            using var turn = await _folding.EnterAsync(ended).ConfigureAwait(false);
+            using var turn = await folding.EnterAsync(ended).ConfigureAwait(false);
             // Not every store has a timeout, so a slow load gives up its turn, and continues without one.
             using var overdue = services.Time.CreateTimer(
                 static held => ((IDisposable)held!).Dispose(), turn, services.Limits.HandlerTimeout, Timeout.InfiniteTimeSpan);

@@ -32,9 +32,9 @@ internal sealed class PartitionTimers : IAsyncDisposable
     public PartitionTimers(TimerContext context)
     {
         (_time, _jobs, _stop) = (context.Time, context.Run.Context.Jobs, context.Run.Ending);
-        var limits = new TimerLimits(context.Book.MemoryShares.TimerBytes);
+        var limits = new TimerLimits(() => context.Book.PartitionShares.TimerBytes);
         (_sends, _trouble) = (new TimerSends(limits, _time, context.Scheduler, () => _ending!.Wake()), new TimerTrouble(context));
-        _listed = context.Book.MemoryAccount.AddCache("due-timers", context.Book.MemoryShares.TimerBytes, () => _sends.Bytes);
+        _listed = context.Book.MemoryAccount.AddCache("due-timers", () => limits.Bytes, () => _sends.Bytes);
         _timer = _time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var (sender, ends) = (new TimerSender(_sends, context, Expect), new TimerEnds(_sends, context));
         _due = new DueTimers(_sends, sender, context);
