@@ -40,6 +40,14 @@ internal sealed class BusyBook : IAsyncDisposable
     /// <summary>Opens it, or closes it and opens it again.</summary>
     public async Task OpenAsync()
     {
+        await OpenQuietlyAsync();
+        foreach (var wallet in new[] { "a", "b", "busy" })
+            await Book.SendAsync(new Open(wallet, int.MaxValue), CommandId.From("open", wallet));
+    }
+
+    /// <summary>The same, but sends no command.</summary>
+    public async Task OpenQuietlyAsync()
+    {
         await DisposeAsync();
         var builder = Books.Builder(Ledgers, Coordinator, o => (o.Partitions, o.CommandWindow) = (1, Window)).Configure(Options);
         builder.Setup.UseSeams(_ => new()
@@ -53,8 +61,6 @@ internal sealed class BusyBook : IAsyncDisposable
             },
         });
         _book = await Model(builder).OpenAsync(time: Time, logging: Log);
-        foreach (var wallet in new[] { "a", "b", "busy" })
-            await _book.SendAsync(new Open(wallet, int.MaxValue), CommandId.From("open", wallet));
     }
 
     /// <summary>Sends a command with each kind of outcome, and remembers them for <see cref="ExpectRetriesAsync"/>.</summary>

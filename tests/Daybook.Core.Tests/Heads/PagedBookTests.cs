@@ -129,6 +129,7 @@ public sealed class PagedBookTests
         }
         await using var again = await _book.OpenAsync();
         await again.OwnerOf(default).Heads.IdleAsync();
+        await again.OwnerOf(default).Index.IdleAsync();
         var runs = (await _book.ManifestAsync()).Heads!.Runs.Select(run => run.Layout.Ledger).ToHashSet();
         var reads = new List<LedgerId>();
         _book.Ledgers.ThrowFromReads = ledger =>

@@ -53,14 +53,15 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
     /// <summary>Reads the runs that may have an id, and the records with its hash.</summary>
     /// <returns>Null if the command is in none.</returns>
     /// <exception cref="DaybookException">A run or a record cannot be read.</exception>
-    public async ValueTask<FoundCommand?> FindAsync(
-        JournalReader journal, PartitionId partition, CommandId id, long causedAt, CancellationToken cancellationToken)
+    public ValueTask<FoundCommand?> FindAsync(
+        JournalReader journal, PartitionId partition, CommandId id, long causedAt, ConcurrentLookups lookups,
+        CancellationToken cancellationToken)
     {
         var key = CommandKey.Of(id, index?.Key ?? 0);
-        foreach (var open in runs)
+        return lookups.FirstAsync(runs.Where(open => open.MayContain(key, causedAt)), FindInAsync);
+
+        async ValueTask<FoundCommand?> FindInAsync(OpenRun open)
         {
-            if (!open.MayContain(key, causedAt))
-                continue;
             foreach (var item in await open.Reader.FindAsync(key.Hash, cancellationToken).ConfigureAwait(false))
             {
                 if (open.Run.Includes(item.Offset)
@@ -68,8 +69,8 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
                     && found.Header.CommandId == id)
                     return found;
             }
+            return null;
         }
-        return null;
     }
 
     private static async ValueTask<FoundCommand?> ReadAsync(

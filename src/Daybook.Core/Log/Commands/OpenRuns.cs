@@ -2,13 +2,14 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// Keeps the runs that a journal's manifest names open, with as many filters in memory as the budget allows, newest first. A run without
-/// its filter costs a read for each lookup, so a new owner can serve before it has loaded any, and loads one only once it pays.
-/// Safe for many threads.
+/// its filter costs a read for each lookup, so a new owner can serve before it has loaded any. It loads one once that pays, or
+/// after <see cref="WantFilters"/>. Safe for many threads.
 /// </summary>
 /// <param name="journal">The journal.</param>
 /// <param name="budget">The memory for filters.</param>
+/// <param name="lookups">Reads several runs at once.</param>
 /// <param name="time">The clock.</param>
-internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeProvider time) : IDisposable
+internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, ConcurrentLookups lookups, TimeProvider time) : IDisposable
 {
     /// <summary>For so many milliseconds, new time-ordered ids from a clock that is behind may fall into the range of a run.</summary>
     private const long Recent = 5 * 60 * 1000;
@@ -28,6 +29,17 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeP
 
     /// <summary>Is called after a lookup when more runs than before are worth their filters.</summary>
     public Action? FiltersWanted { get; set; }
+
+    /// <summary>The runs that a new id cannot be ruled out of without a filter.</summary>
+    public IEnumerable<OpenRun> Unordered => Current.All.Where(open => open.Run is { IsExpired: false, Ids.IsUnordered: true });
+
+    /// <summary>Has the filters of the <see cref="Unordered"/> runs loaded before any lookup has needed them.</summary>
+    public void WantFilters()
+    {
+        foreach (var open in Unordered)
+            open.Reader.WantFilter();
+        Refresh();
+    }
 
     /// <summary>Follows the manifest, and drops the filters that no longer fit.</summary>
     /// <param name="offered">A filter to keep if it fits.</param>
@@ -78,7 +90,7 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeP
             var runs = Current;
             try
             {
-                var found = await runs.FindAsync(journal, partition, id, causedAt, cancellationToken).ConfigureAwait(false);
+                var found = await runs.FindAsync(journal, partition, id, causedAt, lookups, cancellationToken).ConfigureAwait(false);
                 var worth = runs.All.Count(static open => open is { Filter: null, Reader.IsWorthFilter: true });
                 if (Interlocked.Exchange(ref _worth, worth) < worth)
                     FiltersWanted?.Invoke();

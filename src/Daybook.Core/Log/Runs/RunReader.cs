@@ -16,12 +16,13 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
     private volatile ILedgerReader? _ledger;
     private long _lookups;
     private volatile bool _isDamaged;
+    private volatile bool _wantsFilter;
 
     /// <summary>Whether a read has failed in a way that no retry will fix.</summary>
     public bool IsDamaged => _isDamaged;
 
-    /// <summary>Whether lookups have cost as much as loading the filter. So a new owner reads filters only as its load requires.</summary>
-    public bool IsWorthFilter => Volatile.Read(ref _lookups) > FewLookups + layout.Filter / FilterBytesPerLookup;
+    /// <summary>Whether lookups have cost as much as loading the filter, or are expected to.</summary>
+    public bool IsWorthFilter => _wantsFilter || Volatile.Read(ref _lookups) > FewLookups + layout.Filter / FilterBytesPerLookup;
 
     private JournalReader? Journal { get; init; }
 
@@ -41,6 +42,8 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
     }
 
     public void MarkDamaged() => _isDamaged = true;
+
+    public void WantFilter() => _wantsFilter = true;
 
     public void CountLookups(int count) => Interlocked.Add(ref _lookups, count);
 

@@ -125,7 +125,8 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
             }
         }
         var runs = CommandRuns.WithoutFilters(_journal);
-        return await runs.FindAsync(_journal, Id, command, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false);
+        return await runs.FindAsync(_journal, Id, command, CommandIndex.AnyAge, ConcurrentLookups.OneAtATime(), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>A running owner may replace its recovery point or a ledger meanwhile. The replay then starts again, from the new manifest.

@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
@@ -8,6 +9,9 @@ namespace Daybook.Core.Partition;
 /// <summary>Keeps the command index of one ownership up to date in the background, and tells the machine what it covers.</summary>
 internal sealed partial class IndexWorker : IDisposable
 {
+    /// <summary>A partition whose last command is older is idle, and its new owner loads filters only on demand.</summary>
+    public static readonly TimeSpan IdleAfter = TimeSpan.FromHours(1);
+
     private readonly Lock _publishing = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly PartitionId _partition;
@@ -21,10 +25,13 @@ internal sealed partial class IndexWorker : IDisposable
     private PartitionOwner _owner = null!;
     private CommandRuns _published = CommandRuns.None;
 
+    /// <summary>The last command before the takeover, until it was read to decide about the filters.</summary>
+    private Location? _lastCommand;
+
     public IndexWorker(PartitionId partition, Journal journal, PartitionServices services)
     {
         (_partition, _journal, _services, _fails) = (partition, journal, services, new ConditionLog(services.Time));
-        Runs = new OpenRuns(journal.Reader, services.Filters, services.Time);
+        Runs = new OpenRuns(journal.Reader, services.Filters, services.IdLookups, services.Time);
         _clock = new RetentionClock(services.Time, services.Limits.CommandRetention, journal.Manifest.Commands?.Uptime ?? 0);
         _indexer = new CommandIndexer(journal, Runs, _clock, services.Scheduler, Log)
         {
@@ -59,6 +66,7 @@ internal sealed partial class IndexWorker : IDisposable
         }
         state.Runs = _published = Runs.Current;
         state.Commands.Hold(_indexer.FirstUnindexed(state.Commands));
+        _lastCommand = state.Commands.Count > 0 ? state.Commands.LocationOf(state.Commands.Added - 1) : null;
     }
 
     public void Start(PartitionOwner owner)
@@ -151,11 +159,30 @@ internal sealed partial class IndexWorker : IDisposable
 
     private async ValueTask<bool> CompactAsync(CancellationToken token)
     {
+        if (_lastCommand is { } last)
+        {
+            _lastCommand = null;
+            if (Runs.Unordered.Any() && await IsRecentAsync(last, token).ConfigureAwait(false))
+                Runs.WantFilters();
+        }
         var loader = _services.FilterLoader;
         var hasWorked = await loader.LoadAsync(Runs.NextFilterBytes, Runs.LoadFilterAsync, token).ConfigureAwait(false)
             || await _indexer.CompactAsync(token).ConfigureAwait(false);
         Publish();
         return hasWorked;
+    }
+
+    private async ValueTask<bool> IsRecentAsync(Location command, CancellationToken token)
+    {
+        try
+        {
+            var (_, header) = await new RecordReader(_journal.Reader).ReadCommandAsync(_partition, command, token).ConfigureAwait(false);
+            return _services.Time.GetUtcNow().UtcTicks - header.TimeTicks < IdleAfter.Ticks;
+        }
+        catch (DaybookException)
+        {
+            return false; // it may have been removed, and filters are loaded on demand anyway
+        }
     }
 
     /// <summary>Under a lock, so that the machine never gets older runs after newer ones.</summary>

@@ -49,6 +49,8 @@ internal sealed record PartitionServices
 
     public required FilterLoader FilterLoader { get; init; }
 
+    public ConcurrentLookups IdLookups { get; } = new();
+
     public required TimeProvider Time { get; init; }
 
     public required Scheduler Scheduler { get; init; }

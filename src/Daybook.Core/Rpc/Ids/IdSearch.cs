@@ -5,7 +5,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Rpc;
 
 /// <summary>Finds the command that another partition has recorded under an id: a survey names the partitions that may have it, and
-/// those are asked.</summary>
+/// those are asked together.</summary>
 /// <param name="directory">The ids of this process.</param>
 /// <param name="router">Its partitions.</param>
 /// <param name="remote">Those of other processes; null for a book with one owner.</param>
@@ -24,12 +24,8 @@ internal sealed class IdSearch(IdDirectory directory, PartitionRouter router, Re
         var (query, shard) = (clearance.Query, directory.ShardOf(clearance.Query.Id));
         using (shard.Enter())
             shard.Open(clearance);
-        foreach (var partition in _cluster is null ? SurveyHere(query) : await _cluster.AskAsync(query).ConfigureAwait(false))
-        {
-            if (await FindAsync(new RecordedCommandRpc(partition, query.Id, query.CausedAt)).ConfigureAwait(false) is { } found)
-                return found;
-        }
-        return null;
+        var hits = _cluster is null ? SurveyHere(query) : await _cluster.AskAsync(query).ConfigureAwait(false);
+        return hits.Length == 0 ? null : await FindAsync(hits, query).ConfigureAwait(false);
     }
 
     /// <summary>Two attempts in different processes would otherwise keep revoking each other's clearance.</summary>
@@ -43,6 +39,9 @@ internal sealed class IdSearch(IdDirectory directory, PartitionRouter router, Re
         var unknown = survey.Covered.Count == router.Map.Count ? [] : router.Map.All.Except(survey.Covered.Append(query.Asker));
         return [.. survey.Hits.Select(hit => hit.Partition).Order().Union(unknown)];
     }
+
+    private ValueTask<FoundCommand?> FindAsync(PartitionId[] partitions, IdQuery query) =>
+        services.IdLookups.FirstAsync(partitions, partition => FindAsync(new RecordedCommandRpc(partition, query.Id, query.CausedAt)));
 
     private async ValueTask<FoundCommand?> FindAsync(RecordedCommandRpc request)
     {
