@@ -4,7 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Daybook.Hosting;
 
 /// <summary>A health check of a client of silos. One partition without an owner affects all clients alike, so it only fails
-/// <c>progress</c>.</summary>
+/// <c>progress</c>. A silo that only this client cannot reach fails <c>ready</c>.</summary>
 internal sealed class ClientHealthCheck(Func<CancellationToken, Task<HealthCheckResult>> check) : IHealthCheck
 {
     /// <summary>The dot keeps the names apart from those of any book in the same host.</summary>

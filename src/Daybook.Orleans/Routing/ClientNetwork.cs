@@ -14,7 +14,7 @@ internal sealed class ClientNetwork : SpreadNetwork, IRouteClient
     public ClientNetwork(IGrainFactory grains, Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
         : base(scheduler, time, logging)
     {
-        _lanes = new GatewayLanes(key => grains.GetGrain<ILaneGrain>(key), Probe, scheduler.NewRandom());
+        _lanes = new GatewayLanes(key => grains.GetGrain<ILaneGrain>(key), Probe, scheduler.NewRandom(), time);
         _self = new Lazy<IRouteClient>(() => grains.CreateObjectReference<IRouteClient>(this), LazyThreadSafetyMode.PublicationOnly);
     }
 
@@ -38,6 +38,7 @@ internal sealed class ClientNetwork : SpreadNetwork, IRouteClient
 
     public Task FromSiloAsync(SiloAddress sender, byte[] frame)
     {
+        _lanes.Heard(sender);
         Receive(sender, frame);
         return Task.CompletedTask;
     }

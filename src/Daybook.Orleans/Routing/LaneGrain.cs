@@ -9,7 +9,7 @@ namespace Daybook.Orleans.Routing;
 [Alias("daybook.lane")]
 internal interface ILaneGrain : IGrainWithIntegerKey
 {
-    /// <summary>Hands a frame to a silo, which is usually this one.</summary>
+    /// <summary>Hands a frame to a silo, which is usually this one. That silo responds through this gateway.</summary>
     [Alias("deliver")]
     [OneWay]
     Task DeliverAsync(IRouteClient sender, SiloAddress silo, [Immutable] byte[] frame);
@@ -46,16 +46,22 @@ internal sealed class LaneGrain(IServiceProvider services) : Grain, ILaneGrain
     private readonly GrainServices<IRouteService> _routes = new(services);
     private readonly RemoteSilos _remote = new(services);
     private readonly ClusterNetwork? _here = services.GetService<ClusterNetwork>();
+    private readonly ClientProxies _proxies =
+        new(services.GetRequiredService<IGrainFactory>(), services.GetService<TimeProvider>() ?? TimeProvider.System);
 
     public Task DeliverAsync(IRouteClient sender, SiloAddress silo, byte[] frame)
     {
         if (_here is null || !silo.Equals(_silos.Self))
-            return _routes.Of(silo).FromClientAsync(sender, frame);
+            return PassOnAsync(sender, silo, frame);
         _here.Receive(sender, frame);
         return Task.CompletedTask;
     }
 
-    public Task<LaneView> LookAsync() => Task.FromResult(new LaneView(_silos.Self, [.. _silos.Active()]));
+    public async Task<LaneView> LookAsync()
+    {
+        await _proxies.RemoveIdleAsync().ConfigureAwait(true);
+        return new LaneView(_silos.Self, [.. _silos.Active()]);
+    }
 
     /// <summary>A client may reach only this gateway, so the other silos are asked if this one cannot tell.</summary>
     public async Task<BookDescription> DescribeAsync()
@@ -76,4 +82,12 @@ internal sealed class LaneGrain(IServiceProvider services) : Grain, ILaneGrain
     }
 
     public Task MoveAsync(int partition, int beside) => _remote.Of(_silos.Nearest()).MoveAsync(partition, beside);
+
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) => _proxies.RemoveAllAsync();
+
+    private async Task PassOnAsync(IRouteClient sender, SiloAddress silo, byte[] frame)
+    {
+        var proxy = await _proxies.ForAsync(sender).ConfigureAwait(true);
+        await _routes.Of(silo).FromClientAsync(proxy, frame).ConfigureAwait(true);
+    }
 }

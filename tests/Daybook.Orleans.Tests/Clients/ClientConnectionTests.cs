@@ -44,6 +44,49 @@ public sealed class ClientConnectionTests
         }, $"the client has noticed '{now}'");
     }
 
+    [Theory, InlineData("cut off", false), InlineData("being replaced", true), InlineData("no member", true)]
+    public async Task Silent_silo_fails_ready_only_if_the_cluster_leaves_it_its_partitions(string second, bool staysReady)
+    {
+        var time = new ManualTime();
+        var checks = 0;
+        var responds = false;
+        using var network = new Network(time) { Silos = second == "no member" ? ["first"] : ["first", "second"] };
+        var connection = new ClientConnection(network, Describe, TimeSpan.FromSeconds(5), Scheduler.ThreadPool, time, NullLogger.Instance);
+        await using var running = connection.Start((_, _, _) => { });
+
+        await CheckAsync(2);
+        Assert.Null(connection.WhyNotReady);
+        await CheckAsync((int)ClientReach.Patience.TotalSeconds + 2);
+        Assert.Equal(staysReady, connection.WhyNotReady is null);
+        Assert.Equal(!staysReady, connection.WhyNotReady?.Contains("gateway: second.", StringComparison.Ordinal) == true);
+        Assert.Equal(s_book, await connection.ConfirmAsync(default));
+
+        responds = true;
+        await CheckAsync(2);
+        Assert.Null(connection.WhyNotReady);
+
+        Task<(Guid, int, PlacementRule)> Describe(Guid? known)
+        {
+            Claims("first", Claim.Owning, second == "being replaced" ? Claim.Waiting : Claim.None);
+            if (responds)
+                Claims("second", Claim.None, Claim.Owning);
+            Interlocked.Increment(ref checks);
+            return Task.FromResult((s_book, 2, PlacementRule.Spread));
+        }
+
+        void Claims(string silo, params Claim[] claims) =>
+            network.Receive(silo, new LetterFrame(Core.Rpc.Claims.Of(2, partition => claims[partition.Value]), []).ToBytes());
+
+        async Task CheckAsync(int times)
+        {
+            for (var last = Volatile.Read(ref checks) + times; Volatile.Read(ref checks) < last;)
+            {
+                time.Advance(TimeSpan.FromSeconds(1));
+                await running.PausedAsync();
+            }
+        }
+    }
+
     [Fact]
     public async Task One_silo_with_the_known_book_outweighs_broken_silent_and_foreign_ones()
     {
@@ -61,7 +104,9 @@ public sealed class ClientConnectionTests
 
     private sealed class Network(TimeProvider time) : ClusterNetwork(Scheduler.ThreadPool, time, NullLoggerFactory.Instance)
     {
-        public override IEnumerable<object> Candidates() => [];
+        public object[] Silos { get; init; } = [];
+
+        public override IEnumerable<object> Candidates() => Silos;
 
         protected override Task SendAsync(object peer, byte[] frame) => Task.CompletedTask;
     }

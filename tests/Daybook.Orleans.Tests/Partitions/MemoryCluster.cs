@@ -3,6 +3,7 @@ using Daybook.Core.Log;
 using Daybook.Hosting;
 using Daybook.Memory;
 using Daybook.Orleans.Silo;
+using Daybook.Servers.Network;
 using Daybook.Servers.Processes;
 using Daybook.Testing.Faults;
 using Microsoft.Extensions.DependencyInjection;
@@ -30,6 +31,9 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
 
     /// <summary>What partitions on different silos send each other.</summary>
     public SiloMessages Messages { get; } = new();
+
+    /// <summary>Set it to a list, and clients reach each silo's gateway through a proxy that is added there.</summary>
+    public List<FaultProxy>? GatewayProxies { get; init; }
 
     /// <summary>The book of each silo.</summary>
     public IReadOnlyList<IHost> Silos => _silos;
@@ -62,11 +66,14 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
     {
         var (silo, gateway) = (_ports.Take(), _ports.Take());
         _primary = _primary == 0 ? silo : _primary;
-        _gateways.Add(gateway);
+        GatewayProxies?.Add(FaultProxy.Start(gateway));
+        var advertised = GatewayProxies?[^1].Port ?? gateway;
+        _gateways.Add(advertised);
         var builder = Host.CreateApplicationBuilder();
         _log.Capture(builder.Logging, $"silo {_gateways.Count - 1} (port {silo})");
         builder.UseOrleans(options => options
-            .UseLocalhostClustering(silo, gateway, new IPEndPoint(IPAddress.Loopback, _primary))
+            .UseLocalhostClustering(silo, advertised, new IPEndPoint(IPAddress.Loopback, _primary))
+            .Configure<EndpointOptions>(endpoints => endpoints.GatewayListeningEndpoint = new IPEndPoint(IPAddress.Loopback, gateway))
             .Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromSeconds(5)));
         add(builder);
         var host = builder.Build();
@@ -147,6 +154,8 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
             await silo.StopAsync();
             silo.Dispose();
         }
+        foreach (var proxy in GatewayProxies ?? [])
+            await proxy.DisposeAsync();
         _ports.Dispose();
     }
 

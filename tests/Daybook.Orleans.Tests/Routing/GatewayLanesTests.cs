@@ -1,6 +1,8 @@
 using System.Net;
+using Daybook.Core.Rpc;
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Routing;
+using Daybook.Testing.Time;
 
 namespace Daybook.Orleans.Tests.Routing;
 
@@ -11,10 +13,11 @@ public sealed class GatewayLanesTests
 
     private readonly List<Lane> _tried = [];
     private readonly List<SiloAddress> _found = [];
+    private readonly ManualTime _time = new();
     private readonly GatewayLanes _lanes;
     private SiloAddress[] _gateways = s_silos;
 
-    public GatewayLanesTests() => _lanes = new GatewayLanes(_ => NextLane(), _found.Add, new Random(1));
+    public GatewayLanesTests() => _lanes = new GatewayLanes(_ => NextLane(), _found.Add, new Random(1), _time);
 
     [Fact]
     public async Task First_search_finds_every_silo_and_a_lane_to_each()
@@ -50,6 +53,42 @@ public sealed class GatewayLanesTests
             _lanes.Refresh();
 
         Assert.Equal(s_silos, s_silos.Select(GatewayTo));
+    }
+
+    [Fact]
+    public async Task Detour_is_kept_while_its_silo_responds_and_tries_each_gateway_while_it_does_not()
+    {
+        _gateways = s_silos[..2];
+        await _lanes.SearchAsync();
+
+        Assert.Single(Detours(responds: true).Distinct());
+        Assert.Equal(_gateways, Detours(responds: false).Distinct().Order());
+
+        List<SiloAddress?> Detours(bool responds) => [.. Enumerable.Range(0, 8).Select(_ =>
+        {
+            _time.Advance(RouteTimes.Probe);
+            _lanes.Refresh();
+            if (responds)
+                _lanes.Heard(s_silos[2]);
+            return GatewayTo(s_silos[2]);
+        })];
+    }
+
+    [Fact]
+    public async Task Detour_leaves_a_gateway_that_falls_silent_and_ends_when_the_silo_has_a_lane()
+    {
+        _gateways = s_silos[..2];
+        await _lanes.SearchAsync();
+        var first = GatewayTo(s_silos[2]);
+        _gateways = [.. _gateways.Where(gateway => !gateway.Equals(first))];
+        ((Lane)_lanes.To(s_silos[2])).Gateway = null;
+
+        _lanes.Refresh();
+        Assert.Equal(_gateways[0], GatewayTo(s_silos[2]));
+
+        _gateways = [s_silos[2]];
+        _lanes.Refresh();
+        Assert.Equal(s_silos[2], GatewayTo(s_silos[2]));
     }
 
     private SiloAddress? GatewayTo(SiloAddress silo) => ((Lane)_lanes.To(silo)).Gateway;

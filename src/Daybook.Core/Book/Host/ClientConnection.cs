@@ -27,14 +27,15 @@ internal sealed partial class ClientConnection(
 
     private readonly Signal _changed = new(scheduler);
     private readonly ConditionLog _outage = new(time);
+    private readonly ClientReach _reach = new(network, time);
     private volatile State _state = new() { Problem = "the host has not started yet" };
 
     /// <summary>Why the client must restart; null unless the silos have another book.</summary>
     public string? Replaced => _state.Replaced;
 
-    /// <summary>Null while the silos serve the book. A failover is tolerated.</summary>
+    /// <summary>Null while the silos serve the book, and this client reaches them. A failover is tolerated.</summary>
     public string? WhyNotReady => _state is var state && state.Replaced is null && IsWithin(state.ConfirmedAt, s_tolerated)
-        ? null
+        ? _reach.Problem
         : ErrorOf(state).Message;
 
     /// <summary>Checks until it is stopped.</summary>
@@ -110,6 +111,7 @@ internal sealed partial class ClientConnection(
                     "restored or replaced. Restart the client, with the read model settings that the silos use now.";
                 return last with { Replaced = replaced, Problem = replaced };
             }
+            _reach.Check(partitions);
             return Enumerable.Range(0, partitions).Any(number => network.IsOwned(new PartitionId(number)))
                 ? new State { Book = book, ConfirmedAt = time.GetTimestamp() }
                 : last with { Book = book, Replaced = null, Problem = "no silo owns any of its partitions" };

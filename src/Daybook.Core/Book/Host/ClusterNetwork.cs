@@ -57,6 +57,12 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
     /// <inheritdoc cref="Route.IsOwned"/>
     public bool IsOwned(PartitionId partition) => _route.IsOwned(partition);
 
+    /// <summary>Whether a process that responds owns the partition or waits for it.</summary>
+    public bool IsClaimed(PartitionId partition) => _route.OwnerOf(partition) is not null;
+
+    /// <inheritdoc cref="Route.FindSilent"/>
+    public object[] FindSilent() => _route.FindSilent();
+
     public void Send(PartitionId to, byte[] message) => _route.Send(to, message);
 
     public virtual ValueTask MoveAsync(PartitionId partition, PartitionId beside, CancellationToken cancellationToken) =>

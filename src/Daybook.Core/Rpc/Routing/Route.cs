@@ -18,6 +18,7 @@ internal sealed class Route
     private readonly TimeProvider _time;
     private readonly long _began;
     private Claims _announced;
+    private object[] _candidates = []; // as of the last round of probes
     private TimeSpan _probedAt = -RouteTimes.Probe;
     private volatile bool _hasDropped;
 
@@ -40,6 +41,14 @@ internal sealed class Route
     {
         lock (_lock)
             return _owners.IsOwned(partition);
+    }
+
+    /// <summary>The candidates that do not respond.</summary>
+    public object[] FindSilent()
+    {
+        var now = Now;
+        lock (_lock)
+            return [.. _candidates.Where(peer => !_links.TryGetValue(peer, out var link) || !IsPresent(link, now))];
     }
 
     public Task<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
@@ -165,6 +174,7 @@ internal sealed class Route
     {
         lock (_lock)
         {
+            _candidates = candidates;
             foreach (var link in candidates.Select(LinkTo).Union(_owners.Claimants).Where(link => link.HeardAt < since))
                 link.Out.Add(Letter.Probe);
         }
